@@ -51,6 +51,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
   #phase: Phase = 'open';
   /** The peer has sent its closing tag. */
   #peerClosed = false;
+  #peerHungUp = false;
   /** The stream is broken: whatever still comes in is not looked at. */
   #deaf = false;
   #elements = 0;
@@ -211,6 +212,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
 
   idle(): void {
     if (this.#isGone) this.#end();
+    else if (this.#peerHungUp) this.hungUp();
     else if (this.#mayGoOn) this.resumeReading();
   }
 
@@ -273,10 +275,11 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   /** The peer sends no more. With its stream still open that is a dead line; after its closing tag
-   *  answers may yet be on their way to it (DESIGN D5). */
+   *  answers may yet be on their way to it (DESIGN D5). That tag may be among what still waits for its turn. */
   protected hungUp(): void {
+    this.#peerHungUp = true;
     if (this.#phase === 'closed') this.#leave();
-    else if (this.#phase === 'open' && !this.#peerClosed) this.destroy();
+    else if (this.#phase === 'open' && !this.#peerClosed && !this.#intake.isBusy) this.destroy();
   }
 
   /** The transport is gone; told to the core once. */

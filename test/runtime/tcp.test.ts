@@ -236,6 +236,19 @@ describe('tcp: ending', () => {
     expect(core.all('stream.lost')).toHaveLength(1);
   });
 
+  it.each([
+    { last: '</stream:stream>', end: 'stream.ended' },
+    { last: '', end: 'stream.lost' },
+  ] as const)('tcp: the end of the line does not overtake what waits for its turn: $end (RFC 6120 §4.4)', async ({ last, end }) => {
+    const { port, core } = await running(trusting, { limits: { stanzasPerSecond: 500, burstMs: 10 } });
+    const peer = await Peer.connect(port('c2s'));
+    await peer.send(header).hears('<stream:stream');
+    peer.socket.end(numbered(50) + last);
+    await core.next(end);
+    expect(core.all('stream.element')).toHaveLength(50);
+    await peer.hears(last);
+  });
+
   it('tcp: a reset in the middle of sending is one loss and no error of ours', async () => {
     const { port, core, log } = await running((input) => {
       if (input.type === 'stream.header') return [{ type: 'startTimer', timer: 'more', delayMs: 0 }];
