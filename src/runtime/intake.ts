@@ -3,8 +3,8 @@
 import type { ReaderEvent } from '../core/xml/reader.ts';
 import type { Sharer, Sharing } from './shares.ts';
 
-/** Bytes that are parsed at a time. */
-const pieceLength = 16_384;
+/** Bytes that are parsed at a time: about what one share can work on. Elements that wait for the next share outlive the young generation of the heap. */
+const pieceLength = 4_096;
 
 /** What a connection does. */
 export interface Taker {
