@@ -22,18 +22,19 @@ interface Place {
 /** Prepares the statements of the queue.
  *  @internal */
 export function offlineQueue(database: DatabaseSync): OfflineQueue {
-  const reserve = database.prepare(`
-    UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + :counted
-    WHERE jid = :account AND (offline_waiting < :limit OR :counted = 0) AND guarded <= :screened RETURNING id, offline_sequence AS sequence`);
-  const find = database.prepare('SELECT id, guarded FROM account WHERE jid = ?');
+  // Two statements cost less than one with RETURNING, for which SQLite makes a table each time.
+  const find = database.prepare('SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting FROM account WHERE jid = ?');
+  const count = database.prepare('UPDATE account SET offline_sequence = ?, offline_waiting = ? WHERE id = ?');
   const append = database.prepare('INSERT INTO offline (account, sequence, at, xml, archived) VALUES (?, ?, ?, ?, ?)');
   const setAside = asideOperation(database);
   return {
     reserve: ({ account, limit, screened = false, aside }) => {
-      const place = reserve.get({ account, limit, screened: Number(screened), counted: aside === undefined ? 1 : 0 });
-      if (place !== undefined) return place as unknown as Place;
-      const found = find.get(account) as { guarded: number } | undefined;
-      return found === undefined ? 'no-account' : found.guarded > Number(screened) ? 'guarded' : 'full';
+      const place = find.get(account) as (Place & { guarded: number; waiting: number }) | undefined;
+      if (place === undefined) return 'no-account';
+      if (place.guarded > Number(screened)) return 'guarded';
+      if (aside === undefined && place.waiting >= limit) return 'full';
+      count.run(place.sequence, place.waiting + (aside === undefined ? 1 : 0), place.id);
+      return place;
     },
     fill: ({ id, sequence }, { at, xml, aside, archived }) => {
       append.run(id, sequence, at, xml, archived ?? null);
