@@ -40,19 +40,25 @@ export class Contestant {
 
   /** Carries out a scenario. Rejects with the generator's reason when it fails. */
   run(scenario: string, sizes: Sizes, accounts: Accounts = {}): Promise<Outcome> {
-    return this.#generate(scenario, accounts, sizes);
+    return scenario === 'restart' ? this.#restart() : this.#generate(scenario, accounts, sizes);
   }
 
   /** Ends the server; the next scenario finds a fresh one with the same accounts. */
-  async stop(): Promise<void> {
+  async stop(signal?: NodeJS.Signals): Promise<void> {
     const running = this.#running;
     this.#running = undefined;
-    await running?.stop();
+    await running?.stop(signal);
+  }
+
+  async #restart(): Promise<Outcome> {
+    await this.start();
+    await this.stop('SIGKILL');
+    return { restart: { value: (await this.start()).startMs } };
   }
 
   async #generate(scenario: string, accounts: Accounts, sizes: Sizes): Promise<Outcome> {
     const { pid, port } = await this.start();
-    return generate(this.#pin, { scenario, port, pid, domain: 'localhost', tls: this.#terms.certificate !== undefined, accounts, ...sizes });
+    return generate(this.#pin, { scenario, port, pid, domain: 'localhost', tls: this.#terms.certificate !== undefined, archive: this.#terms.archive === true, accounts, ...sizes });
   }
 }
 

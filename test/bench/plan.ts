@@ -37,8 +37,8 @@ const loggingIn = (sizes: Sizes): Accounts => ({ user: loginCount(sizes.seconds)
 
 /** All scenarios, in the order in which they run. */
 export const scenarios: readonly Scenario[] = [
-  { name: 'chat', about: '50 pairs, 20 messages of each under way', accounts: pairs, rows: [{ measure: 'chat', unit: 'µs per message', mark: 20 }] },
-  { name: 'chat-w1', about: '50 pairs, one message of each under way', accounts: pairs, rows: [{ measure: 'chat-w1', unit: 'µs per message', mark: 45 }] },
+  { name: 'chat', about: '50 pairs, 20 messages of each under way', accounts: pairs, rows: [{ measure: 'chat', unit: 'µs per message', mark: 7 }] },
+  { name: 'chat-w1', about: '50 pairs, one message of each under way', accounts: pairs, rows: [{ measure: 'chat-w1', unit: 'µs per message', mark: 22 }] },
   { name: 'chat-bare', about: 'as chat, to bare JIDs', accounts: pairs, rows: [{ measure: 'chat-bare', unit: 'µs per message' }] },
   { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message', mark: 10 }] },
   { name: 'flood', about: `${FLOODERS} users write 10,000 messages each at once, and another one waits for answers`, accounts: () => ({ user: 2 * FLOODERS + 1 }), rows: [{ measure: 'flood', unit: 'ms, slowest ping', mark: 50 }] },
@@ -54,11 +54,11 @@ export const scenarios: readonly Scenario[] = [
     fresh: true,
   },
   { name: 'vanish', about: `${CROWD} occupants of a room lose the network at once, and another user waits for answers`, accounts: () => ({ user: CROWD + 1 }), rows: [{ measure: 'vanish', unit: 'ms, slowest ping', mark: 100 }] },
-  { name: 'latency', about: '2,000 messages a second in all', accounts: pairs, rows: [{ measure: 'latency', unit: 'µs per message' }] },
+  { name: 'latency', about: '2,000 messages a second in all', accounts: pairs, rows: [{ measure: 'latency', unit: 'µs per message', mark: 40 }] },
   { name: 'presence', about: `changes of one user told to ${CONTACTS} contacts`, accounts: () => ({ ros: CONTACTS + 1 }), rows: [{ measure: 'presence', unit: 'µs per delivery', mark: 10 }] },
   { name: 'publish', about: `items of one user told to ${CONTACTS} contacts that ask for them`, accounts: () => ({ ros: CONTACTS + 1, user: 1 }), rows: [{ measure: 'publish', unit: 'µs per delivery', mark: 8 }] },
   { name: 'room', about: `messages of one occupant told to ${OCCUPANTS}`, accounts: () => ({ user: OCCUPANTS }), rows: [{ measure: 'room', unit: 'µs per delivery', mark: 12 }] },
-  { name: 'login-scram', about: 'log-in with SCRAM-SHA-1, 50 at a time, and its end', accounts: loggingIn, rows: [{ measure: 'login-scram', unit: 'ms per log-in', mark: 0.7 }, { measure: 'logout', unit: 'ms per log-out' }] },
+  { name: 'login-scram', about: 'log-in with SCRAM-SHA-1, 50 at a time, and its end', accounts: loggingIn, rows: [{ measure: 'login-scram', unit: 'ms per log-in', mark: 0.6 }, { measure: 'logout', unit: 'ms per log-out' }] },
   { name: 'login-plain', about: 'log-in with PLAIN, 50 at a time', accounts: loggingIn, rows: [{ measure: 'login-plain', unit: 'ms per log-in' }] },
   {
     name: 'login-nodes',
@@ -80,7 +80,7 @@ export const scenarios: readonly Scenario[] = [
     about: 'messages to accounts that are away, then their return',
     accounts: (sizes) => ({ user: 1, off: offlineAccounts(sizes.seconds) }),
     rows: [
-      { measure: 'offline store', unit: 'µs per message', mark: 80 },
+      { measure: 'offline store', unit: 'µs per message', mark: 40 },
       { measure: 'offline replay', unit: 'µs per message' },
     ],
   },
@@ -101,10 +101,11 @@ export const scenarios: readonly Scenario[] = [
     rows: [
       { measure: 'idle', unit: 'KiB per session', mark: 30 },
       { measure: 'idle, each further', unit: 'KiB per session' },
-      { measure: 'empty server', unit: 'MiB' },
+      { measure: 'empty server', unit: 'MiB', mark: 90 },
     ],
     fresh: true,
   },
+  { name: 'restart', about: 'from the command until a connection is accepted, after SIGKILL', accounts: pairs, rows: [{ measure: 'restart', unit: 'ms', mark: 500 }] },
 ];
 
 /** The accounts that all these scenarios need together. */

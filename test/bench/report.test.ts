@@ -20,15 +20,15 @@ describe('bench: report', () => {
   });
 
   test('bench: a mark that was met is told beside the ratio to the peer', () => {
-    const all = [...results('Waystate', 20), ...results('Prosody', 40)];
-    expect(line(all, ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '20', '40', '0.50', '≤ 20', 'yes']);
+    const all = [...results('Waystate', 7), ...results('Prosody', 14)];
+    expect(line(all, ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '7', '14', '0.50', '≤ 7', 'yes']);
   });
 
   test('bench: a mark that was missed is told', () => {
-    expect(line(results('Waystate', 20.1), ['Waystate'])).toEqual(['chat', 'µs per message', '20.1', '≤ 20', 'NO']);
+    expect(line(results('Waystate', 7.1), ['Waystate'])).toEqual(['chat', 'µs per message', '7.1', '≤ 7', 'NO']);
   });
 
   test('bench: a scenario that failed leaves its cells empty', () => {
-    expect(line(results('Prosody', 40), ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '', '40', '', '≤ 20', '']);
+    expect(line(results('Prosody', 40), ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '', '40', '', '≤ 7', '']);
   });
 });

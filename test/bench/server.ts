@@ -41,8 +41,10 @@ export interface Command {
 export interface Running {
   readonly pid: number;
   readonly port: number;
-  /** Ends it in order and waits for its end. */
-  stop(): Promise<void>;
+  /** From the command until it accepted a connection. */
+  readonly startMs: number;
+  /** Ends it, in order unless the signal says otherwise, and waits for its end. */
+  stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
 /** The prefix that pins a command to a core; empty when it cannot be pinned. */
@@ -107,12 +109,13 @@ export async function start(recipe: Recipe, directory: string, pin: Pin, terms: 
   if (pidFile !== undefined) rmSync(pidFile, { force: true });
   const output = join(directory, 'output.txt');
   const file = openSync(output, 'a');
+  const began = performance.now();
   const child = spawnChild([...pin('server'), ...argv], { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
   closeSync(file);
   let failure: string | undefined;
   child.once('error', (error) => { failure = error.message; });
   child.once('exit', (code, signal) => { failure ??= `ended with ${signal ?? code}`; });
-  for (const limit = performance.now() + START_MS; !(await accepts(port)); await sleep(50)) {
+  for (const limit = performance.now() + START_MS; !(await accepts(port)); await sleep(10)) {
     if (performance.now() > limit) failure ??= `not reachable within ${START_MS / 1000} s`;
     if (failure === undefined) continue;
     child.kill('SIGKILL');
@@ -121,14 +124,14 @@ export async function start(recipe: Recipe, directory: string, pin: Pin, terms: 
   const pid = pidFile === undefined ? child.pid : Number(readFileSync(pidFile, 'utf8'));
   if (pid === undefined) throw new Error(`${recipe.name} has no process id`);
   aliveUntilExit(child, pid);
-  return { pid, port, stop: () => stop(child, pid) };
+  return { pid, port, startMs: performance.now() - began, stop: (signal = 'SIGTERM') => stop(child, pid, signal) };
 }
 
 /** Asks the server to end, waits, and insists in the end. */
-async function stop(child: ChildProcess, pid: number): Promise<void> {
+async function stop(child: ChildProcess, pid: number, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-  process.kill(pid, 'SIGTERM');
+  process.kill(pid, signal);
   const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
   await ended;
   clearTimeout(timer);

@@ -10,6 +10,8 @@ export interface Job {
   readonly domain: string;
   /** Whether connections begin with TLS (XEP-0368); plain TCP otherwise. */
   readonly tls: boolean;
+  /** Whether the server archives messages (XEP-0313). */
+  readonly archive?: boolean;
   /** The process of the server, whose CPU time and memory are read. */
   readonly pid: number;
   /** How long a scenario measures; those that count instead of timing scale with it. */

@@ -16,17 +16,20 @@ const VANISH_MS = 10_000;
 /** The room's service, under this name on every server. */
 const roomsOf = (domain: string): string => `rooms.${domain}`;
 
+/** Only a persistent room has an archive. */
+const persistent = "<field var='FORM_TYPE'><value>http://jabber.org/protocol/muc#roomconfig</value></field><field var='muc#roomconfig_persistentroom'><value>1</value></field>";
+
 /** Everybody enters a new room, the one who made it first.
  *  @returns its address */
 async function fill(job: Job, clients: readonly Client[]): Promise<string> {
   const [owner] = clients;
   if (owner === undefined) throw new Error('a room needs an owner');
   await quiet(clients);
-  const jid = `bench${job.pid}@${roomsOf(job.domain)}`;
+  const jid = `bench${process.pid}@${roomsOf(job.domain)}`;
   owner.onStanza = () => {};
   enter(owner, jid, 0);
   await quiet([owner]);
-  const answer = await owner.iq('set', "<query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'/></query>", jid);
+  const answer = await owner.iq('set', `<query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'>${job.archive === true ? persistent : ''}</x></query>`, jid);
   if (!/\stype=['"]result['"]/.test(answer)) throw new Error(`the room stays locked: ${answer}`);
   for (const [index, client] of clients.entries()) {
     client.onStanza = () => {};
@@ -50,8 +53,16 @@ export async function room(job: Job): Promise<Measure> {
   const measure = await measurement.done;
   await sleep(200);
   measurement.assertComplete();
+  if (job.archive === true) await assertArchived(owner, jid);
   await closeAll(clients);
   return measure;
+}
+
+async function assertArchived(owner: Client, jid: string): Promise<void> {
+  owner.onBytes = undefined;
+  owner.onStanza = () => {};
+  const answer = await owner.iq('set', "<query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'><max>1</max></set></query>", jid);
+  if (!answer.includes('<last')) throw new Error(`the room has archived nothing: ${answer}`);
 }
 
 /** The occupants of a large room lose the network at once; somebody else asks the server for an answer meanwhile. */

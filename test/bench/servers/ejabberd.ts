@@ -71,7 +71,7 @@ modules:
   mod_client_state: {}
   mod_disco: {}
   mod_last: {}${archive ? '\n  mod_mam: { default: always }' : ''}
-  mod_muc: { host: "rooms.localhost", access: [{ allow: all }], access_create: local }
+  mod_muc: { host: "rooms.localhost", access: [{ allow: all }], access_create: local, default_room_options: { mam: ${archive} } }
   mod_offline: { access_max_user_messages: max_user_offline_messages }
   mod_ping: {}
   mod_privacy: {}

@@ -54,7 +54,7 @@ modules_enabled = {
 }
 modules_disabled = { "s2s"; "tls" }
 VirtualHost "localhost"
-Component "rooms.localhost" "muc"
+Component "rooms.localhost" "muc"${archive ? '\n  modules_enabled = { "muc_mam" }' : ''}
 `;
 
 /** A string literal; JSON's are Lua's for the characters of a path. */
