@@ -1,5 +1,5 @@
 /** The archive of a room: what goes in, who may read it, and what comes out. Spec: XEP-0313 §6.1.2, XEP-0424 §4, XEP-0425. Not here: when a message goes out
- *  (service.ts), how a question is read (archive/query.ts). @module */
+ *  (archiving.ts), how a question is read (archive/query.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry } from '../archive/operations.ts';

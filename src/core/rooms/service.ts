@@ -17,13 +17,12 @@ import { childIn } from '../stanzas/stanza.ts';
 import type { RoomListing, RoomRecord } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import { tidy } from '../messages/tidy.ts';
 import { refuse } from './answer.ts';
-import { answerLater, entryOf, recall, retractionIn } from './archive.ts';
+import { answerLater, recall } from './archive.ts';
+import { Archiving } from './archiving.ts';
 import { forgetUser, isKnownTo } from './forget.ts';
 import { endIfEmpty, openIfDue } from './lifecycle.ts';
 import { record } from './members.ts';
-import { identify } from './messages.ts';
 import { advanceOccupant } from './occupants.ts';
 import { receive } from './receive.ts';
 import { listingOf, recordOf, restoreRoom } from './record.ts';
@@ -56,8 +55,7 @@ class Rooms implements Service {
   #stored: Map<BareJid, RoomListing> | undefined;
   /** What waits: for the list of rooms, by the service's own address; for a room, by the room's. */
   readonly #waiting = new Map<string, Received[]>();
-  /** Messages of each room that are on their way to its archive. */
-  readonly #archiving = new Map<BareJid, number>();
+  readonly #archiving: Archiving;
   /** Rooms that are being written down, and what waits for the next time. */
   readonly #writing = new Map<Room, ((isDurable: boolean) => void)[]>();
   /** What comes while something else is being done, such as a bounce of what is sent just now. */
@@ -68,6 +66,7 @@ class Rooms implements Service {
     this.#kernel = kernel;
     this.domain = domain;
     this.#limits = limits;
+    this.#archiving = new Archiving(kernel, { send: (sent) => this.#send(sent), resume: (room) => this.#resume(room) });
     const { archive, isRedacted } = kernel.config;
     this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
   }
@@ -154,36 +153,12 @@ class Rooms implements Service {
 
   #operate(room: Room, received: Received): void {
     const later = answerLater(room, received);
-    if (later !== undefined) return this.#kernel.run(later, (answers) => this.#say(room, answers, received.at), () => this.#send(refuse(received, 'internal-server-error')));
+    if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.say(room, answers, received.at), () => this.#send(refuse(received, 'internal-server-error')));
     const sent = receive(room, received);
     const isKept = this.#settle(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
-    this.#say(room, isKept ? sent.filter(({ isResult }) => isResult !== true) : sent, received.at);
-  }
-
-  /** Sends what a room says. What is to be archived goes there first, and what follows it waits. */
-  #say(room: Room, sent: readonly Sent[], at: number): void {
-    const first = sent.findIndex(({ archive }) => archive !== undefined);
-    const message = sent[first];
-    if (message === undefined) return this.#send(sent);
-    this.#send(sent.slice(0, first));
-    const { bare } = room.jid;
-    this.#archiving.set(bare, (this.#archiving.get(bare) ?? 0) + 1);
-    const archived = (id?: string): void => {
-      identify(room, message.stanza, at, id);
-      const retraction = retractionIn(room, message, at);
-      this.#send([message]);
-      this.#say(room, sent.slice(first + 1), at);
-      if (retraction !== undefined) this.#kernel.run(retraction);
-      const left = (this.#archiving.get(bare) ?? 1) - 1;
-      if (left > 0) return void this.#archiving.set(bare, left);
-      this.#archiving.delete(bare);
-      this.#resume(bare);
-    };
-    const entry = entryOf(room, message, at);
-    this.#kernel.ask({ op: 'archive.append', entries: [entry] }, ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined), archived);
-    tidy(this.#kernel);
+    this.#archiving.say(room, isKept ? sent.filter(({ isResult }) => isResult !== true) : sent, received.at);
   }
 
   /** Takes note of what has become of a room, here and in the store.
