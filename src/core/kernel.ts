@@ -119,6 +119,8 @@ export class Kernel implements Host {
   readonly departures = new Departures();
   /** When the archives are looked through next, in milliseconds since the epoch. */
   tidyAt = 0;
+  /** How many messages the store was asked to keep for who is away. */
+  kept = 0;
   readonly reading = new Reading();
   /** Characters that are held back for all accounts together (messages/held.ts). */
   heldLength = 0;

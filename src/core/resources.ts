@@ -15,6 +15,7 @@ import type { Eligibility } from '../../machines/whether.ts';
 import type { PresenceView } from '../../machines/which.ts';
 import type { Fetched } from './archive/fetched.ts';
 import type { ArchiveIds } from './archive/ids.ts';
+import type { Whispers } from './archive/whispers.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from './groups.ts';
 import type { Channel, Input, LoginToken, StreamId } from './input.ts';
@@ -197,6 +198,8 @@ export class Account {
   readonly undecided = new Map<string, number>();
   /** Messages that were sent from here of late, each with its recipient: their errors concern all clients (XEP-0280 §6.1). */
   sent: Recent<true> | undefined;
+  /** What occupants of rooms have said to it in private of late. */
+  whispers: Whispers | undefined;
   /** What waits for what is stored; absent when nothing does. */
   backlog: Backlog | undefined;
   /** Sessions that have ended while their clients were away (sessions/ended.ts); absent until somebody asks. */
@@ -292,6 +295,8 @@ export class Resource implements Eligibility, PresenceView {
   unanswered: Set<string> | undefined;
   /** What comes to it by another way than the store, where it was set aside for others. */
   had: Recent<true> | undefined;
+  /** The stored messages of which it has had copies while it took none itself. */
+  copied: Recent<true> | undefined;
   /** What it has read of the archive. */
   fetched: Fetched | undefined;
   /** The number of the first stored message that it is to have by that other way and may not have had yet: the store keeps it, and what is behind it. */

@@ -17,6 +17,7 @@ import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel.ts';
 import { congest, relieve, takeBack } from './messages/congested.ts';
+import { tidy } from './messages/tidy.ts';
 import type { PeerStream } from './kernel.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
@@ -127,6 +128,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     kernel.effects = [];
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
+      if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
       dispatch(kernel, federation, told);
       if (told.type === 'stream.lost') kernel.reading.forget(told.stream);
       // Other servers have the last word to say to clients that leave (DESIGN D5).

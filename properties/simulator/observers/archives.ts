@@ -13,7 +13,7 @@ import type { Observer, Rest, Watch } from '../observer.ts';
 export const archives: Observer = {
   name: 'every device has every message',
   statement: 'What a client is told to be in the archive is there, under this identifier, also after a crash. A message that has arrived is in the archive of its recipient, once, and each copy of it says so. In the end a client that wants copies, and has read its archive since, has heard of every message there.',
-  exempt: 'a message that the store has failed to archive; one for a client that was not there when it was accepted, and has come since; what another server, or a client, has sent once more, not knowing whether it had arrived; what a client has sent itself',
+  exempt: 'a message that the store has failed to archive; what another server, or a client, has sent once more, not knowing whether it had arrived; what a client has sent itself',
   spec: ['XEP-0313 §3.5', 'XEP-0313 §6.1', 'XEP-0280 §6', 'XEP-0359 §3'],
   watch: (knowledge) => new ArchivesWatch(knowledge),
 };
@@ -33,8 +33,6 @@ class ArchivesWatch implements Watch {
   /** Messages that could not be archived. */
   readonly #failed = new Set<string>();
   readonly #passing = new Set<string>();
-  /** By `id`, the step in which a message came. */
-  readonly #cameAt = new Map<string, number>();
 
   constructor(knowledge: Knowledge) {
     this.#knowledge = knowledge;
@@ -52,10 +50,9 @@ class ArchivesWatch implements Watch {
     return undefined;
   }
 
-  step({ number, input, settled, sent, fates }: Seen): string | undefined {
+  step({ input, settled, sent, fates }: Seen): string | undefined {
     if (input.type === 'stream.element' && input.element.name === 'message') {
       const { id = '' } = input.element.attrs;
-      this.#cameAt.set(id, number);
       if (input.element.getChild('body') === undefined) this.#passing.add(id);
     }
     if (settled !== undefined && settled.reply === undefined) for (const { xml } of entriesOf(settled.request)) this.#failed.add(parse(xml).attrs.id ?? '');
@@ -67,7 +64,7 @@ class ArchivesWatch implements Watch {
     for (const { id = '', type, to, fate } of fates) {
       const owner = bareOf(to);
       if ((fate !== 'delivered' && fate !== 'stored') || !this.#isKept(type, id) || !this.#knowledge.isHome(to)) continue;
-      if (!this.#owned.has(`${owner} ${id}`) && !this.#hasComeSince(to, id)) return `message ${id} is ${fate}, and is not in the archive of ${owner}`;
+      if (!this.#owned.has(`${owner} ${id}`)) return `message ${id} is ${fate}, and is not in the archive of ${owner}`;
     }
     return undefined;
   }
@@ -93,10 +90,6 @@ class ArchivesWatch implements Watch {
 
   #isKept(type: string | undefined, id: string): boolean {
     return isLasting(type, id) && !this.#failed.has(id) && !this.#passing.has(id);
-  }
-
-  #hasComeSince(jid: string, id: string): boolean {
-    return [...this.#knowledge.streamsOf(bareOf(jid))].some((known) => known.jid === jid && known.boundAt > (this.#cameAt.get(id) ?? 0));
   }
 
   /** A client hears of a message, in one way or another. */

@@ -3,7 +3,6 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { entriesOf } from '../archived.ts';
 import { bareOf } from '../knowledge.ts';
 import type { Knowledge, Seen, Sent } from '../knowledge.ts';
 import type { Observer, WatchAll } from '../observer.ts';
@@ -11,7 +10,7 @@ import type { Observer, WatchAll } from '../observer.ts';
 export const order: Observer = {
   name: 'what one sends to another arrives in order',
   statement: 'Messages of one stream come out of another in the order in which they were sent, also when some of them were stored, also over a link between servers that is lost and set up again.',
-  exempt: 'a message that the store failed to keep, or to read when its turn came; one that comes to a resource that had opted out, which says by itself that it is to come later, and one that was on its way to the archive when that resource changed its mind; what is sent to another server once more when a line has broken; what a client had that has not come back, or that it has acknowledged since',
+  exempt: 'a message that the store failed to keep, or to read when its turn came; one that comes to a resource that had opted out, which says by itself that it is to come later; what is sent to another server once more when a line has broken; what a client had that has not come back, or that it has acknowledged since',
   spec: ['RFC 6120 §10.1'],
   watchAll: (knowledge) => new OrderWatch(knowledge),
 };
@@ -28,8 +27,6 @@ interface Sending {
 interface Last {
   readonly number: number;
   readonly id: string;
-  /** It came from the store. */
-  readonly isStored: boolean;
 }
 
 const isSaidInRoom = ({ attrs: { id = '' } }: Element): boolean => id.startsWith('g');
@@ -59,7 +56,6 @@ class OrderWatch implements WatchAll {
     }
     if (settled?.request.op === 'offline.read' && settled.reply === undefined) this.#failedAt.set(settled.request.account, seen.number);
     if (settled?.request.op === 'offline.append' && settled.reply !== 'stored') this.#unkept.add(parse(settled.request.xml).attrs.id ?? '');
-    if (settled !== undefined && settled.reply === undefined) for (const { xml } of entriesOf(settled.request)) this.#unkept.add(parse(xml).attrs.id ?? '');
     for (const { type, operation } of seen.effects.filter((effect) => effect.type === 'store')) {
       if (type === 'store' && operation.op === 'offline.append' && operation.aside !== undefined) this.#asideAt.set(parse(operation.xml).attrs.id ?? '', this.#numbers);
     }
@@ -80,12 +76,12 @@ class OrderWatch implements WatchAll {
     this.premises += 1;
     if (this.#knowledge.get(site)?.repeated.has(id) === true) return undefined;
     if (last === undefined || last.number < sending.number) {
-      this.#last.set(pair, { number: sending.number, id, isStored });
+      this.#last.set(pair, { number: sending.number, id });
       return undefined;
     }
     const account = bareOf(to.jid ?? '');
     const isLate = to.hadOptedOut || (this.#asideAt.get(id) ?? 0) >= last.number || (this.#failedAt.get(account) ?? 0) > sending.step || (this.#knowledge.get(site)?.continuity.leftAt.get(account) ?? 0) > sending.step;
-    const isExempt = this.#unkept.has(id) || (isStored && isLate) || (last.isStored && to.hadOptedOut);
+    const isExempt = this.#unkept.has(id) || (isStored && isLate);
     return isExempt ? undefined : `${to.jid ?? to.stream} has message ${id} of ${from ?? sending.stream} after message ${last.id}, which was sent later`;
   }
 }

@@ -4,6 +4,7 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import type { OfflineMessage } from '../store.ts';
 import { stampOf } from '../stanzas/time.ts';
@@ -22,7 +23,13 @@ export function idsOf({ accounts, config: { secret, isRedacted } }: Kernel, owne
 
 const markOf = (by: BareJid, id: string): Element => new Element('stanza-id', { xmlns: NS.stanzaIds, by, id });
 
-const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean => name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && attrs.by === by;
+const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean => name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
+
+/** Clients compare addresses, not their letters (RFC 7622 §3). */
+function isSpellingOf(text: string, account: BareJid): boolean {
+  const jid = parseJid(text);
+  return jid?.bare === account && jid.resource === undefined;
+}
 
 /** Takes out what others say in the name of an account (XEP-0359 §5). */
 export function dropClaims(message: Element, by: BareJid): void {
@@ -34,14 +41,19 @@ export function dropClaims(message: Element, by: BareJid): void {
  *  @returns that with the identifier */
 export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid, number: number): string {
   const id = markOf(by, idsOf(kernel, by).idOf(number));
-  message.children.unshift(id);
+  // Copies for other accounts may share the list.
+  message.children = [id, ...message.children];
   return withFirst(xml, id);
 }
 
 /** The same for a message that is only written. */
 export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string => withFirst(xml, markOf(by, idsOf(kernel, by).idOf(number)));
 
-function withFirst(xml: string, child: Element): string {
+/** A message with nothing in it is written without an end tag, and so without a place for a child. */
+const withEndTag = (xml: string): string => (xml.endsWith('/>') ? `${xml.slice(0, -2)}></message>` : xml);
+
+function withFirst(written: string, child: Element): string {
+  const xml = withEndTag(written);
   // No attribute has this character unescaped (xml/writer.ts).
   const at = xml.indexOf('>') + 1;
   return xml.slice(0, at) + serialize(child) + xml.slice(at);
@@ -60,6 +72,7 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
 export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived }: OfflineMessage): string {
   if (archived === undefined) return xml;
   const delay = serialize(new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'));
-  const end = xml.lastIndexOf('</');
-  return marked(kernel, xml.slice(0, end) + delay + xml.slice(end), owner, archived);
+  const text = marked(kernel, xml, owner, archived);
+  const end = text.lastIndexOf('</');
+  return text.slice(0, end) + delay + text.slice(end);
 }

@@ -12,7 +12,7 @@ import { serialize } from '../xml/writer.ts';
 import type { ArchiveIds } from './ids.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import type { ArchivePage, ArchiveQuery } from './operations.ts';
+import type { ArchivedMessage, ArchivePage, ArchiveQuery } from './operations.ts';
 
 /** Messages of a page when the client names no number, and at the most. */
 const USUAL = 50;
@@ -120,17 +120,37 @@ function pageOf(set: Element, ids: ArchiveIds): (Pick<ArchiveQuery, 'limit' | 'i
   return { ...page, ...numbers };
 }
 
-/** Writes the messages of a page, each as it is sent to whoever has asked (§4.2, XEP-0297). */
-export function resultsOf({ messages }: ArchivePage, { isFlipped, queryId }: Question, { from, to, ids }: { readonly from: string; readonly to: string; readonly ids: ArchiveIds }): readonly string[] {
-  const written = messages.map(({ id, at, xml }) => {
-    const message = new Element('message', { from, to });
-    message.c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
-      .c('forwarded', { xmlns: NS.forward }).c('delay', { xmlns: NS.delay, stamp: stampOf(at) });
-    const text = serialize(message);
-    const end = text.lastIndexOf('</forwarded>');
-    return `${text.slice(0, end)}<message xmlns="${NS.client}"${xml.slice('<message'.length)}${text.slice(end)}`;
-  });
-  return isFlipped ? written.reverse() : written;
+/** From which archive results come, and for whom. */
+interface Addresses {
+  readonly from: string;
+  readonly to: string;
+  readonly ids: ArchiveIds;
+}
+
+/** Writes as much of a page as fits into its length, and one message at least. The store has counted the messages only, and what is written around them may be
+ *  longer than they are: a client whose queue overflows would ask for the same page for ever.
+ *  @returns `page`: what is left of it */
+export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isFlipped, queryId }: Question, addresses: Addresses): { readonly page: ArchivePage; readonly results: readonly string[] } {
+  const results: string[] = [];
+  let length = 0;
+  for (const message of isLast ? read.messages.toReversed() : read.messages) {
+    const result = resultOf(message, queryId, addresses);
+    length += result.length;
+    if (length > maxLength && results.length > 0) break;
+    results.push(result);
+  }
+  const messages = isLast ? read.messages.slice(-results.length) : read.messages.slice(0, results.length);
+  return { page: { messages, more: read.more || messages.length < read.messages.length }, results: isLast === isFlipped ? results : results.reverse() };
+}
+
+/** A message as it is sent to whoever has asked (§4.2, XEP-0297). */
+function resultOf({ id, at, xml }: ArchivedMessage, queryId: string | undefined, { from, to, ids }: Addresses): string {
+  const message = new Element('message', { from, to });
+  message.c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
+    .c('forwarded', { xmlns: NS.forward }).c('delay', { xmlns: NS.delay, stamp: stampOf(at) });
+  const text = serialize(message);
+  const end = text.lastIndexOf('</forwarded>');
+  return `${text.slice(0, end)}<message xmlns="${NS.client}"${xml.slice('<message'.length)}${text.slice(end)}`;
 }
 
 /** Writes what closes a page (§4.2, §4.3).

@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import { Fetched } from '../archive/fetched.ts';
 import { idsOf } from '../archive/marked.ts';
 import type { ArchivePage } from '../archive/operations.ts';
-import { finOf, metadataOf, questionForm, questionOf, resultsOf } from '../archive/query.ts';
+import { finOf, metadataOf, questionForm, questionOf, writePage } from '../archive/query.ts';
 import type { Question } from '../archive/query.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
@@ -38,10 +38,11 @@ function* query(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
   const ids = idsOf(host, owner);
   const question = questionOf(payload, owner, ids, pageLengthOf(host.config));
   if (question instanceof StanzaError) return question;
-  const page = yield* ask({ op: 'archive.read', ...question.query });
+  const read = yield* ask({ op: 'archive.read', ...question.query });
   const whole = yield* ask({ op: 'archive.read', ...question.whole });
-  if (page === null) return new StanzaError('item-not-found', 'The archive has no message of this id.'); // §4.1.3
-  for (const xml of resultsOf(page, question, { from: owner, to: resource.jid, ids })) write(host, resource, xml);
+  if (read === null) return new StanzaError('item-not-found', 'The archive has no message of this id.'); // §4.1.3
+  const { page, results } = writePage(read, question, { from: owner, to: resource.jid, ids });
+  for (const xml of results) write(host, resource, xml);
   noteRead(resource, question, page);
   return finOf(page, whole?.count, ids);
 }

@@ -6,6 +6,8 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../archive/operations.ts';
+import { Whispers } from '../archive/whispers.ts';
+import type { Whisper } from '../archive/whispers.ts';
 import { isLocal } from '../destination.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Account } from '../resources.ts';
@@ -14,12 +16,11 @@ import { readdressed } from '../stanzas/stanza.ts';
 import { StoreFailure, ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
-import { copySent } from './carbons.ts';
+import { copySent, isPrivate } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
-import { deliverArchived, deliverMessage, forwardMessage, hasBeenStored, isForArchive, reachOf, refuse, refuseUnknown } from './deliver.ts';
-import { isAwaited, resume, sendersOf } from './held.ts';
-import { tidy } from './tidy.ts';
+import { bounce, deliverArchived, deliverMessage, forwardMessage, hasBeenStored, isForArchive, reachOf, refuse, refuseUnknown, wait } from './deliver.ts';
+import { behindOf, isAwaited, resume, sendersOf } from './held.ts';
 
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
@@ -27,6 +28,7 @@ import { tidy } from './tidy.ts';
 export function accept(kernel: Kernel, message: Element, to: Jid, author?: Author): Task | undefined {
   const isHere = isLocal(kernel, to);
   if (isHere) dropClaims(message, to.bare);
+  if (author !== undefined) dropClaims(message, author.account);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
     return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
@@ -35,6 +37,7 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
   const isToItself = author?.account === to.bare;
   const own = author !== undefined && !isToItself && kernel.accounts.get(author.account)?.exists !== false ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml } : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
+  if (author === undefined && theirs !== undefined && isPrivate(message)) return acceptPrivate(kernel, message, to, theirs);
   const onward: Onward = isHere ? (theirs === undefined ? refuseOrAccept : deliverArchived) : forwardMessage;
   if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml, onward });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
@@ -42,8 +45,9 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
 }
 
 /** Where a message goes once it is archived.
- *  @param xml the same, written */
-type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string) => Task | undefined;
+ *  @param xml the same, written
+ *  @param turn its number among the messages for the account */
+type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string, turn?: number) => Task | undefined;
 
 /** A message that reached nobody when it came: its recipient may have connected while the sender's archive took it, and is to have it archived, too. */
 function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
@@ -60,16 +64,32 @@ export function acceptCopies(kernel: Kernel, message: Element, sessions: readonl
   if (first === undefined) return undefined;
   const copyFor = (to: Jid, of: Element): Element => readdressed(of, { to: addressOf(to) });
   const addressed = copyFor(first, message);
+  dropClaims(addressed, first.bare);
   const xml = serialize(addressed);
   const theirs = isForArchive(kernel, message) ? entryFor(kernel, addressed, first, xml) : undefined;
-  const deliverAll = function* (_: Kernel, of: Element): Task {
+  const deliverAll = function* (_: Kernel, of: Element, _to: Jid, _xml: string, turn?: number): Task {
     for (const to of sessions) {
       const copy = copyFor(to, of);
-      const task = deliverArchived(kernel, copy, to, serialize(copy));
+      const task = deliverArchived(kernel, copy, to, serialize(copy), turn);
       if (task !== undefined) yield* task;
     }
   };
-  return theirs === undefined ? deliverAll(kernel, message) : archive(kernel, addressed, first, { author: undefined, own: undefined, theirs, xml, onward: deliverAll });
+  return theirs === undefined ? deliverAll(kernel, addressed, first, xml) : archive(kernel, addressed, first, { author: undefined, own: undefined, theirs, xml, onward: deliverAll });
+}
+
+/** The same where the room sends one stanza for each client: the first is archived, and the others follow it with its identifier. */
+function acceptPrivate(kernel: Kernel, message: Element, to: Jid, theirs: ArchiveEntry): Task | undefined {
+  const account = kernel.accounts.get(to.bare);
+  const sides = { author: undefined, own: undefined, theirs, xml: theirs.xml, onward: deliverArchived };
+  if (to.resource === undefined || theirs.offline !== undefined || account?.resources.has(to.resource) !== true) return archive(kernel, message, to, sides);
+  const whisper = (account.whispers ??= new Whispers()).note(message, to.resource, kernel.at);
+  if (whisper.resources.size === 1) return archive(kernel, message, to, { ...sides, whisper });
+  const identified = (copy: Element): Element => {
+    if (whisper.number !== undefined) mark(kernel, copy, theirs.xml, to.bare, whisper.number);
+    return copy;
+  };
+  const behind = behindOf(account, message);
+  return behind === undefined ? deliverMessage(kernel, identified(message), to) : wait(kernel, account, message, to, behind, identified);
 }
 
 /** What the archive of the recipient is to have; undefined when the message does not reach it (XEP-0313 §6.1). Where nobody is there it waits as well. */
@@ -95,16 +115,19 @@ interface Sides {
   /** For that of the recipient. */
   readonly theirs: ArchiveEntry | undefined;
   readonly onward: Onward;
+  /** Is told the number of the recipient's entry. */
+  readonly whisper?: Whisper;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, onward }: Sides): Task {
+function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, onward, whisper }: Sides): Task {
   const recipient = theirs === undefined ? undefined : kernel.accounts.get(to.bare);
   const arrive = recipient === undefined ? () => {} : expect(kernel, recipient, message, theirs?.offline === undefined);
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
+  const turn = recipient?.accepted;
+  const kept = theirs?.offline === undefined ? undefined : (kernel.kept += 1);
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     outcomes = yield* ask({ op: 'archive.append', entries: [own, theirs].filter((entry) => entry !== undefined) });
-    tidy(kernel);
   } catch (failure) {
     // On a full disk people go on talking; what can't wait for somebody either is answered with an error then.
     if (!(failure instanceof StoreFailure)) throw failure;
@@ -112,8 +135,12 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   const [first, second] = outcomes;
   const ownId = own === undefined ? (author?.account === to.bare ? first : undefined) : first;
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
+  const outcome = theirs && (own === undefined ? first : second);
+  if (whisper !== undefined && typeof outcome === 'object') whisper.number = outcome.id;
   try {
-    yield* hasArrived(kernel, message, to, xml, { outcome: theirs && (own === undefined ? first : second), onward });
+    // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
+    if (outcome === undefined && kept !== undefined && kept !== kernel.kept) bounce(kernel, message, to, 'internal-server-error');
+    else yield* hasArrived(kernel, message, to, xml, { outcome, onward, turn });
   } finally {
     arrive();
   }
@@ -123,12 +150,12 @@ const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveO
 
 /** Sends on what is archived, or could not be.
  *  @param arrival `outcome`: of the recipient's entry */
-function* hasArrived(kernel: Kernel, message: Element, to: Jid, xml: string, { outcome, onward }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Sides['onward'] }): Task {
+function* hasArrived(kernel: Kernel, message: Element, to: Jid, xml: string, { outcome, onward, turn }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Onward; readonly turn: number | undefined }): Task {
   if (outcome === 'no-owner') return refuseUnknown(kernel, message, to);
   if (outcome === 'guarded') return yield* acceptAtHand(kernel, message, to);
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
   if (outcome?.waits !== undefined) return hasBeenStored(kernel, message, to);
-  const task = onward(kernel, message, to, text);
+  const task = onward(kernel, message, to, text, turn);
   if (task !== undefined) yield* task;
 }
 

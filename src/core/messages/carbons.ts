@@ -70,7 +70,7 @@ function isCopied(message: Element): boolean {
 }
 
 /** An occupant of a room speaks to one other: the room sends that to each of its clients that has entered. */
-function isPrivate(message: Element): boolean {
+export function isPrivate(message: Element): boolean {
   const x = childIn(message, 'x', NS.mucUser);
   return x !== undefined && !isInvitation(x) && message.attrs.from?.includes('/') === true;
 }
@@ -82,7 +82,8 @@ function isOwnError(account: Resource['account'], message: Element): boolean {
   return sender !== undefined && account.sent?.has(keyOf(sender, id)) === true;
 }
 
-const keyOf = ({ full, bare }: Jid, id: string): string => `${full ?? bare} ${id}`;
+/** By the bare JID: the error comes from the client that got the message, whichever it was sent to. */
+const keyOf = ({ bare }: Jid, id: string): string => `${bare} ${id}`;
 
 /** Writes a copy for one client after the other (§7, §8). */
 function wrapped(kind: 'sent' | 'received', account: BareJid, type: string, xml: string): (to: string) => string {

@@ -13,12 +13,12 @@ import { isArchived, isPassing, passesBy } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { detached } from '../xml/detached.ts';
 import { isAnyComing } from './coming.ts';
-import { behindOf, hold, isAwaited, put, sendersOf } from './held.ts';
+import { behindOf, hold, inTurn, isAwaited, put, sendersOf } from './held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Fate } from '../observer.ts';
 import type { Receipt } from '../outbox.ts';
-import { copyFor, flush, keep, stamp } from './offline.ts';
+import { copyFor, flush, keep, noteCopied, stamp } from './offline.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
@@ -40,10 +40,12 @@ export function deliverMessage(kernel: Kernel, message: Element, to: Jid, write?
 }
 
 /** Delivers what the archive has: it waits for nothing that is on its way there.
- *  @param xml the same, written */
-export function deliverArchived(kernel: Kernel, message: Element, to: Jid, xml: string): Task | undefined {
+ *  @param xml the same, written
+ *  @param turn its number among the messages for the account, where others may be waiting for it */
+export function deliverArchived(kernel: Kernel, message: Element, to: Jid, xml: string, turn = Infinity): Task | undefined {
   const account = kernel.accounts.get(to.bare);
-  return account !== undefined && isAwaited(account, message) ? wait(kernel, account, message, to) : decide(kernel, message, to, xml);
+  if (account === undefined || !isAwaited(account, message)) return decide(kernel, message, to, xml);
+  return inTurn(kernel, account, message, turn, () => (isAwaited(account, message) ? wait(kernel, account, message, to) : decide(kernel, message, to, xml)));
 }
 
 function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task | undefined {
@@ -234,11 +236,12 @@ export function decideAgain(kernel: Kernel, { xml, to, at }: UnderWay): void {
   run(kernel, deliverMessage(kernel, message, to));
 }
 
-/** Holds a message back; later ones of its sender to the account wait behind it (RFC 6120 §10.1). */
-function wait(kernel: Kernel, account: Account, message: Element, to: Jid, behind?: number): undefined {
+/** Holds a message back; later ones of its sender to the account wait behind it (RFC 6120 §10.1).
+ *  @param complete adds what is known only when its turn comes */
+export function wait(kernel: Kernel, account: Account, message: Element, to: Jid, behind?: number, complete = (held: Element): Element => held): undefined {
   const xml = detached(serialize(message));
   const copy = parse(xml);
-  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, decide: () => run(kernel, decide(kernel, copy, to)) });
+  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, decide: () => run(kernel, decide(kernel, complete(copy), to)) });
 }
 
 /** Carries out a delivery for which no stream waits. */
@@ -275,7 +278,10 @@ export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefi
   const account = kernel.accounts.get(to.bare);
   if (account !== undefined && account.resources.size > 0) {
     const others = [...account.resources.values()].filter(({ hasOptedOut }) => !hasOptedOut);
-    for (const { route, xml } of copiesOf(kernel, account, message, others, serialize(message))) put(kernel, route, xml);
+    for (const { route, xml } of copiesOf(kernel, account, message, others, serialize(message))) {
+      put(kernel, route, xml);
+      noteCopied(kernel, route, message);
+    }
   }
   kernel.extensions.hasReached(to.bare, message);
   settle(kernel, message, to, { fate: 'stored' });

@@ -57,6 +57,22 @@ export function holdFirst(kernel: Kernel, account: Account, messages: readonly H
   for (const held of [...messages, ...entries]) append(kernel, backlog, held);
 }
 
+/** Deals with a message that comes back from the archive in its place in the line: before what has been waiting for it.
+ *  @param turn its number among the messages for the account */
+export function inTurn<R>(kernel: Kernel, account: Account, message: Element, turn: number, deal: () => R): R {
+  const { backlog } = account;
+  const { from = '' } = message.attrs;
+  const place = backlog?.entries.findIndex((held) => 'senders' in held && (held.behind ?? 0) >= turn && held.senders.includes(from)) ?? -1;
+  if (backlog === undefined || place < 0) return deal();
+  const entries = takeAll(kernel, backlog);
+  for (const held of entries.slice(0, place)) append(kernel, backlog, held);
+  try {
+    return deal();
+  } finally {
+    for (const held of entries.slice(place)) append(kernel, (account.backlog ??= emptyBacklog()), held);
+  }
+}
+
 const emptyBacklog = (): Backlog => ({ entries: [], length: 0, senders: new Set(), isResuming: false, isStale: false });
 
 function append(kernel: Kernel, backlog: Backlog, held: HeldMessage | HeldStanza): void {

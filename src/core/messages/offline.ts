@@ -41,6 +41,7 @@ export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<
   const xml = archived === undefined ? stamped(kernel, message) : '';
   const present = kernel.accounts.get(account);
   if (present !== undefined) present.kept += 1;
+  kernel.kept += 1;
   try {
     // Whoever decides about a message for an account that is at hand has asked its lists.
     const screened = present?.exists !== undefined;
@@ -102,6 +103,13 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
     // Somebody may have shown himself before it was received, and waits for nothing more.
     for (const other of account.resources.values()) if (other.isAvailable && !had.includes(other) && !other.hasOptedOut) flush(kernel, other);
   };
+}
+
+/** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only where the archive has it: the store
+ *  forgets it then, and a copy that is lost is not sent again. */
+export function noteCopied(kernel: Kernel, resource: Resource, message: Element): void {
+  const archived = numberIn(kernel, message, resource.account.jid);
+  if (archived !== undefined && resource.flush === undefined) (resource.copied ??= new Recent(kernel.config.offlineLimit)).set(nameOf({ xml: '', archived }), true);
 }
 
 /** A stored message as a resource remembers it. */
@@ -182,6 +190,7 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
 /** Whether a resource has not had a message yet, also when it was here before, and may have it. */
 function isOwed(kernel: Kernel, resource: Resource, { sequence, xml, aside, archived }: OfflineMessage): boolean {
   if (sequence <= resource.seen || resource.had?.has(nameOf({ xml, archived })) === true || resource.fetched?.has(archived) === true) return false;
+  if (resource.copied?.has(nameOf({ xml, archived })) === true) return false;
   if (aside !== undefined && (aside.at < oldest(kernel) || aside.had.includes(resource.resourcepart))) return false;
   // What is stored is asked about once more: its sender may have been blocked since (XEP-0191 §3.3).
   return resource.account.privacy === undefined || admits(kernel, resource, parse(xml));

@@ -1,4 +1,5 @@
 /** Removes from the archives what is older than it may be, a little at a time, so that nobody waits for it. Spec: XEP-0313 §3.2. @module */
+import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel.ts';
 
 /** Milliseconds between two times that it is looked for. */
@@ -7,12 +8,15 @@ const PAUSE = 600_000;
 const BITE = 250;
 const MONTH = 2_592_000_000;
 
-/** Looks for what is too old, unless that was done a while ago. */
+/** For how many milliseconds messages are kept. */
+export const retentionOf = ({ archive }: CoreConfig): number => archive?.time ?? MONTH;
+
+/** Looks for what is too old, unless that was done a while ago. Whatever anybody sends is an occasion: messages grow old also where no new ones are archived. */
 export function tidy(kernel: Kernel): void {
   const { at, config: { archive } } = kernel;
   if (archive === undefined || at < kernel.tidyAt) return;
   kernel.tidyAt = at + PAUSE;
-  const before = at - (archive.time ?? MONTH);
+  const before = at - retentionOf(kernel.config);
   const bite = (): void => kernel.ask({ op: 'archive.expire', before, limit: BITE }, (removed) => void (removed >= BITE && bite()), () => {});
   bite();
 }

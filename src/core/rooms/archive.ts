@@ -3,12 +3,12 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry } from '../archive/operations.ts';
-import { finOf, metadataOf, questionForm, questionOf, resultsOf } from '../archive/query.ts';
+import { finOf, metadataOf, questionForm, questionOf, writePage } from '../archive/query.ts';
 import { hasWords, isLasting } from '../messages/content.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { stampOf } from '../stanzas/time.ts';
-import { ask } from '../task.ts';
+import { StoreFailure, ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
@@ -18,7 +18,7 @@ import { affiliationOf, everybody, occupantAt, occupantJid, roleOf } from './roo
 import type { Received, Room, Sent } from './room.ts';
 
 /** Whether what is said in a room is archived. */
-export const isArchiving = ({ surroundings: { hasArchive = false }, configuration: { isPersistent, isArchived } }: Room): boolean => hasArchive && isPersistent && isArchived;
+export const isArchiving = ({ surroundings: { hasArchive = false }, configuration: { isPersistent, isArchived } }: Pick<Room, 'surroundings' | 'configuration'>): boolean => hasArchive && isPersistent && isArchived;
 
 /** Whether a message belongs there: what people write and what belongs to it, and subjects. */
 export const isForArchive = (message: Element): boolean => isLasting(message) || ownChildren(message, 'subject').length > 0;
@@ -76,12 +76,12 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
   if (refusal !== undefined) return refuse(received, refusal);
   const question = questionOf(payload, bare, ids, room.surroundings.pageLength);
   if (question instanceof StanzaError) return refuse(received, question);
-  const page = yield* ask({ op: 'archive.read', ...question.query });
+  const read = yield* ask({ op: 'archive.read', ...question.query });
   const whole = yield* ask({ op: 'archive.read', ...question.whole });
-  if (page === null) return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
+  if (read === null) return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
   const seesAddresses = maySeeAddresses(room, received);
-  const shown = { ...page, messages: page.messages.map((message) => ({ ...message, xml: shownOf(message, seesAddresses) })) };
-  const results = resultsOf(shown, question, { from: bare, to: received.from.full ?? received.from.bare, ids });
+  const shown = { ...read, messages: read.messages.map((message) => ({ ...message, xml: shownOf(message, seesAddresses) })) };
+  const { page, results } = writePage(shown, question, { from: bare, to: received.from.full ?? received.from.bare, ids });
   return [...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })), ...answer(received, finOf(page, whole?.count, ids))];
 }
 
@@ -156,9 +156,14 @@ export function retractionIn(room: Room, { stanza, archive: sender }: Sent, at: 
 export function* recall(room: Room): Task {
   if (!isArchiving(room)) return;
   const { history: limit, historyCharacters } = room.surroundings.limits;
-  const page = yield* ask({ op: 'archive.read', owner: room.jid.bare, isLast: true, limit, maxLength: historyCharacters });
-  for (const { id, at, xml } of page?.messages ?? []) {
-    const message = parse(xml);
-    if (hasWords(message)) room.history.remember(message, { by: room.jid.bare, at, id: room.archiveIds.idOf(id) });
+  try {
+    const page = yield* ask({ op: 'archive.read', owner: room.jid.bare, isLast: true, limit, maxLength: historyCharacters });
+    for (const { id, at, xml } of page?.messages ?? []) {
+      const message = parse(xml);
+      if (hasWords(message)) room.history.remember(message, { by: room.jid.bare, at, id: room.archiveIds.idOf(id) });
+    }
+  } catch (failure) {
+    // A room without its past is better than none.
+    if (!(failure instanceof StoreFailure)) throw failure;
   }
 }

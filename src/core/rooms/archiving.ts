@@ -2,7 +2,6 @@
  *  Not here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
-import { tidy } from '../messages/tidy.ts';
 import { entryOf, retractionIn } from './archive.ts';
 import { identify } from './messages.ts';
 import type { Room, Sent } from './room.ts';
@@ -18,8 +17,8 @@ interface Outlet {
 export class Archiving {
   readonly #kernel: Kernel;
   readonly #outlet: Outlet;
-  /** Messages of each room that are on their way to its archive. */
-  readonly #underWay = new Map<BareJid, number>();
+  /** For each room that waits for its archive: what goes out behind the last message that is on its way there. */
+  readonly #underWay = new Map<BareJid, Sent[]>();
 
   constructor(kernel: Kernel, outlet: Outlet) {
     this.#kernel = kernel;
@@ -33,25 +32,32 @@ export class Archiving {
 
   /** Sends what a room says. What is to be archived goes there first, and what follows it waits. */
   say(room: Room, sent: readonly Sent[], at: number): void {
-    const first = sent.findIndex(({ archive }) => archive !== undefined);
-    const message = sent[first];
-    if (message === undefined) return this.#outlet.send(sent);
-    this.#outlet.send(sent.slice(0, first));
+    const now: Sent[] = [];
+    for (const each of sent) {
+      if (each.archive === undefined) (this.#underWay.get(room.jid.bare) ?? now).push(each);
+      else this.#archive(room, each, at);
+    }
+    this.#outlet.send(now);
+  }
+
+  /** The store answers in the order in which it was asked, so messages keep theirs (RFC 6120 §10.1). */
+  #archive(room: Room, message: Sent, at: number): void {
     const { bare } = room.jid;
-    this.#underWay.set(bare, (this.#underWay.get(bare) ?? 0) + 1);
+    const behind: Sent[] = [];
+    this.#underWay.set(bare, behind);
     const archived = (id?: string): void => {
+      // An identifier of the room's own is made of this count, which later messages have raised as well.
+      if (id === undefined) room.identified += 1;
       identify(room, message.stanza, at, id);
       const retraction = retractionIn(room, message, at);
       this.#outlet.send([message]);
-      this.say(room, sent.slice(first + 1), at);
+      while (behind.length > 0) this.#outlet.send(behind.splice(0));
       if (retraction !== undefined) this.#kernel.run(retraction);
-      const left = (this.#underWay.get(bare) ?? 1) - 1;
-      if (left > 0) return void this.#underWay.set(bare, left);
+      if (this.#underWay.get(bare) !== behind) return;
       this.#underWay.delete(bare);
       this.#outlet.resume(bare);
     };
     const entry = entryOf(room, message, at);
     this.#kernel.ask({ op: 'archive.append', entries: [entry] }, ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined), archived);
-    tidy(this.#kernel);
   }
 }

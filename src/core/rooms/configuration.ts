@@ -51,10 +51,12 @@ export function defaultConfiguration(maxUsers: number, maxHistory: number): Conf
   };
 }
 
-/** The status codes that tell of a change (XEP-0045 §10.2.1); none where there is none. */
-export function statusesOfChange(before: Configuration, after: Configuration): readonly number[] {
+/** The status codes that tell of a change (XEP-0045 §10.2.1); none where there is none.
+ *  @param isArchiving whether such a room has an archive, which is a log as well */
+export function statusesOfChange(before: Configuration, after: Configuration, isArchiving: (of: Configuration) => boolean = () => false): readonly number[] {
+  const isKept = (of: Configuration): boolean => of.isLogged || isArchiving(of);
   const privacy = [
-    ...(before.isLogged === after.isLogged ? [] : [after.isLogged ? 170 : 171]),
+    ...(before.isLogged === after.isLogged && isKept(before) === isKept(after) ? [] : [isKept(after) ? 170 : 171]),
     ...(before.whois === after.whois ? [] : [after.whois === 'anyone' ? 172 : 173]),
   ];
   const { isLogged: _1, whois: _2, ...rest } = before;

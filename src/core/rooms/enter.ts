@@ -9,6 +9,7 @@ import { isAdministrator } from './affiliations.ts';
 import { refuse } from './answer.ts';
 import { isArchiving } from './archive.ts';
 import { historyLimitsOf } from './history.ts';
+import type { HistoryLimits } from './history.ts';
 import { changeNick } from './change-nick.ts';
 import { isTaken, nickOf } from './nick.ts';
 import type { Nick } from './nick.ts';
@@ -58,7 +59,7 @@ function enter(room: Room, nick: Nick, x: Element, received: Received): readonly
   const isCreated = room.isLocked && room.occupants.size === 0;
   const { occupant, session, isNew } = add(room, nick, received, contentOf(received.stanza));
   return advanceOccupant(room, occupant, isNew ? { type: 'occupant.entered', affiliation: affiliationOf(room, occupant.user), moderated: room.configuration.isModerated } : { type: 'session.entered' }, {
-    session, ...idOf(received), history: historyLimitsOf(ownChildren(x, 'history')[0], received.at), ownStatuses: [...welcomesOf(room, occupant, received), ...(isCreated ? [201] : [])],
+    session, ...idOf(received), history: pastFor(room, x, received), ownStatuses: [...welcomesOf(room, occupant, received), ...(isCreated ? [201] : [])],
   });
 }
 
@@ -75,7 +76,7 @@ function synchronize(room: Room, occupant: Occupant, x: Element, received: Recei
   const session = { jid: received.from, content: contentOf(received.stanza) };
   show(occupant, session);
   return advanceOccupant(room, occupant, { type: 'session.entered' }, {
-    session, ...idOf(received), history: historyLimitsOf(ownChildren(x, 'history')[0], received.at), ownStatuses: welcomesOf(room, occupant, received),
+    session, ...idOf(received), history: pastFor(room, x, received), ownStatuses: welcomesOf(room, occupant, received),
   });
 }
 
@@ -91,4 +92,11 @@ function changePresence(room: Room, occupant: Occupant, received: Received): rea
 function correct(room: Room, { nick }: Nick, received: Received): readonly Sent[] {
   const { from } = received;
   return [sendUnavailable(room, strangerOf(room, nick, from.bare), { jid: from, content: [] }, { statuses: [307, 333], ...idOf(received) })];
+}
+
+/** How much of the past a newcomer is told: what he asks for, but nothing that the archive has had to forget (XEP-0313 §3.2). */
+function pastFor(room: Room, x: Element, { at }: Received): HistoryLimits {
+  const wanted = historyLimitsOf(ownChildren(x, 'history')[0], at);
+  const { retentionMs = Infinity } = room.surroundings;
+  return isArchiving(room) ? { ...wanted, since: Math.max(wanted.since ?? -Infinity, at - retentionMs) } : wanted;
 }

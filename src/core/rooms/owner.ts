@@ -7,6 +7,7 @@ import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { answer, confirm, refuse } from './answer.ts';
+import { isArchiving } from './archive.ts';
 import { statusesOfChange } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { configured, fieldsOf } from './configuration-form.ts';
@@ -105,7 +106,7 @@ function adapt(room: Room): readonly Sent[] {
 
 /** What has changed, for those who are in the room (XEP-0045 §10.2.1). */
 function announcement(room: Room, before: Configuration): readonly Sent[] {
-  const statuses = statusesOfChange(before, room.configuration);
+  const statuses = statusesOfChange(before, room.configuration, (configuration) => isArchiving({ surroundings: room.surroundings, configuration }));
   if (statuses.length === 0) return [];
   const message = new Element('message', { from: room.jid.bare, type: 'groupchat' });
   const x = message.c('x', { xmlns: NS.mucUser });

@@ -84,6 +84,8 @@ export interface Surroundings {
   readonly isRedacted?: boolean | undefined;
   /** Whether there are archives of rooms. */
   readonly hasArchive?: boolean;
+  /** For how many milliseconds they keep a message. */
+  readonly retentionMs?: number;
   /** Characters of one page of an archive. */
   readonly pageLength: number;
   /** Advances a machine, in sight of whoever watches. */

@@ -17,6 +17,7 @@ import { childIn } from '../stanzas/stanza.ts';
 import type { RoomListing, RoomRecord } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
+import { retentionOf } from '../messages/tidy.ts';
 import { refuse } from './answer.ts';
 import { answerLater, recall } from './archive.ts';
 import { Archiving } from './archiving.ts';
@@ -68,7 +69,7 @@ class Rooms implements Service {
     this.#limits = limits;
     this.#archiving = new Archiving(kernel, { send: (sent) => this.#send(sent), resume: (room) => this.#resume(room) });
     const { archive, isRedacted } = kernel.config;
-    this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
+    this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
   }
 
   receive(stanza: Element, from: Jid, to: Jid): void {
@@ -91,7 +92,7 @@ class Rooms implements Service {
     }
     for (const { room: bare } of this.#listings(true)) {
       const kept = this.#rooms.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
-      if (kept !== null && isKnownTo(kept, account)) this.#restore(kept);
+      if (kept !== null && isKnownTo(kept, account)) yield* this.#restore(kept);
       const room = this.#rooms.get(bare);
       if (room === undefined) continue;
       const sent = forgetUser(room, account);
@@ -219,20 +220,20 @@ class Rooms implements Service {
 
   #load(bare: BareJid): void {
     this.#kernel.ask({ op: 'room.read', room: bare }, (kept) => {
-      const room = kept === null ? undefined : this.#restore(kept);
-      if (room === undefined) this.#stored?.delete(bare);
-      const resume = (): void => this.#resume(bare);
-      if (room === undefined) resume();
-      else this.#kernel.run(recall(room), resume, resume);
+      if (kept !== null) return this.#kernel.run(this.#restore(kept), () => this.#resume(bare), () => this.#giveUp(bare));
+      this.#stored?.delete(bare);
+      this.#resume(bare);
     }, () => this.#giveUp(bare));
   }
 
-  /** Brings a room to hand, unless it is there already.
-   *  @returns undefined when it can't be had */
-  #restore(kept: RoomRecord): Room | undefined {
-    const room = this.#rooms.get(kept.room) ?? restoreRoom(kept, this.#surroundings);
-    if (room !== undefined) this.#rooms.set(kept.room, room);
-    return room;
+  /** Brings a room to hand, unless it is there already; with its past, or whoever entered first would hear none. */
+  *#restore(kept: RoomRecord): Task {
+    if (this.#rooms.has(kept.room)) return;
+    const room = restoreRoom(kept, this.#surroundings);
+    if (room === undefined) return void this.#stored?.delete(kept.room);
+    yield* recall(room);
+    // Somebody else may have loaded it meanwhile, and even destroyed it.
+    if (!this.#rooms.has(kept.room) && this.#stored?.has(kept.room) === true) this.#rooms.set(kept.room, room);
   }
 
   /** What has waited goes first, in its order. */

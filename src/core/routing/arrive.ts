@@ -37,14 +37,23 @@ export function arrive(kernel: Kernel, stanza: Element, to: Jid): Task | undefin
 /** Sends one stanza to many. For those of this domain it is written once.
  *  @param stanza stamped with `from`; a `to` of its own does not count, and it may change or be forgotten afterwards */
 export function deliverCopies(kernel: Kernel, stanza: Element, recipients: readonly Jid[]): void {
-  const [first] = recipients;
-  if (first !== undefined && isLocal(kernel, first) && stanza.name === 'message' && isForArchive(kernel, stanza)) return run(kernel, acceptCopies(kernel, stanza, recipients));
+  if (stanza.name === 'message' && isForArchive(kernel, stanza)) return archiveCopies(kernel, stanza, recipients);
   const write = fanOut(stanza);
   for (const to of recipients) {
     if (!isLocal(kernel, to)) deliver(kernel, readdressed(stanza, { to: to.full ?? to.bare }), to);
     else if (stanza.name === 'presence') takePresence(kernel, to, stanza, write);
     else run(kernel, deliverMessage(kernel, stanza, to, write));
   }
+}
+
+/** Each account of this domain archives the message once, however many of its clients get it (XEP-0313 §6.1.1). */
+function archiveCopies(kernel: Kernel, message: Element, recipients: readonly Jid[]): void {
+  const accounts = new Map<string, readonly Jid[]>();
+  for (const to of recipients) {
+    if (isLocal(kernel, to)) accounts.set(to.bare, [...(accounts.get(to.bare) ?? []), to]);
+    else deliver(kernel, readdressed(message, { to: to.full ?? to.bare }), to);
+  }
+  for (const sessions of accounts.values()) run(kernel, acceptCopies(kernel, message, sessions));
 }
 
 /** Sends a message that is written already.

@@ -7,6 +7,7 @@ import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive
 import { memoryStore } from '../../../src/stores/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
+import { all, idIn } from './heard.ts';
 
 let world: InProcess;
 let juliet: Client;
@@ -20,18 +21,6 @@ beforeEach(async () => {
 afterEach(() => world.dispose());
 
 const say = (to: string, ...ids: string[]): void => ids.forEach((id) => romeo.send(`<message id="${id}" to="${to}" type="chat"><body>${id}</body></message>`));
-
-/** All that a client hears until nothing more comes. */
-async function all(client: Client): Promise<Element[]> {
-  const heard: Element[] = [];
-  for (;;) {
-    const next = await client.next().catch(() => undefined);
-    if (next === undefined || next === 'closed') return heard;
-    heard.push(next);
-  }
-}
-
-const idIn = (message: Element | undefined): string => message?.getChild('stanza-id', NS.stanzaIds)?.attrs.id ?? '';
 
 interface Page {
   readonly ids: string[];
@@ -122,6 +111,36 @@ test('an id that somebody has made up in her name is taken out (XEP-0359 §5)', 
   expect(heard?.getChildren('stanza-id').map(({ attrs: { by, id } }) => [by, id === 'forged'])).toEqual([['juliet@localhost', false], ['elsewhere.lit', false]]);
 });
 
+test.each(['Juliet@LocalHost', 'romeo@localhost'])('an id that is made up in the name of %s is in no copy and no archive (XEP-0359 §5)', async (by) => {
+  romeo.send(`<message to="juliet@localhost" type="chat"><body>1</body><stanza-id xmlns="${NS.stanzaIds}" by="${by}" id="forged"/></message>`);
+  for (const client of [romeo, juliet]) expect((await read(client)).bodies).toEqual(['1']);
+  expect(JSON.stringify(world.effects)).not.toContain('forged');
+});
+
+test.each([['received', NS.carbons], ['result', NS.archive]])('a forged <%s/> comes in the name of its sender, and what it forwards is no message of the archive (XEP-0280 §11, XEP-0313 §8.2)', async (name, xmlns) => {
+  romeo.send(`<message to="juliet@localhost"><${name} xmlns="${xmlns}"><forwarded xmlns="${NS.forward}"><message xmlns="${NS.client}" from="nurse@localhost"><body>1</body></message></forwarded></${name}></message>`);
+  expect((await all(juliet)).map(({ attrs: { from } }) => from)).toEqual([romeo.jid]);
+  expect((await read(juliet, { with: 'nurse@localhost' })).ids).toEqual([]);
+});
+
+test.each([['set', 'query'], ['get', 'metadata']])('the archive of somebody else answers no %s of <%s/> (XEP-0313 §8.1)', async (type, name) => {
+  say('nurse@localhost', '1');
+  await world.settle();
+  juliet.send(`<iq id="q" type="${type}" to="nurse@localhost"><${name} xmlns="${NS.archive}"/></iq>`);
+  expect((await all(juliet)).map(({ attrs }) => attrs.type)).toEqual(['error']);
+});
+
+test('a message with nothing in it has its id inside, live and stored (XEP-0359 §3)', async () => {
+  for (const to of ['juliet', 'nurse']) romeo.send(`<message to="${to}@localhost" type="chat"/>`);
+  await world.settle();
+  const nurse = await world.connect('nurse', 'hall');
+  nurse.send('<presence/>');
+  for (const client of [juliet, nurse]) {
+    const heard = (await all(client)).find(({ name }) => name === 'message');
+    expect((await read(client)).ids).toEqual([idIn(heard)]);
+  }
+});
+
 test('who is blocked is not archived, and who is refused is in the archive of who has tried (XEP-0313 §6.1)', async () => {
   juliet.send('<iq id="b" type="set"><block xmlns="urn:xmpp:blocking"><item jid="romeo@localhost"/></block></iq>');
   await world.settle();
@@ -204,12 +223,24 @@ test('no page is longer than what a client may leave unread (RFC 6120 §4.9.3.17
   world = new InProcess({ config: { archive: {}, resumption: { queue: 10_000 } } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
-  const long = 'x'.repeat(3_000);
+  const long = 'x'.repeat(2_800);
   for (const each of [1, 2, 3, 4, 5]) romeo.send(`<message to="juliet@localhost" type="chat"><body>${each}${long}</body></message>`);
   await world.settle();
   const first = await read(romeo);
   const second = await read(romeo, {}, `<after>${textIn(first.fin, 'last')}</after>`);
   expect([first, second].map(({ bodies }) => bodies.map((body) => body[0]).join(''))).toEqual(['123', '45']);
+});
+
+test.each([['first', '', '0'], ['last', '<before/>', '19']])('what is written around short messages counts for the length of the %s page (XEP-0313 §4.3.1)', async (_which, set, end) => {
+  await world.dispose();
+  world = new InProcess({ config: { archive: {}, pageLength: 4_000 } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  romeo = await world.connect('romeo', 'orchard');
+  say('juliet@localhost', ...Array.from({ length: 20 }, (_, n) => String(n)));
+  const { ids, bodies, fin } = await read(romeo, {}, set);
+  expect(world.effects.flatMap((effect) => (effect.type === 'send' && effect.xml.includes('<result') ? effect.xml : [])).join('').length).toBeLessThanOrEqual(4_000);
+  expect(bodies).toContain(end);
+  expect([textIn(fin, 'first'), textIn(fin, 'last'), fin?.attrs.complete]).toEqual([ids[0], ids.at(-1), undefined]);
 });
 
 test('an archive that fails keeps nobody from talking; then nothing is announced (DESIGN D7)', async () => {
@@ -246,6 +277,10 @@ describe('pages (XEP-0313 §4, XEP-0059 §2)', () => {
     ['with nobody', { with: 'paris@localhost' }, undefined, [], 'true'],
     ['from a time, which counts', { start: at(3_000) }, undefined, ['4', '5'], 'true'],
     ['up to a time, with an offset', { end: at(1_000).replace('.000Z', '+00:00') }, undefined, ['1', '2'], 'true'],
+    ['from a time without a fraction', { start: '2026-11-23T00:00:03Z' }, undefined, ['4', '5'], 'true'],
+    ['from a time with microseconds, east of Greenwich', { start: '2026-11-23T05:30:02.500000+05:30' }, undefined, ['4', '5'], 'true'],
+    ['up to a time with tenths, west of it', { end: '2026-11-22T16:00:01.5-08:00' }, undefined, ['1', '2'], 'true'],
+    ['from the first year to the last', { start: '0001-01-01T00:00:00Z', end: '9999-12-31T23:59:59Z' }, undefined, ['1', '2', '3', '4', '5'], 'true'],
     ['an empty field', { with: '' }, '<max>1</max>', ['1'], undefined],
     ['groupchat, of which there is none', { 'include-groupchat': 'true' }, '<max>1</max>', ['1'], undefined],
   ])('%s', async (_what, fields, set, bodies, complete) => {
@@ -283,6 +318,7 @@ describe('pages (XEP-0313 §4, XEP-0059 §2)', () => {
     ['a field of every object', { constructor: 'x' }, undefined, 'feature-not-implemented'],
     ['a number that is none', {}, '<max>many</max>', 'bad-request'],
     ['a time that is none', { start: 'yesterday' }, undefined, 'bad-request'],
+    ['a day without a time', { start: '2026-11-23' }, undefined, 'bad-request'],
     ['a peer that is none', { with: '@' }, undefined, 'jid-malformed'],
     ['a page by its index', {}, '<index>3</index>', 'feature-not-implemented'],
     ['another form', { FORM_TYPE: 'x' }, undefined, 'bad-request'],
@@ -293,6 +329,13 @@ describe('pages (XEP-0313 §4, XEP-0059 §2)', () => {
   test('an id of another archive is not there', async () => {
     const { ids } = await read(juliet);
     expect((await read(romeo, {}, `<after>${ids[0]}</after>`)).error).toBe('item-not-found');
+  });
+
+  test('old messages go also when archiving has been switched off (XEP-0313 §3.2)', async () => {
+    const later = new InProcess({ config: { archive: { accounts: false, rooms: false } }, store: world.store });
+    later.now = start + 30 * 86_400_000 + 2_500;
+    await later.connect('nurse', 'hall');
+    expect((await read(romeo)).bodies).toEqual(['4', '5']);
   });
 
   test('messages go when they are old, and only they (XEP-0313 §3.2)', async () => {

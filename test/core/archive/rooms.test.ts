@@ -2,25 +2,19 @@
  *  accounts (accounts.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { ArchivingRequest } from '../../../src/core/archive/operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
+import { all, idIn } from './heard.ts';
 
 const room = 'verona@rooms.localhost';
 const store = { current: memoryStore() };
 let world: InProcess;
 let juliet: Client;
 let romeo: Client;
-
-async function all(client: Client): Promise<Element[]> {
-  const heard: Element[] = [];
-  for (;;) {
-    const next = await client.next().catch(() => undefined);
-    if (next === undefined || next === 'closed') return heard;
-    heard.push(next);
-  }
-}
 
 const join = (client: Client, nick: string, inside = ''): void => client.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}">${inside}</x></presence>`);
 const say = (client: Client, body: string, more = ''): void => client.send(`<message to="${room}" type="groupchat" id="${body}"><body>${body}</body>${more}</message>`);
@@ -69,7 +63,6 @@ async function read(client: Client, query = `<query xmlns="${NS.archive}"/>`): P
   };
 }
 const bodies = (messages: readonly Element[]): string[] => messages.flatMap((message) => message.getChildText('body') ?? []);
-const idIn = (message: Element | undefined): string => message?.getChild('stanza-id', NS.stanzaIds)?.attrs.id ?? '';
 
 test('what is said is in the archive before anybody hears it, under the same id (XEP-0359 §3)', async () => {
   say(romeo, 'soft');
@@ -92,6 +85,76 @@ test('after a restart newcomers hear the past, under the same ids, once (XEP-004
   await world.settle();
   const past = (await all(juliet)).filter((stanza) => stanza.getChildText('body') !== null);
   expect(past.map((message) => [message.getChildText('body'), idIn(message), message.getChild('delay', NS.delay)?.attrs.from])).toEqual([['soft', idIn(before), room]]);
+});
+
+test('who enters while the past is read from the archive hears it, too (XEP-0045 §7.2.13)', async () => {
+  say(romeo, 'soft');
+  await world.settle();
+  const { current } = store;
+  const perform = ((request: ArchivingRequest) => {
+    if (request.op === 'archive.read') queueMicrotask(() => join(romeo, 'romeo'));
+    return current.perform(request);
+  }) as typeof current.perform;
+  store.current = { ...current, perform };
+  await start();
+  join(juliet, 'juliet');
+  expect([bodies(await all(juliet)), bodies(await all(romeo))]).toEqual([['soft'], ['soft']]);
+});
+
+test('a room that is loaded because a member is removed has its past (XEP-0045 §7.2.13)', async () => {
+  say(romeo, 'soft');
+  configure(juliet, { 'muc#roomconfig_roomadmins': 'paris@localhost' });
+  await world.settle();
+  await start();
+  world.feed({ type: 'account.removing', account: 'paris@localhost' as BareJid });
+  await world.settle();
+  join(juliet, 'juliet');
+  expect(bodies(await all(juliet))).toEqual(['soft']);
+});
+
+test('newcomers hear nothing that is too old for the archive (XEP-0313 §3.2)', async () => {
+  for (const body of ['old', 'new']) {
+    say(romeo, body);
+    await world.settle();
+    world.now += 16 * 86_400_000;
+  }
+  const paris = await world.connect('paris', 'street');
+  join(paris, 'paris');
+  expect(bodies(await all(paris))).toEqual(['new']);
+});
+
+test('what is not archived overtakes nothing that is (RFC 6120 §10.1)', async () => {
+  say(romeo, '1');
+  say(romeo, '2', `<no-store xmlns="${NS.hints}"/>`);
+  say(romeo, '3');
+  expect(bodies(await all(juliet))).toEqual(['1', '2', '3']);
+});
+
+test('messages that the archive fails to take go out in order, each with an id of its own (XEP-0359 §3)', async () => {
+  const { current } = store;
+  const perform = ((request: ArchivingRequest) => (request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : current.perform(request))) as typeof current.perform;
+  store.current = { ...current, perform };
+  await start();
+  join(juliet, 'juliet');
+  await all(juliet);
+  for (const body of ['1', '2']) say(juliet, body);
+  const heard = await all(juliet);
+  expect([bodies(heard), new Set(heard.map(idIn)).size]).toEqual([['1', '2'], 2]);
+});
+
+test('occupants are told when the archive is switched off, and on (XEP-0045 §10.2.1)', async () => {
+  for (const value of ['0', '1']) configure(juliet, { 'muc#roomconfig_enablearchiving': value });
+  expect((await all(romeo)).map((message) => message.getChild('x', NS.mucUser)?.getChildren('status').map(({ attrs: { code } }) => code))).toEqual([['171', '104'], ['170', '104']]);
+});
+
+test('each moderator hears a request for voice with the id of his own archive, and of no other (XEP-0313 §3.5)', async () => {
+  configure(juliet, { 'muc#roomconfig_moderatedroom': '1', 'muc#roomconfig_roomadmins': 'romeo@localhost' });
+  const paris = await world.connect('paris', 'street');
+  join(paris, 'paris');
+  for (const client of [juliet, romeo]) await all(client);
+  paris.send(`<message to="${room}"><x xmlns="${NS.dataForms}" type="submit"><field var="FORM_TYPE"><value>${NS.mucRequest}</value></field><field var="muc#role"><value>participant</value></field></x></message>`);
+  const heard = [...await all(juliet), ...await all(romeo)];
+  expect(heard.map((message) => message.getChildren('stanza-id').map(({ attrs: { by } }) => by))).toEqual([['juliet@localhost'], ['romeo@localhost']]);
 });
 
 test('who enters while the archive takes a message hears it once (XEP-0045 §7.2.13)', async () => {

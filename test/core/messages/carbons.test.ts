@@ -84,6 +84,24 @@ describe.each([['with an archive', true], ['without', false]])('%s', (_how, hasA
     expect([await heard(phone), await heard(laptop)]).toEqual([['m'], ['sent m', 'received m']]);
   });
 
+  test('an error from one client is copied when the message was sent to its bare JID (XEP-0280 §6.1)', async () => {
+    phone.send(`<message id="m" to="romeo@localhost" type="chat">${body}</message>`);
+    await world.settle();
+    romeo.send('<message id="m" to="juliet@localhost/phone" type="error"><error type="cancel"/></message>');
+    expect(await heard(laptop)).toEqual(['sent m', 'received m']);
+  });
+
+  test('a session whose connection is lost has its copies when it is resumed (XEP-0280 §6, XEP-0198 §5)', async () => {
+    laptop.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+    const [enabled] = await all(laptop);
+    laptop.drop();
+    romeo.send(`<message id="1" to="juliet@localhost" type="chat">${body}</message>`);
+    phone.send(`<message id="2" to="romeo@localhost" type="chat">${body}</message>`);
+    const back = await world.logIn('juliet');
+    back.send(`<resume xmlns="urn:xmpp:sm:3" h="0" previd="${enabled?.attrs.id ?? ''}"/>`);
+    expect(await heard(back)).toEqual(['received 1', 'sent 2']);
+  });
+
   test('a note to oneself comes to each client once', async () => {
     phone.send(`<message id="m" to="juliet@localhost" type="chat">${body}</message>`);
     await world.settle();
@@ -163,4 +181,16 @@ test('what an occupant says in private is copied to nobody who has not entered; 
   phone.send('<message id="n" to="verona@rooms.localhost/romeo" type="chat"><body>yes?</body></message>');
   await world.settle();
   expect(await heard(laptop)).toEqual(['sent n']);
+});
+
+test('a client that gives up its negative priority is not sent the archived messages of which it has had copies (XEP-0280 §6)', async () => {
+  await begin(true);
+  phone.close();
+  laptop.send('<presence><priority>-1</priority></presence>');
+  await world.settle();
+  romeo.send('<message id="1" to="juliet@localhost" type="chat"><body>1</body></message>');
+  romeo.send(`<message id="2" to="juliet@localhost" type="chat"><body>2</body><no-copy xmlns="${NS.hints}"/></message>`);
+  await world.settle();
+  laptop.send('<presence/>');
+  expect(await heard(laptop)).toEqual(['received 1', '2']);
 });
