@@ -1,0 +1,63 @@
+/** What rooms say on its way through their archives: nobody hears a message before it is there. Spec: XEP-0313 §6.1.2, XEP-0359 §3.
+ *  Not here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../kernel.ts';
+import { entryOf, retractionIn } from './archive.ts';
+import { identify } from './messages.ts';
+import type { Room, Sent } from './room.ts';
+
+/** What the service does for it. */
+interface Outlet {
+  readonly send: (sent: readonly Sent[]) => void;
+  /** Nothing of this room is on its way any more. */
+  readonly resume: (room: BareJid) => void;
+}
+
+/** The way out of all rooms of a service. */
+export class Archiving {
+  readonly #kernel: Kernel;
+  readonly #outlet: Outlet;
+  /** For each room that waits for its archive: what goes out behind the last message that is on its way there. */
+  readonly #underWay = new Map<BareJid, Sent[]>();
+
+  constructor(kernel: Kernel, outlet: Outlet) {
+    this.#kernel = kernel;
+    this.#outlet = outlet;
+  }
+
+  /** Whether a room waits for its archive. */
+  has(room: BareJid): boolean {
+    return this.#underWay.has(room);
+  }
+
+  /** Sends what a room says. What is to be archived goes there first, and what follows it waits. */
+  say(room: Room, sent: readonly Sent[], at: number): void {
+    const now: Sent[] = [];
+    for (const each of sent) {
+      if (each.archive === undefined) (this.#underWay.get(room.jid.bare) ?? now).push(each);
+      else this.#archive(room, each, at);
+    }
+    this.#outlet.send(now);
+  }
+
+  /** The store answers in the order in which it was asked, so messages keep theirs (RFC 6120 §10.1). */
+  #archive(room: Room, message: Sent, at: number): void {
+    const { bare } = room.jid;
+    const behind: Sent[] = [];
+    this.#underWay.set(bare, behind);
+    const archived = (id?: string): void => {
+      // An identifier of the room's own is made of this count, which later messages have raised as well.
+      if (id === undefined) room.identified += 1;
+      identify(room, message.stanza, at, id);
+      const retraction = retractionIn(room, message, at);
+      this.#outlet.send([message]);
+      while (behind.length > 0) this.#outlet.send(behind.splice(0));
+      if (retraction !== undefined) this.#kernel.run(retraction);
+      if (this.#underWay.get(bare) !== behind) return;
+      this.#underWay.delete(bare);
+      this.#outlet.resume(bare);
+    };
+    const entry = entryOf(room, message, at);
+    this.#kernel.ask({ op: 'archive.append', entries: [entry] }, ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined), archived);
+  }
+}
