@@ -147,6 +147,8 @@ export interface Backlog {
   length: number;
   /** Of the messages among them. */
   senders: Set<string>;
+  /** The `behind` of each message that is the first of its sender. */
+  awaited: Set<number>;
   isResuming: boolean;
   /** Something has changed since it was last gone through. */
   isStale: boolean;

@@ -20,7 +20,7 @@ import { copySent, isPrivate } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { bounce, deliverArchived, deliverMessage, forwardMessage, hasBeenStored, isForArchive, reachOf, refuse, refuseUnknown, wait } from './deliver.ts';
-import { behindOf, isAwaited, resume, sendersOf } from './held.ts';
+import { behindOf, isAwaited, noteArrival, sendersOf } from './held.ts';
 
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
@@ -180,9 +180,8 @@ function expect(kernel: Kernel, account: Account, message: Element, isUndecided:
   for (const list of lists) for (const sender of senders) list.set(sender, number);
   account.users += 1;
   return () => {
-    account.arrived += 1;
     for (const list of lists) for (const sender of senders) if (list.get(sender) === number) list.delete(sender);
-    resume(kernel, account);
+    noteArrival(kernel, account);
     release(kernel, account);
   };
 }

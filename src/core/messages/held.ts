@@ -61,24 +61,34 @@ export function holdFirst(kernel: Kernel, account: Account, messages: readonly H
  *  @param turn its number among the messages for the account */
 export function inTurn<R>(kernel: Kernel, account: Account, message: Element, turn: number, deal: () => R): R {
   const { backlog } = account;
-  const { from = '' } = message.attrs;
-  const place = backlog?.entries.findIndex((held) => 'senders' in held && (held.behind ?? 0) >= turn && held.senders.includes(from)) ?? -1;
-  if (backlog === undefined || place < 0) return deal();
-  const entries = takeAll(kernel, backlog);
-  for (const held of entries.slice(0, place)) append(kernel, backlog, held);
+  if (backlog === undefined) return deal();
+  const { entries } = backlog;
+  const isOfSender = (held: HeldMessage | HeldStanza): held is HeldMessage => 'senders' in held && held.senders.includes(message.attrs.from ?? '');
+  // From the end: the line of a slow reader is long, and little has come since this message.
+  const before = entries.findLastIndex((held) => isOfSender(held) && (held.behind ?? 0) < turn);
+  const distance = entries.slice(before + 1).findIndex(isOfSender);
+  if (distance < 0) return deal();
+  const later = entries.splice(before + 1 + distance);
+  for (const { length } of later) grow(kernel, backlog, -length);
+  // Its sender may be awaited no more.
+  if (before < 0) for (const held of takeAll(kernel, backlog)) append(kernel, backlog, held);
   try {
     return deal();
   } finally {
-    for (const held of entries.slice(place)) append(kernel, (account.backlog ??= emptyBacklog()), held);
+    for (const held of later) append(kernel, (account.backlog ??= emptyBacklog()), held);
   }
 }
 
-const emptyBacklog = (): Backlog => ({ entries: [], length: 0, senders: new Set(), isResuming: false, isStale: false });
+const emptyBacklog = (): Backlog => ({ entries: [], length: 0, senders: new Set(), awaited: new Set(), isResuming: false, isStale: false });
+
+const isBehindSender = (backlog: Backlog, { senders }: HeldMessage): boolean => senders.some((sender) => backlog.senders.has(sender));
 
 function append(kernel: Kernel, backlog: Backlog, held: HeldMessage | HeldStanza): void {
   backlog.entries.push(held);
   grow(kernel, backlog, held.length);
-  if ('senders' in held) for (const sender of held.senders) backlog.senders.add(sender);
+  if (!('senders' in held)) return;
+  if (held.behind !== undefined && !isBehindSender(backlog, held)) backlog.awaited.add(held.behind);
+  for (const sender of held.senders) backlog.senders.add(sender);
 }
 
 function takeAll(kernel: Kernel, backlog: Backlog): Backlog['entries'] {
@@ -86,6 +96,7 @@ function takeAll(kernel: Kernel, backlog: Backlog): Backlog['entries'] {
   backlog.entries = [];
   grow(kernel, backlog, -backlog.length);
   backlog.senders = new Set();
+  backlog.awaited = new Set();
   return entries;
 }
 
@@ -131,9 +142,15 @@ export function resume(kernel: Kernel, account: Account): void {
   speedUp(kernel);
 }
 
+/** One more message for the account has come back from the archive. The line is gone through only if something has waited for just that. */
+export function noteArrival(kernel: Kernel, account: Account): void {
+  account.arrived += 1;
+  if (account.backlog?.awaited.has(account.arrived) === true) resume(kernel, account);
+}
+
 function resumeOnce(kernel: Kernel, { arrived }: Account, backlog: Backlog): void {
   for (const held of takeAll(kernel, backlog)) {
-    const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || held.senders.some((sender) => backlog.senders.has(sender)) : held.resource.flush !== undefined;
+    const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.flush !== undefined;
     if (mustWait) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
     else if (held.done !== undefined && held.resource.isDraining) held.done(false);

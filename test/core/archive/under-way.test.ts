@@ -2,7 +2,7 @@
  *  (accounts.test.ts), archives of rooms (rooms.test.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive/operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory.ts';
@@ -94,4 +94,33 @@ test('private messages that have one `id` and other words are archived each (XEP
   whisper(laptop, 'two');
   await world.settle();
   expect(await archiveOf(phone)).toHaveLength(2);
+});
+
+test.each([
+  { what: 'archived', hint: '' },
+  { what: 'archived and not, in turn', hint: `<no-permanent-store xmlns="${NS.hints}"/>` },
+])('messages for a slow reader cost the same however many wait, and keep their order: $what (RFC 6120 §10.1, §13.12)', async ({ hint }) => {
+  const juliet = await world.connect('juliet', 'balcony');
+  juliet.send('<presence/>');
+  await all(juliet);
+  const stream = world.core.standing().find(({ jid }) => jid === 'juliet@localhost/balcony')?.stream ?? '';
+  world.feed({ type: 'stream.congested', stream });
+  const ids: string[] = [];
+  // Each time that a message is put into the line its sender is added to a set: a measure of work that is the same on every machine.
+  const workFor = async (pairs: number): Promise<number> => {
+    const add = vi.spyOn(Set.prototype, 'add');
+    for (let n = 0; n < pairs; n += 1) {
+      for (const more of ['', hint]) submit(chat(String(ids.push(String(ids.length + 1))), more));
+      await world.settle();
+    }
+    const work = add.mock.calls.filter(([sender]) => sender === 'localhost').length;
+    add.mockRestore();
+    return work;
+  };
+  const first = await workFor(10);
+  await workFor(100);
+  expect(first).toBeGreaterThan(0);
+  expect(await workFor(10)).toBeLessThanOrEqual(first);
+  world.feed({ type: 'stream.relieved', stream });
+  expect(idsOf(await all(juliet))).toEqual(ids);
 });
