@@ -198,8 +198,8 @@ export class Account {
   readonly arriving = new Map<string, number>();
   /** The same of those that are decided about when the archive has them. */
   readonly undecided = new Map<string, number>();
-  /** Messages that were sent from here of late, each with its recipient: their errors concern all clients (XEP-0280 §6.1). */
-  sent: Recent<true> | undefined;
+  /** Messages that were copied of late, each with the other party: their errors concern all clients (XEP-0280 §6.1). */
+  copied: Recent<true> | undefined;
   /** What occupants of rooms have said to it in private of late. */
   whispers: Whispers | undefined;
   /** What waits for what is stored; absent when nothing does. */

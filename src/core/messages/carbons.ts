@@ -14,14 +14,16 @@ import { fanOut, serialize } from '../xml/writer.ts';
 import { hasWords, isInvitation } from './content.ts';
 import { put } from './held.ts';
 
-/** Messages of which it is remembered that a client has sent them. */
-const MOST_SENT = 200;
+/** Messages of which it is remembered that they were copied. */
+const MOST_COPIED = 400;
 
 /** Who speaks for an account of this server: one of its clients, or the program around it. */
 export interface Author {
   readonly account: BareJid;
   readonly resource?: Resource;
 }
+
+type Kind = 'sent' | 'received';
 
 /** A copy for one client. */
 export interface Copy {
@@ -34,10 +36,10 @@ export interface Copy {
 export function copySent(kernel: Kernel, { account: jid, resource }: Author, message: Element, to: Jid, xml: () => string): void {
   const account = kernel.accounts.get(jid);
   // What somebody writes to himself comes as what he gets (§6.1).
-  if (account === undefined || to.bare === jid || !isCopied(message)) return;
+  if (account === undefined || to.bare === jid || !(isCopied(message) || answersCopied(account, 'received', to, message))) return;
   const others = [...account.resources.values()].filter((route) => route.hasCarbons && route !== resource && !route.isDraining && isAllowed(kernel, route, 'message', to));
   if (others.length === 0) return;
-  if (message.attrs.id !== undefined) (account.sent ??= new Recent(MOST_SENT)).set(keyOf(to, message.attrs.id), true);
+  remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
   for (const route of others) put(kernel, route, write(route.jid));
   noteCopies(kernel, message, others);
@@ -53,7 +55,10 @@ function noteCopies({ onFate, copied }: Kernel, message: Element, routes: readon
  *  @param xml the message as they get it */
 export function copiesOf(kernel: Kernel, account: Resource['account'], message: Element, routes: readonly Resource[], xml: string): readonly Copy[] {
   const others = [...account.resources.values()].filter((route) => route.hasCarbons && !routes.includes(route) && route.jid !== message.attrs.from && !route.isDraining && admits(kernel, route, message));
-  if (others.length === 0 || !(isCopied(message) && !isPrivate(message)) && !isOwnError(account, message)) return [];
+  if (others.length === 0) return [];
+  const from = parseJid(message.attrs.from ?? '');
+  if (!(isCopied(message) && !isPrivate(message)) && !answersCopied(account, 'sent', from, message)) return [];
+  remember(account, 'received', from, message);
   const write = wrapped('received', account.jid, messageTypeOf(message), xml);
   noteCopies(kernel, message, others);
   return others.map((route) => ({ route, xml: write(route.jid) }));
@@ -75,18 +80,20 @@ export function isPrivate(message: Element): boolean {
   return x !== undefined && !isInvitation(x) && message.attrs.from?.includes('/') === true;
 }
 
-/** An error of what one client has sent concerns them all. */
-function isOwnError(account: Resource['account'], message: Element): boolean {
-  const { type, from = '', id = '' } = message.attrs;
-  const sender = type === 'error' && account.sent !== undefined ? parseJid(from) : undefined;
-  return sender !== undefined && account.sent?.has(keyOf(sender, id)) === true;
+function remember(account: Resource['account'], kind: Kind, peer: Jid | undefined, { attrs: { type, id } }: Element): void {
+  if (peer !== undefined && id !== undefined && type !== 'error') (account.copied ??= new Recent(MOST_COPIED)).set(keyOf(kind, peer, id), true);
+}
+
+/** An error concerns all clients where they have copies of the message that it answers (§6.1). */
+function answersCopied({ copied }: Resource['account'], kind: Kind, peer: Jid | undefined, { attrs: { type, id = '' } }: Element): boolean {
+  return type === 'error' && peer !== undefined && copied?.has(keyOf(kind, peer, id)) === true;
 }
 
 /** By the bare JID: the error comes from the client that got the message, whichever it was sent to. */
-const keyOf = ({ bare }: Jid, id: string): string => `${bare} ${id}`;
+const keyOf = (kind: Kind, { bare }: Jid, id: string): string => `${kind} ${bare} ${id}`;
 
 /** Writes a copy for one client after the other (§7, §8). */
-function wrapped(kind: 'sent' | 'received', account: BareJid, type: string, xml: string): (to: string) => string {
+function wrapped(kind: Kind, account: BareJid, type: string, xml: string): (to: string) => string {
   const shell = new Element('message', { from: account, ...(type !== 'normal' && { type }) });
   const forwarded = shell.c(kind, { xmlns: NS.carbons }).c('forwarded', { xmlns: NS.forward });
   const empty = serialize(forwarded);

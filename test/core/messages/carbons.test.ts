@@ -91,6 +91,13 @@ describe.each([['with an archive', true], ['without', false]])('%s', (_how, hasA
     expect(await heard(laptop)).toEqual(['sent m', 'received m']);
   });
 
+  test('an error that the phone sends is copied where the laptop has a copy of what it answers (XEP-0280 §6.1)', async () => {
+    romeo.send(`<message id="m" to="juliet@localhost" type="chat">${body}</message>`);
+    await world.settle();
+    for (const id of ['m', 'other']) phone.send(`<message id="${id}" to="romeo@localhost/orchard" type="error"><error type="cancel"/></message>`);
+    expect(await heard(laptop)).toEqual(['received m', 'sent m']);
+  });
+
   test('a session whose connection is lost has its copies when it is resumed (XEP-0280 §6, XEP-0198 §5)', async () => {
     laptop.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
     const [enabled] = await all(laptop);
