@@ -10,6 +10,7 @@ import type { StreamEvent } from '../../machines/stream.ts';
 import type { BareJid, FullJid, StreamErrorContent } from '../../machines/vocabulary.ts';
 import type { Wire } from '../../machines/wires.ts';
 import type { Step, Stepper, TimerEvent } from '../../machines/step.ts';
+import type { ArchiveIds } from './archive/ids.ts';
 import { defaultDelays, defaultResumption } from './config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from './config.ts';
 import { Departures } from './departures.ts';
@@ -117,6 +118,8 @@ export class Kernel implements Host {
   /** Who answers for the domains of this server that have no accounts, by domain. */
   readonly services = new Map<string, Service>();
   readonly departures = new Departures();
+  /** Of accounts that are away and were written to of late: to make them costs four times as much as an identifier. */
+  readonly archiveIds = new Recent<ArchiveIds>(MOST_REMEMBERED);
   /** When the archives are looked through next, in milliseconds since the epoch. */
   tidyAt = 0;
   /** How many messages the store was asked to keep for who is away. */

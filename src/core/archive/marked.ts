@@ -13,11 +13,14 @@ import { serialize } from '../xml/writer.ts';
 import { ArchiveIds } from './ids.ts';
 
 /** The identifiers of the archive of an account. */
-export function idsOf({ accounts, config: { secret, isRedacted } }: Kernel, owner: BareJid): ArchiveIds {
+export function idsOf({ accounts, archiveIds, config: { secret, isRedacted } }: Kernel, owner: BareJid): ArchiveIds {
   invariant(secret !== undefined, 'a core with archives has a secret');
   const account = accounts.get(owner);
-  const ids = account?.archiveIds ?? new ArchiveIds(secret, owner, isRedacted);
-  if (account !== undefined) account.archiveIds = ids;
+  const known = account?.archiveIds ?? archiveIds.get(owner);
+  if (known !== undefined) return known;
+  const ids = new ArchiveIds(secret, owner, isRedacted);
+  if (account === undefined) archiveIds.set(owner, ids);
+  else account.archiveIds = ids;
   return ids;
 }
 
