@@ -123,6 +123,7 @@ const defaultStopTimeoutMs = 10_000;
  *  await server.stop(); */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { tls, s2s = {}, authenticator, log, domain } = options;
+  tellWhatIsNotKept(options);
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
   const driver: Driver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
@@ -168,6 +169,12 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     },
     stop: () => (stopping ??= stop()),
   };
+}
+
+/** A store of the first release goes on working; whoever runs it is to know what its users lack. */
+function tellWhatIsNotKept({ store, log }: ServerOptions): void {
+  if (!('keepsArchives' in store)) log.info({}, 'the store keeps no message archives, so `archive` must stay off: a device gets no history');
+  if (!('keepsNodes' in store)) log.info({}, 'the store keeps no nodes, so `pubsub` must stay off: users can publish no encryption keys');
 }
 
 /** What the core would refuse is refused here, where whoever sends it is told. */
