@@ -9,6 +9,7 @@ import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { browsing, isInstalled } from '../inspector/browsing.ts';
 import { reasonOf } from './claims.ts';
+import { devicesWithKeys, stranger } from './keys.ts';
 import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
@@ -59,7 +60,6 @@ describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, 
     const page = await context.newPage();
     await page.goto(`${origin}/${username}`);
     await page.waitForFunction('window.client?.api.connection.connected()');
-    // By then it has published its keys.
     await ask(page, "await api.waitUntil('OMEMOInitialized');");
     return page;
   };
@@ -72,7 +72,7 @@ describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, 
     return (chat?.messages ?? []).map((message) => [message.get('plaintext') ?? message.get('body'), message.get('is_encrypted') ?? false]);`);
 
   beforeAll(async () => {
-    server = await startServer(['romeo', 'juliet']);
+    server = await startServer(['romeo', 'juliet', stranger]);
     await once(pages.listen(0, '127.0.0.1'), 'listening');
     origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
     [his, hers] = await Promise.all([open('romeo'), open('juliet')]);
@@ -84,6 +84,8 @@ describe.skipIf(lacks)(`Converse.js over WebSocket with TLS${reasonOf(lacks)}`, 
   });
 
   test('people who have never met read each other\'s encrypted messages, and get files (XEP-0384, XEP-0363)', async () => {
+    // It doesn't wait for its lists of devices to be published, and remembers when it has found none of somebody else.
+    for (const name of ['romeo', 'juliet']) for (const version of [1, 2] as const) await expect.poll(() => devicesWithKeys(server, `${name}@localhost`, version), patience).toBe(1);
     await write(his, 'juliet', 'If I profane');
     await expect.poll(() => read(hers, 'romeo'), patience).toEqual([['If I profane', true]]);
     await write(hers, 'romeo', 'Good pilgrim');

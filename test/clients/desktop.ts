@@ -37,7 +37,8 @@ export const certificateOf = ({ socket }: Connection): string => (socket as TLSS
 /** The first column of what a program has in a database; nothing before it has opened that: whoever is first makes files beside it, and they are to be its own. */
 export function inDatabase(file: string, query: string): readonly string[] {
   if (!existsSync(`${file}-shm`)) return [];
-  const database = new DatabaseSync(file, { readOnly: true });
+  // The program locks it for a moment when it starts.
+  const database = new DatabaseSync(file, { readOnly: true, timeout: 10_000 });
   try {
     return database.prepare(query).all().map((row) => String(Object.values(row)[0]));
   } finally {

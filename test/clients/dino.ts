@@ -58,7 +58,7 @@ export async function dinoWrites(desktop: Desktop, to: string, body: string): Pr
     const now = Math.floor(Date.now() / 1_000);
     const insert = (table: string, row: Readonly<Record<string, string | number>>): number =>
       Number(database.prepare(`INSERT INTO ${table} (${Object.keys(row).join()}) VALUES (${Object.keys(row).map(() => '?').join()})`).run(...Object.values(row)).lastInsertRowid);
-    const counterpart = insert('jid', { bare_jid: to });
+    const counterpart = Number(database.prepare('SELECT id FROM jid WHERE bare_jid = ?').get(to)?.['id'] ?? insert('jid', { bare_jid: to }));
     const conversation = insert('conversation', { account_id: 1, jid_id: counterpart, active: 1, last_active: now, type: 0, encryption: 2, notification: 0, send_typing: 0, send_marker: 0 });
     // It is still to be sent (Marked.UNSENT).
     const message = insert('message', { account_id: 1, counterpart_id: counterpart, direction: 1, type: 1, time: now, local_time: now, body, encryption: 2, marked: 4, stanza_id: body });
@@ -76,3 +76,10 @@ export const dinoRooms = (desktop: Desktop): readonly string[] => inDatabase(dat
 /** What is in the files that Dino has received. */
 export const dinoFiles = (desktop: Desktop): readonly string[] =>
   inDatabase(databaseOf(desktop), 'SELECT path FROM file_transfer WHERE state = 0 AND path IS NOT NULL ORDER BY id').map((name) => readFileSync(join(desktop.home, '.local/share/dino/files', name), 'utf8'));
+
+/** Whether Dino has taken in the keys of another device. Its log tells: whoever reads its database of keys locks Dino out of it. */
+export function dinoKnowsAnotherDevice(desktop: Desktop): boolean {
+  const log = desktop.said();
+  const own = /:publish .*(bundles:\d+'>)/.exec(log)?.[1];
+  return [...log.matchAll(/:items .*(bundles:\d+'>)/g)].some(([, keys = '']) => keys !== own && dinoHasAcknowledged(desktop, keys));
+}

@@ -4,12 +4,13 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { reasonOf } from './claims.ts';
 import { lackingFor } from './desktop.ts';
 import type { Desktop } from './desktop.ts';
-import { dinoFiles, dinoHistory, dinoPicturesOf, dinoRooms, dinoWrites, openDino, placeForDino } from './dino.ts';
+import { dinoFiles, dinoHistory, dinoKnowsAnotherDevice, dinoPicturesOf, dinoRooms, dinoWrites, openDino, placeForDino } from './dino.ts';
 import { gajimHistory, openObedientGajim, order } from './gajim.ts';
+import { devicesWithKeys, stranger } from './keys.ts';
 import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
@@ -32,18 +33,23 @@ describe.skipIf(lacks)(`Gajim and Dino${reasonOf(lacks)}`, () => {
   let dino: Desktop;
 
   beforeAll(async () => {
-    server = await startServer(['romeo', 'juliet'], placeForDino);
+    server = await startServer(['romeo', 'juliet', stranger], placeForDino);
     const entrance = { port: placeForDino.port, password, certificate: await readFile(server.trust['SSL_CERT_FILE'] ?? '', 'utf8') };
-    [gajim, dino] = await Promise.all([openObedientGajim(entrance, placeForDino, ['romeo', 'juliet']), openDino(entrance)]);
-  });
+    const published = (account: string, devices: number): Promise<boolean> => vi.waitUntil(async () => await devicesWithKeys(server, account) === devices, { ...patience, interval: 300 });
+    // One after the other: each writes the whole list of Romeo's devices, and Dino is in it before its keys are there.
+    dino = await openDino(entrance);
+    await published(romeo, 1);
+    gajim = await openObedientGajim(entrance, placeForDino, ['romeo', 'juliet']);
+    await Promise.all([published(romeo, 2), published(juliet, 1)]);
+    // Dino encrypts for those of Romeo's other devices that it knows by then.
+    await vi.waitUntil(() => dinoKnowsAnotherDevice(dino), patience);
+  }, 180_000);
   afterAll(async () => {
     await Promise.all([gajim?.close(), dino?.close()]);
     expect(await server.stop()).toEqual({ code: 0, complaints: [] });
   });
 
   test('people who have never met read each other\'s encrypted messages, on each of their devices (XEP-0384)', async () => {
-    // Dino asks once for the keys of somebody who is no contact, and Gajim may start slowly.
-    for (const name of ['romeo', 'juliet']) await expect.poll(() => order(gajim, 'has_published_keys', name), patience).toBe(true);
     await dinoWrites(dino, juliet, 'If I profane');
     await expect.poll(() => gajimHistory(gajim), patience).toEqual(expect.arrayContaining(['< If I profane', '> If I profane']));
     await expect.poll(() => order(gajim, 'encrypt', 'juliet', romeo), patience).toBe(2);

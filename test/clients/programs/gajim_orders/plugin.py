@@ -20,11 +20,6 @@ def contact_of(account, jid):
     return module(account, "Contacts").get_contact(jid)
 
 
-def has_published_keys(account):
-    """Answers whether the server has told Gajim of its own keys: others find them from then on."""
-    return module(account, "OMEMO").backend.is_own_device_published
-
-
 def encrypt(account, jid):
     """Chooses OMEMO for a chat, and looks for the keys of a contact.
     Answers how many of its devices can read what is written."""
@@ -64,7 +59,7 @@ def create_room(account, room):
     module(account, "MUC").create(room, {"muc#roomconfig_roomname": "House"})
 
 
-orders = {order.__name__: order for order in (has_published_keys, encrypt, say, send_file, befriend, set_picture, picture_of, create_room)}
+orders = {order.__name__: order for order in (encrypt, say, send_file, befriend, set_picture, picture_of, create_room)}
 
 
 def obey(_service, connection, _source):
