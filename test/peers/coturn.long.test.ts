@@ -2,38 +2,26 @@
  *  to be. @module */
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ask } from '../core/pubsub/asking.ts';
 import { InProcess } from '../world/in-process.ts';
-import { isThere, relayFrom } from './turn-client.ts';
+import { host, isThere, relayFrom } from './turn-client.ts';
 
 const isInstalled = spawnSync('turnserver', ['--version']).error === undefined;
 const lack = isInstalled ? '' : ' (skipped: turnserver is not installed)';
 const secret = 'known to both';
 let directory: string;
 let coturn: ChildProcess;
-let port: number;
-
-/** A free port: coturn can't be asked which it has taken. */
-async function freePort(): Promise<number> {
-  const socket = createSocket('udp4');
-  socket.bind(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const { port: free } = socket.address() as AddressInfo;
-  socket.close();
-  await once(socket, 'close');
-  return free;
-}
+/** At an address of this process alone: a port that was free a moment ago may be another test's by now. */
+const port = 3478;
 
 /** What a client of the server is told for a relay over UDP. */
 async function told(now: number): Promise<{ readonly port: number; readonly username: string; readonly password: string }> {
-  const world = new InProcess({ config: { calls: { host: '127.0.0.1', port, secret } } });
+  const world = new InProcess({ config: { calls: { host, port, secret } } });
   world.now = now;
   await world.account('juliet');
   const { answer } = await ask(await world.connect('juliet', 'balcony'), 'get', '<services xmlns="urn:xmpp:extdisco:2" type="turn"/>', 'localhost');
@@ -45,8 +33,7 @@ async function told(now: number): Promise<{ readonly port: number; readonly user
 describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`coturn${lack}`, () => {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'waystate-coturn-'));
-    port = await freePort();
-    const options = ['-n', '--listening-ip=127.0.0.1', '--relay-ip=127.0.0.1', `--listening-port=${port}`, '--use-auth-secret', `--static-auth-secret=${secret}`, '--realm=localhost',
+    const options = ['-n', `--listening-ip=${host}`, `--relay-ip=${host}`, `--listening-port=${port}`, '--use-auth-secret', `--static-auth-secret=${secret}`, '--realm=localhost',
       '--no-cli', '--no-tls', '--no-dtls', '--log-file=stdout', `--pidfile=${join(directory, 'pid')}`, `--userdb=${join(directory, 'db')}`];
     coturn = spawn('turnserver', options, { cwd: directory, stdio: 'ignore' });
     await isThere(port);

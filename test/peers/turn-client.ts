@@ -1,6 +1,10 @@
 /** As much of a TURN client as asks for a relay: RFC 8489 §5, §9.2, RFC 8656 §7. @module */
 import { createHash, createHmac, randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
+import { loopback } from './loopback.ts';
+
+/** Where the server is. */
+export const host = loopback.spare;
 
 const cookie = 0x2112a442;
 const [binding, allocate] = [0x0001, 0x0003];
@@ -42,7 +46,7 @@ function attributesOf(answer: Buffer): Attributes {
 function exchange(port: number, ...steps: readonly ((before: Attributes) => Buffer)[]): Promise<Attributes> {
   const socket = createSocket('udp4');
   const ask = (request: Buffer): Promise<Attributes> => new Promise((resolve) => {
-    const send = (): void => socket.send(request, port, '127.0.0.1');
+    const send = (): void => socket.send(request, port, host);
     const again = setInterval(send, 200);
     const hear = (answer: Buffer): void => {
       if (!answer.subarray(8, 20).equals(request.subarray(8, 20))) return; // of an earlier request
