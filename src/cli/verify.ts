@@ -105,6 +105,7 @@ export async function putTheorems(access: Access, { accounts, isRegistered }: Wa
     isOver = true;
     print('Stopping after this history. The accounts are cleaned up first.');
   };
+  const found: Campaign['found'] = ({ name }) => print(`Found a fault in "${name}". The report follows at the end, or after Ctrl-C.`);
   signals.once('SIGINT', end).once('SIGTERM', end);
   const cast = castOf(accounts);
   const registered: typeof accounts[number][] = [];
@@ -122,7 +123,7 @@ export async function putTheorems(access: Access, { accounts, isRegistered }: Wa
       }
     }
     try {
-      return await verify({ stage: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) }, ...putting, tag: random(), isOver: () => isOver, ...(progress && { progress }) });
+      return await verify({ stage: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) }, ...putting, tag: random(), isOver: () => isOver, found, ...(progress && { progress }) });
     } finally {
       if (!isRegistered) await forgetEachOther(access, cast).catch((error: unknown) => print(`The accounts may still have each other as contacts: ${String(error)}`));
     }

@@ -35,8 +35,8 @@ async function check(address: string, options: Partial<VerifyOptions>, putting: 
 
 const installed = installedPeers();
 const peers = [
-  { name: 'ejabberd', lacks: installed.ejabberd, start: startEjabberd, own: loopback.ejabberd, other: loopback.link, modules: ['mod_offline'] },
-  { name: 'Prosody', lacks: installed.prosody, start: startProsody, own: loopback.prosody, other: loopback.spare, modules: [] },
+  { name: 'ejabberd', lacks: installed.ejabberd, start: startEjabberd, own: loopback.ejabberd, other: loopback.link, modules: ['mod_offline'], alsoFails: ['a client that becomes unavailable hears its own goodbye'] },
+  { name: 'Prosody', lacks: installed.prosody, start: startProsody, own: loopback.prosody, other: loopback.spare, modules: [], alsoFails: [] },
 ];
 test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('every other server is installed (WAYSTATE_REQUIRE_ALL)', () => {
   expect(installed.missing).toEqual([]);
@@ -57,12 +57,13 @@ describe('what the command finds', async () => {
   });
 
   // Most of their time they wait for servers: they wait together.
-  test.concurrent.each(peers.filter(({ lacks }) => lacks === undefined))('$name stores messages although the account is connected, and closes a stream before a room elsewhere has the last word (RFC 6121 §8.5.2.1, XEP-0045 §7.14)', { timeout: 600_000 }, async ({ start, own, other, modules }) => {
+  test.concurrent.each(peers.filter(({ lacks }) => lacks === undefined))('$name stores messages although the account is connected, and closes a stream before a room elsewhere has the last word (RFC 6121 §8.5.2.1, XEP-0045 §7.14)', { timeout: 600_000 }, async ({ start, own, other, modules, alsoFails }) => {
     const { options: theirs, elsewhere: s2 } = await beside(own, other);
     const peer = await start({ ...theirs, modules });
-    const { exitCode, printed } = await check(`${peer.c2s.host}:${peer.c2s.port}`, { domain: peer.domain, profile: 'strict', ...s2 }, { search: 5 }).finally(() => peer.stop());
+    const { exitCode, printed } = await check(`${peer.c2s.host}:${peer.c2s.port}`, { domain: peer.domain, ...s2 }, { profiles: ['rfc6121', 'strict'], search: 5 }).finally(() => peer.stop());
     expect(printed).toContain('is stored although connected');
     expect(printed).toContain('closes its stream, and does not hear the room\'s last word');
+    for (const name of alsoFails) expect(printed).toContain(`fails     ${name} (`);
     expect(printed).toMatch(/^holds {5}the server serves its clients/m);
     expect(exitCode).toBe(1);
   });

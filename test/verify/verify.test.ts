@@ -109,6 +109,7 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
   const [traces, junit] = [join(directory, 'traces'), join(directory, 'junit.xml')];
   const { exitCode, printed, complaint } = await check(proxy.address, { traces, junit });
   await proxy.stop();
+  expect(printed).toMatch(/^Found a fault in "every message has one fate"[^]*^Where RFC 6121/m);
   expect(printed).toMatch(/^fails {5}every message has one fate \(/m);
   expect(printed).toMatch(/^ +1 {2}\w+\/[ab] connects\n +2 {2}\w+\/[ab]: chat message to /m);
   expect([exitCode, complaint]).toEqual([1, expect.stringMatching(/theorems fail on 127\.0\.0\.1:/)]);
@@ -124,9 +125,9 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
 
 describe('with another server', () => {
   const elsewhere = { domain: 'waystate.test', register: true, asServer: 's2.test', listen: `${loopback.spare}:5269`, s2s: `${loopback.waystate}:5269` };
-  const start = async (auth: 'external' | 'dialback', s2: Readonly<Record<string, string>> = { 's2.test': loopback.spare }) => {
+  const start = async (auth: 'external' | 'dialback', s2: Readonly<Record<string, string>> = { 's2.test': loopback.spare }, waitMs = 30_000) => {
     const authority = await createAuthority();
-    const own = await startWaystate('waystate.test', { address: loopback.waystate, hosts: { ...hosts, ...s2 }, auth, authority }, { drainTimeoutMs: 300, s2s: { waitMs: 1_000 } });
+    const own = await startWaystate('waystate.test', { address: loopback.waystate, hosts: { ...hosts, ...s2 }, auth, authority }, { drainTimeoutMs: 300, s2s: { waitMs } });
     return { own, authority, at: `${own.c2s.host}:${own.c2s.port}` };
   };
 
@@ -160,7 +161,7 @@ describe('with another server', () => {
     ['takes no streams of servers where it should', { s2s: `${loopback.third}:5269` }, {}, /nothing takes streams of other servers on 127[\d.]+:5269\. Name the address with --s2s/],
     ['does not find the other one', {}, { 's2.test': loopback.third }, /does not connect to s2\.test on 127[\d.]+:5269\. Tell your server/],
   ])('a server that %s is told so', { timeout: 60_000 }, async (_title, options, s2, expected) => {
-    const { own, at } = await start('dialback', s2);
+    const { own, at } = await start('dialback', s2, 1_000);
     const { exitCode, complaint } = await check(at, { ...elsewhere, ...options }, {
       check: (access, wanted, { other, ...putting }, context) => putTheorems(access, wanted, { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) }, context),
     }).finally(() => own.stop());

@@ -22,6 +22,8 @@ export interface Campaign {
   readonly tag: string;
   /** Told of each history that was played, those that look for a shorter one included. */
   readonly progress?: (played: number) => void;
+  /** Told of each theorem as soon as it fails: a wrong server may take minutes for the rest. */
+  readonly found?: (theorem: ServerTheorem) => void;
   /** Ends the check before its time. */
   readonly isOver?: () => boolean;
   /** How many histories are played to make one shorter; 100 unless given. */
@@ -95,7 +97,9 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
       if (findings.has(theorem) || theorem.speaksOf?.(history) === false) continue;
       if (outcome.run !== undefined) seen.set(theorem, (seen.get(theorem) ?? 0) + theorem.witness(outcome.run, history));
       const fault = faultOf(theorem, outcome, history);
-      if (fault !== undefined) findings.set(theorem, await player.smallest(theorem, { fault, history, run: outcome.run, again: { failed: 0, played: 0 } }));
+      if (fault === undefined) continue;
+      campaign.found?.(theorem);
+      findings.set(theorem, await player.smallest(theorem, { fault, history, run: outcome.run, again: { failed: 0, played: 0 } }));
     }
   }
   return { choices: choices as Choices, played, judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })) };
