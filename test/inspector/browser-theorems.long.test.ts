@@ -1,8 +1,13 @@
 /** The view of the theorems in a real browser: what holds, what it refutes, and the way to a counterexample. @module */
 import type { Page } from 'playwright-core';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
 import type { RunningServer } from '../../src/cli/serve.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
+import { Recorder } from '../../src/inspector/recorder.ts';
+import { startInspector } from '../../src/inspector/server.ts';
+import { Monitors } from '../../src/monitors/monitors.ts';
+import { InProcess } from '../world/in-process.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from './looking.ts';
 
@@ -53,6 +58,29 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     await browser.picture(page, 'lights');
     juliet.socket.destroy();
     expect(browser.complaints).toEqual([]);
+  });
+
+  test('a core that says no goodbye turns that light red while one looks, and no other (THEOREMS T2.b)', async () => {
+    const wrong = wrongWires.find(({ name }) => name.includes('own goodbye'));
+    const watching = Promise.withResolvers<{ monitors: Monitors; recorder: Recorder }>();
+    const world = new InProcess({ around(core) {
+      const monitors = new Monitors(wrong?.around(core) ?? core);
+      const recorder = new Recorder(monitors.core, { keepBodies: false });
+      watching.resolve({ monitors, recorder });
+      return recorder.core;
+    } });
+    const inspector = await startInspector(await watching.promise);
+    onTestFinished(() => inspector.stop());
+    const page = await browser.open(inspector.address);
+    await page.goto(new URL('#/theorems/live', page.url()).href);
+    await page.locator('.lights [data-theorem]').first().waitFor();
+    await world.account('juliet');
+    const juliet = await world.connect('juliet', 'balcony');
+    juliet.send('<presence/>');
+    await world.settle();
+    juliet.close();
+    expect(await page.locator('.lights .broken').getAttribute('data-theorem')).toBe('a stream ends with the resource\'s own goodbye');
+    await world.dispose();
   });
 
   test('a theorem that holds does not look like one that has failed: the red of a trace\'s failure is not on it', async () => {
