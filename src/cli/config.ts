@@ -78,6 +78,7 @@ export interface Config extends OtherDomains {
   readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number };
   /** Whether telephones are woken. */
   readonly push?: boolean;
+  readonly pushText?: readonly string[];
   /** The STUN and TURN server that clients are told of; none without a host. It has at most one of the two secrets. */
   readonly calls?: CallsSettings;
   readonly contacts?: ContactAddresses;
@@ -148,7 +149,8 @@ function combine(sources: readonly ConfigSource[]): Config {
     host,
     componentHost: componentHostOf(config.componentHost, host),
     data: resolve(sources[0]?.directory ?? '', config.data),
-    admins: adminsOf(config.admins, domain, sources),
+    admins: accountsOf('admins', config.admins, domain, sources),
+    ...(config.pushText && { pushText: accountsOf('pushText', config.pushText, domain, sources) }),
     registration: config.registration || config.openRegistration,
     inspector: inspectorOf(config.inspector, domain === 'localhost' && host.every(isLoopback)),
   };
@@ -172,11 +174,11 @@ function componentHostOf(given: string | readonly string[] | undefined, host: re
 }
 
 /** An account of another server is not ours to trust: its server could log in as it. */
-function adminsOf(admins: readonly string[] = [], domain: string, sources: readonly ConfigSource[]): readonly string[] {
-  const prepared = admins.map((admin) => parseBare(admin) ?? admin);
-  const stranger = prepared.findIndex((admin) => !admin.endsWith(`@${domain}`));
-  const source = sources.findLast(({ value }) => value['admins'] !== undefined);
-  if (stranger >= 0 && source !== undefined) conflict(source, ['admins', stranger], `is no account of ${domain}`, 'Name an account of the domain, or remove the entry.');
+function accountsOf(key: 'admins' | 'pushText', accounts: readonly string[] = [], domain: string, sources: readonly ConfigSource[]): readonly string[] {
+  const prepared = accounts.map((account) => parseBare(account) ?? account);
+  const stranger = prepared.findIndex((account) => !account.endsWith(`@${domain}`));
+  const source = sources.findLast(({ value }) => value[key] !== undefined);
+  if (stranger >= 0 && source !== undefined) conflict(source, [key, stranger], `is no account of ${domain}`, 'Name an account of the domain, or remove the entry.');
   return prepared;
 }
 

@@ -188,6 +188,7 @@ async function coreConfigOf(config: Config): Promise<CoreConfig> {
     asideTime: offline.asideDays * 86_400_000,
     ...(archive !== undefined && { archive: { accounts: archive.accounts, rooms: archive.rooms, time: archive.days * 86_400_000 } }),
     ...(push !== undefined && { push }),
+    ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: { ...(typeof pubsub.domain === 'string' && { domain: pubsub.domain }), limits: { nodes: pubsub.nodeLimit, items: pubsub.itemLimit, itemCharacters: pubsub.itemLength } } }),
     secret: memory ? makeSecret() : await keptSecret(data),
     components: await Promise.all(config.components.map(componentOf)),

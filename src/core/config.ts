@@ -126,6 +126,8 @@ export interface CoreConfig extends AccountLimits {
   readonly pubsub?: PubsubConfig;
   /** Whether clients can have their users woken by the services of their makers (XEP-0357); false unless given. */
   readonly push?: boolean;
+  /** The accounts, as prepared bare JIDs, whose notifications have the sender and the text of a message. No client can change that (XEP-0357 §9). */
+  readonly pushText?: readonly string[];
   /** Without it nobody can upload files. With it the core needs `secret`. */
   readonly files?: FilesConfig;
   /** Characters of one page of stored or archived messages: what a client that reads slowly must be able to leave unread; 262,144 unless given, and

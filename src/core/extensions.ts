@@ -53,6 +53,11 @@ export class Extensions {
     for (const feature of this.#heralds) feature.reached?.(this.#host, { account, message, clients, ...(only !== undefined && { only }) });
   }
 
+  /** An account is no more. */
+  wasRemoved(account: BareJid): void {
+    for (const feature of this.#host.features) feature.removed?.(this.#host, account);
+  }
+
   /** Somebody may see an account that he did not see before. */
   haveMet(seer: BareJid, seen: BareJid): void {
     for (const feature of this.#introduced) feature.met?.(this.#host, { seer, seen });

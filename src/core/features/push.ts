@@ -1,41 +1,30 @@
-/** Wakes telephones: when a message has reached a user and one of his clients isn't there to get it, the service that the client has named is told. Nobody else's words leave this server by that way.
- *  Spec: XEP-0357. Not here: which clients get a message (messages/deliver.ts). @module */
+/** Wakes telephones: when a message has reached a user and one of his clients isn't there to get it, the service that the client has named is told.
+ *  Spec: XEP-0357. Not here: which clients get a message (messages/deliver.ts), what a service learns (push-summary.ts), how services are kept (push-services.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Feature, Host, IqAnswer, IqRequest, ReachedMessage } from '../feature.ts';
-import { hasWords } from '../messages/content.ts';
 import { Recent } from '../recent.ts';
 import type { Resource } from '../resources.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
-import { formElement, formIn } from '../stanzas/forms.ts';
+import { formIn } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { childElements, childIn, ownChildren } from '../stanzas/stanza.ts';
-import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
+import { PushServices } from './push-services.ts';
+import type { Enabled } from './push-services.ts';
+import { isWorthwhile, summaryOf } from './push-summary.ts';
 
 /** Services that one account may name: a few devices, each perhaps with several apps. */
 const MOST_SERVICES = 10;
 /** Characters of what a client wants to have sent along. */
 const MOST_CHARACTERS = 4_096;
-/** Accounts whose services are remembered. */
-const MOST_ACCOUNTS = 10_000;
+/** Services whose refusals are counted at a time. */
+const MOST_REFUSING = 10_000;
 /** Refusals in a row after which a service is forgotten: app servers restart, and lose their data for a while. */
 const MOST_REFUSALS = 16;
-
-const place = { space: NS.push, key: '' } as const;
-
-/** What a client has asked for. */
-interface Enabled {
-  readonly jid: string;
-  readonly node: string;
-  /** The client, by the name that it has given itself, or by its resourcepart. */
-  readonly client: string;
-  /** The form that goes with each publication. */
-  readonly options: string;
-}
 
 const nameOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
 
@@ -55,13 +44,14 @@ export const push: Feature = (() => {
       { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (host, request) => notifierOf(host).disable(request) },
     ],
     reached: (host, reached) => notifierOf(host).consider(reached),
+    removed: (host, account) => notifierOf(host).services.forget(account),
   };
 })();
 
 class Notifier {
   readonly #host: Host;
-  readonly #known = new Recent<readonly Enabled[]>(MOST_ACCOUNTS);
-  readonly #refusals = new Map<string, number>();
+  readonly services = new PushServices();
+  readonly #refusals = new Recent<number>(MOST_REFUSING);
   /** Messages for accounts whose services are being read. */
   readonly #waiting = new Map<BareJid, ReachedMessage[]>();
 
@@ -80,9 +70,8 @@ class Notifier {
     if (node.length + options.length > MOST_CHARACTERS) return beyond(MOST_CHARACTERS, 'characters to send along');
     const account = resource.account.jid;
     const enabled: Enabled = { jid: detached(jid.full ?? jid.bare), node: detached(node), client: nameOf(resource), options: detached(options) };
-    const others = (yield* this.#read(account)).filter((each) => each.jid !== enabled.jid || each.node !== enabled.node);
     // The oldest may be of a device that is no more.
-    yield* this.#write(account, [...others, enabled].slice(-MOST_SERVICES));
+    yield* this.services.change(account, (all) => [...without(all, enabled), enabled].slice(-MOST_SERVICES));
     return null;
   }
 
@@ -90,19 +79,18 @@ class Notifier {
   *disable({ payload, resource }: IqRequest): Task<IqAnswer> {
     const jid = parseJid(payload.attrs.jid ?? '');
     if (jid === undefined || resource === undefined) return new StanzaError('jid-malformed');
-    const { node } = payload.attrs;
-    const account = resource.account.jid;
-    yield* this.#write(account, (yield* this.#read(account)).filter((each) => each.jid !== (jid.full ?? jid.bare) || (node !== undefined && each.node !== node)));
+    yield* this.services.change(resource.account.jid, (all) => without(all, { jid: jid.full ?? jid.bare, node: payload.attrs.node }));
     return null;
   }
 
   /** Tells the services of those clients that are not there. */
   consider(reached: ReachedMessage): void {
     const { account, message } = reached;
-    const known = this.#known.get(account);
+    const known = this.services.atHand(account);
     if (known?.length === 0) return;
-    if (this.#isRefusal(account, message)) return this.#host.run?.(this.#drop(account, (known ?? []).filter(({ jid }) => jid === message.attrs.from)));
-    if (!isWorthwhile(this.#host, message)) return;
+    const gone = givenUpBy(message);
+    if (gone !== undefined) return this.#host.run?.(this.#drop(account, gone));
+    if (!isWorthwhile(message, this.#host.config.domain)) return;
     if (known !== undefined) return this.#wake(reached, known);
     // The store is asked once, however much comes meanwhile.
     const waiting = this.#waiting.get(account);
@@ -114,7 +102,7 @@ class Notifier {
 
   *#wakeAll(account: BareJid, all: readonly ReachedMessage[]): Task {
     try {
-      const services = yield* this.#read(account);
+      const services = yield* this.services.read(account);
       for (const reached of all) this.#wake(reached, services);
     } finally {
       this.#waiting.delete(account);
@@ -126,14 +114,13 @@ class Notifier {
     for (const service of services) if (!isThere(service.client) && (only === undefined || nameOf(only) === service.client)) this.#notify(account, service, message);
   }
 
-  /** §7. The text is no one's: it makes telephones show something. */
+  /** §7. */
   #notify(account: BareJid, service: Enabled, message: Element): void {
     const to = parseJid(service.jid);
     if (to === undefined) return;
     const payload = new Element('pubsub', { xmlns: NS.pubsub });
     const notification = payload.c('publish', { node: service.node }).c('item').c('notification', { xmlns: NS.push });
-    const text = isCall(message) ? 'Incoming call' : 'New message';
-    notification.cnode(formElement('result', 'urn:xmpp:push:summary', [{ var: 'message-count', type: 'text-single', values: ['1'] }, { var: 'last-message-body', type: 'text-single', values: [text] }]));
+    notification.cnode(summaryOf(message, this.#host.config.pushText?.includes(account) === true));
     if (service.options !== '') payload.c('publish-options').cnode(parse(service.options));
     this.#host.request?.({ to, type: 'set', payload }, (_, error) => this.#judge(account, service, error));
   }
@@ -142,48 +129,31 @@ class Notifier {
   #judge(account: BareJid, service: Enabled, error: Element | undefined): void {
     const key = `${account} ${service.jid} ${service.node}`;
     const isOfService = error !== undefined && error.attrs.type !== 'wait' && !childElements(error).some(({ name }) => name.startsWith('remote-server-'));
-    if (!isOfService) return void (error === undefined && this.#refusals.delete(key));
+    if (!isOfService) return void (error === undefined && this.#refusals.take(key));
     const refusals = (this.#refusals.get(key) ?? 0) + 1;
-    if (refusals < MOST_REFUSALS) return void this.#refusals.set(key, refusals);
-    this.#refusals.delete(key);
-    this.#host.run?.(this.#drop(account, [service]));
+    if (refusals < MOST_REFUSALS) return this.#refusals.set(key, refusals);
+    this.#refusals.take(key);
+    this.#host.run?.(this.#drop(account, service));
   }
 
-  /** A service says that it has no place for the account any more (§8). */
-  #isRefusal(account: BareJid, message: Element): boolean {
-    const pubsub = childIn(message, 'pubsub', NS.pubsub);
-    const isNone = pubsub !== undefined && ownChildren(pubsub, 'affiliation').some(({ attrs: { affiliation } }) => affiliation === 'none');
-    return isNone && this.#known.get(account)?.some(({ jid }) => jid === message.attrs.from) === true;
-  }
-
-  *#drop(account: BareJid, gone: readonly Enabled[]): Task {
-    const services = yield* this.#read(account);
-    yield* this.#write(account, services.filter((each) => !gone.some(({ jid, node }) => jid === each.jid && node === each.node)));
-  }
-
-  *#read(account: BareJid): Task<readonly Enabled[]> {
-    const known = this.#known.get(account);
-    if (known !== undefined) return known;
-    const xml = yield* ask({ op: 'document.read', account, ...place });
-    const services = xml === null ? [] : ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '' }, children }) => ({ jid, node, client, options: children.join('') }));
-    this.#known.set(account, services);
-    return services;
-  }
-
-  *#write(account: BareJid, services: readonly Enabled[]): Task {
-    const document = new Element('services', { xmlns: NS.push });
-    for (const { jid, node, client, options } of services) {
-      const service = document.c('service', { jid, node, client });
-      if (options !== '') service.cnode(parse(options));
-    }
-    yield* ask({ op: 'document.write', account, ...place, xml: serialize(document) });
-    this.#known.set(account, services);
+  *#drop(account: BareJid, gone: Named): Task {
+    const services = yield* this.services.read(account);
+    // Anybody can say that he gives up: that is no reason to write.
+    if (without(services, gone).length < services.length) yield* this.services.change(account, (all) => without(all, gone));
   }
 }
 
-const isCall = (message: Element): boolean => childElements(message).some(({ name, attrs: { xmlns = '' } }) => name === 'propose' && xmlns.startsWith('urn:xmpp:jingle-message:'));
+/** One node of a service, or all of them. */
+interface Named {
+  readonly jid: string;
+  readonly node: string | undefined;
+}
 
-/** Whether a user wants to be woken: for words and calls, and once. A message that says since when it has been on its way was told of then. */
-function isWorthwhile({ config: { domain } }: Host, message: Element): boolean {
-  return (hasWords(message) || isCall(message)) && !childElements(message).some(({ name, attrs }) => name === 'delay' && attrs.xmlns === NS.delay && attrs.from === domain);
+const without = (services: readonly Enabled[], { jid, node }: Named): readonly Enabled[] => services.filter((each) => each.jid !== jid || (node !== undefined && each.node !== node));
+
+/** Where the sender of a message says that it has no place for the account any more (§8). Other devices with the same app have other nodes. */
+function givenUpBy(message: Element): Named | undefined {
+  const pubsub = childIn(message, 'pubsub', NS.pubsub);
+  const isNone = pubsub !== undefined && ownChildren(pubsub, 'affiliation').some(({ attrs: { affiliation } }) => affiliation === 'none');
+  return isNone ? { jid: message.attrs.from ?? '', node: pubsub.attrs.node } : undefined;
 }

@@ -46,5 +46,6 @@ export function expel(kernel: Kernel, account: BareJid): void {
       for (const peer of [...(resource.directed?.keys() ?? [])]) if (parseJid(peer)?.bare === account) endDirected(kernel, resource, peer);
     }
   }
+  kernel.extensions.wasRemoved(account);
   kernel.onRemoval?.({ account, outcome: 'removed' });
 }

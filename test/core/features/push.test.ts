@@ -2,11 +2,13 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Service } from '../../../src/core/service.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
+import { ask } from '../pubsub/asking.ts';
 
 let world: InProcess;
 let phone: Client;
@@ -22,12 +24,14 @@ beforeEach(async () => {
   const appServer = { name: 'app-server', service: (host: Parameters<NonNullable<(typeof standardFeatures)[number]['service']>>[0]): Service => ({
     domain: 'push.localhost',
     receive(stanza, from) {
+      // What a test writes to it, it says to Juliet.
+      if (stanza.name === 'message') return host.submit(parse(`<message from="push.localhost" to="juliet@localhost">${stanza.children.join('')}</message>`));
       told.push(stanza);
       const answer = parse(`<iq type="${error === undefined ? 'result' : 'error'}" id="${stanza.attrs.id}" from="push.localhost" to="${from.bare}">${error ?? ''}</iq>`);
       host.submit(answer);
     },
   }) };
-  world = new InProcess({ config: { archive: {}, push: true }, features: [...standardFeatures, appServer] });
+  world = new InProcess({ config: { archive: {}, push: true, pushText: ['romeo@localhost'] }, features: [...standardFeatures, appServer] });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   phone = await world.connect('juliet', 'phone');
   romeo = await world.connect('romeo', 'orchard');
@@ -116,4 +120,63 @@ test('a client that wants no more is not woken, and what it wants is known after
   await again.settle();
   const kept = await again.store.perform({ op: 'document.read', account: 'juliet@localhost' as never, space: NS.push, key: '' });
   expect(kept).toBe(`<services xmlns="${NS.push}"/>`);
+});
+
+const enabling = (node: string, jid = 'push.localhost'): string => `<enable xmlns="${NS.push}" jid="${jid}" node="${node}"/>`;
+const woken = (): unknown[] => told.map((iq) => iq.getChild('pubsub')?.getChild('publish')?.attrs.node);
+
+test('the phone of a removed account is not woken for whoever takes its name (XEP-0077 §3.2)', async () => {
+  world.feed({ type: 'account.removing', account: 'juliet@localhost' as BareJid });
+  await world.settle();
+  await world.account('juliet');
+  await say('<body>for another Juliet</body>');
+  expect(woken()).toEqual([]);
+});
+
+test('two devices that ask at the same time are both woken (§5)', async () => {
+  const devices = [await world.connect('juliet', 'tablet'), await world.connect('juliet', 'watch')];
+  world.isStoreHeld = true;
+  for (const [n, device] of devices.entries()) device.send(`<iq id="e" type="set">${enabling(`d${n}`)}</iq>`);
+  await world.releaseStore();
+  for (const device of devices) device.close();
+  await leave();
+  await say('<body>x</body>');
+  expect(woken()).toEqual(['n1', 'd0', 'd1']);
+});
+
+test.each([[' node="n1"', ['n2']], ['', []]])('a service that gives up <pubsub%s/> is still told for %j (§8)', async (node, left) => {
+  await ask(phone, 'set', enabling('n2'));
+  await say(`<pubsub xmlns="${NS.pubsub}"${node}><affiliation jid="juliet@localhost" affiliation="none"/></pubsub>`, 'to="push.localhost"');
+  await leave();
+  await say('<body>x</body>');
+  expect(woken()).toEqual(left);
+});
+
+test('nobody but the service gives a node up (§8)', async () => {
+  await say(`<pubsub xmlns="${NS.pubsub}" node="n1"><affiliation jid="juliet@localhost" affiliation="none"/></pubsub>`);
+  await leave();
+  await say('<body>x</body>');
+  expect(woken()).toEqual(['n1']);
+});
+
+test.each([
+  ['nobody', enabling('n', ''), 'jid-malformed'],
+  ['what is no address', enabling('n', 'a@@b'), 'jid-malformed'],
+  ['a node without end', enabling('n'.repeat(5_000)), 'resource-constraint'],
+])('notifications to %s are refused (§5)', async (_whom, payload, condition) => {
+  expect((await ask(phone, 'set', payload)).errors).toEqual([condition]);
+});
+
+test.each([
+  ['its text', '<body>Good night</body>', 'Good night'],
+  ['the beginning of a long text, in whole characters', `<body>a${'🌹'.repeat(300)}</body>`, `a${'🌹'.repeat(199)}`],
+  ['no text where it is encrypted', '<body>Your client lacks OMEMO</body><encrypted xmlns="eu.siacs.conversations.axolotl"/>', 'New message'],
+])('who wants it is told the sender of a message, and %s (§7, §9)', async (_what, content, text) => {
+  await ask(romeo, 'set', enabling('his'));
+  romeo.close();
+  await world.settle();
+  phone.send(`<message type="chat" to="romeo@localhost">${content}</message>`);
+  await world.settle();
+  const fields = told.flatMap((iq) => iq.getChild('pubsub')?.getChild('publish')?.getChild('item')?.getChild('notification')?.getChild('x')?.getChildren('field') ?? []);
+  expect(Object.fromEntries(fields.map((field) => [field.attrs.var, field.getChildText('value')]))).toMatchObject({ 'last-message-sender': 'juliet@localhost/phone', 'last-message-body': text });
 });
