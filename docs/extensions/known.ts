@@ -16,7 +16,7 @@ export const knownXeps: readonly KnownXep[] = [
   ['0050', 'Ad-Hoc Commands', '1.3.0'],
   ['0054', 'vcard-temp', '1.3.0'],
   ['0059', 'Result Set Management', '1.0'],
-  ['0060', 'Publish-Subscribe', '1.30.0', 'partial', 'Everything but collections, subscription options and the approval of subscriptions.'],
+  ['0060', 'Publish-Subscribe', '1.30.0', 'partial', 'Everything but collections, subscription options and items that expire.'],
   ['0077', 'In-Band Registration', '2.4'],
   ['0082', 'XMPP Date and Time Profiles', '1.1.1'],
   ['0084', 'User Avatar', '1.1.4'],

@@ -1,4 +1,5 @@
 /** Who may do what at a node. Spec: XEP-0060 §4.1, §4.5, §6.5.9, §7.1.3. Not here: what is done (publish.ts, read.ts, manage.ts). @module */
+import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -32,6 +33,8 @@ export function readingRefusal(node: Node | undefined, relation: Relation, reade
     case 'roster':
       if (relation.groups.some((group) => node.options['roster_groups_allowed']?.includes(group))) return undefined;
       return relation.isSubscriber ? pubsubError('not-authorized', 'not-in-roster-group') : unseen();
+    case 'authorize':
+      return pubsubError('not-authorized', 'not-subscribed');
     default:
       return relation.isSubscriber ? pubsubError('not-allowed', 'closed-node') : unseen();
   }
@@ -39,11 +42,17 @@ export function readingRefusal(node: Node | undefined, relation: Relation, reade
 
 const unseen = (): StanzaError => pubsubError('not-authorized', 'presence-subscription-required');
 
+/** What the subscription of an address is, or would be (§4.2): where owners approve, it waits until they have made a member of him. */
+export function subscriptionOf({ options, affiliations }: Node, address: string): 'pending' | 'subscribed' {
+  const jid = optionOf(options, 'access_model') === 'authorize' ? parseJid(address) : undefined;
+  return jid === undefined || affiliations.has(jid.bare) ? 'subscribed' : 'pending';
+}
+
 /** Whether somebody may publish at a node (§4.1, §16.4.3 `publish_model`). */
 export function mayPublish(node: Node, relation: Relation, publisher: Jid): boolean {
   const affiliation = affiliationOf(node, relation, publisher);
   if (affiliation === 'outcast' || affiliation === 'owner' || affiliation === 'publisher' || affiliation === 'publish-only') return affiliation !== 'outcast';
   const model = optionOf(node.options, 'publish_model');
-  if (model === 'subscribers') return [publisher.bare, publisher.full].some((address) => address !== undefined && node.subscriptions.has(address));
+  if (model === 'subscribers') return [publisher.bare, publisher.full].some((address) => address !== undefined && node.subscriptions.has(address) && subscriptionOf(node, address) === 'subscribed');
   return model === 'open' && readingRefusal(node, relation, publisher) === undefined;
 }

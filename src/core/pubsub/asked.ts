@@ -19,6 +19,8 @@ export interface Asked {
   /** Tells those who want to hear of a node that something has happened there.
    *  @param only the one address to tell */
   tell(node: Node, event: Element, only?: string): void;
+  /** Writes to somebody, whether he may read a node or not; where owners approve subscriptions (approval.ts). */
+  readonly send?: (to: string, content: Element) => void;
 }
 
 /** The node that a request of its owner names, or why he can't have that. */

@@ -5,18 +5,20 @@ import type { IqAnswer } from '../feature.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { formIn } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
-import { readingRefusal } from './access.ts';
+import { readingRefusal, subscriptionOf } from './access.ts';
+import { decide } from './approval.ts';
 import { ownNode } from './asked.ts';
 import type { Asked } from './asked.ts';
 import { add, keep, newNode } from './nodes.ts';
 import type { NodeAffiliation } from './operations.ts';
 import { fixedIn } from './known-nodes.ts';
-import { isOn, optionsForm, readOptions, usualOptions } from './options.ts';
+import { isOn, optionOf, optionsForm, readOptions, usualOptions } from './options.ts';
 
 const affiliations: ReadonlySet<string> = new Set<NodeAffiliation>(['owner', 'publisher', 'publish-only', 'member', 'outcast']);
 
@@ -42,14 +44,14 @@ export function configuration(asked: Asked): IqAnswer {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;
   const answer = new Element('pubsub', { xmlns: NS.pubsubOwner });
-  answer.c('configure', { node: node.name }).cnode(optionsForm(node.options));
+  answer.c('configure', { node: node.name }).cnode(optionsForm(node.options, asked.collection.models));
   return answer;
 }
 
 /** §8.3. */
-export function usualConfiguration({ collection: { usual = usualOptions } }: Asked): IqAnswer {
+export function usualConfiguration({ collection: { usual = usualOptions, models } }: Asked): IqAnswer {
   const answer = new Element('pubsub', { xmlns: NS.pubsubOwner });
-  answer.c('default').cnode(optionsForm(usual));
+  answer.c('default').cnode(optionsForm(usual, models));
   return answer;
 }
 
@@ -69,7 +71,7 @@ export function* configure(asked: Asked): Task<IqAnswer> {
   });
   if (isOn(after, 'notify_config')) {
     const event = new Element('configuration', { node: node.name });
-    if (isOn(after, 'deliver_payloads')) event.cnode(optionsForm(after));
+    if (isOn(after, 'deliver_payloads')) event.cnode(optionsForm(after, asked.collection.models));
     asked.tell(node, event);
   }
   return null;
@@ -143,24 +145,32 @@ export function listSubscriptions(asked: Asked): IqAnswer {
   if (node instanceof StanzaError) return node;
   const answer = new Element('pubsub', { xmlns: NS.pubsubOwner });
   const list = answer.c('subscriptions', { node: node.name });
-  for (const jid of node.subscriptions) list.c('subscription', { jid, subscription: 'subscribed' });
+  for (const jid of node.subscriptions) list.c('subscription', { jid, subscription: subscriptionOf(node, jid) });
   return answer;
 }
 
-/** §8.8.2: an owner may end subscriptions; nobody is subscribed against his will. */
+/** §8.8.2: an owner may end subscriptions, and approve those that wait; nobody is subscribed against his will. */
 export function* subscribePeople(asked: Asked): Task<IqAnswer> {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;
-  const ended: string[] = [];
+  const ended: Jid[] = [];
+  const approved: Jid[] = [];
   for (const { attrs: { jid: text = '', subscription } } of ownChildren(asked.element, 'subscription')) {
     const jid = parseJid(text);
-    const address = jid?.full ?? jid?.bare;
-    if (address === undefined) return new StanzaError('bad-request');
-    if (subscription === 'none') ended.push(address);
-    else if (!node.subscriptions.has(address)) return new StanzaError('not-acceptable', 'Who wants to subscribe does so himself.');
+    if (jid === undefined) return new StanzaError('bad-request');
+    if (subscription === 'none') ended.push(jid);
+    else if (!node.subscriptions.has(jid.full ?? jid.bare)) return new StanzaError('not-acceptable', 'Who wants to subscribe does so himself.');
+    else if (subscription === 'subscribed' && subscriptionOf(node, jid.bare) === 'pending') approved.push(jid);
+  }
+  if (optionOf(node.options, 'access_model') === 'authorize') {
+    for (const jid of [...ended, ...approved]) {
+      const refusal = yield* decide(asked, node, jid, approved.includes(jid));
+      if (refusal !== undefined) return refusal;
+    }
+    return null;
   }
   const before = [...node.subscriptions];
-  for (const address of ended) node.subscriptions.delete(address);
+  for (const { full, bare } of ended) node.subscriptions.delete(full ?? bare);
   yield* keep(asked.collection, node, () => before.forEach((address) => node.subscriptions.add(address)));
   return null;
 }

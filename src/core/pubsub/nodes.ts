@@ -46,7 +46,7 @@ export interface Collection {
   isMerged?: boolean;
   /** Items that had no id, and were given one. */
   named: number;
-  /** The access models that there are, where not all of them are: only accounts have presence. */
+  /** The access models that there are, where they aren't those of an account. */
   readonly models?: readonly string[];
   /** Options of a new node, where they aren't the usual ones. */
   readonly usual?: Options;

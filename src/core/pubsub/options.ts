@@ -36,7 +36,7 @@ const all: Readonly<Record<string, Option>> = {
   type: { type: 'text-single', label: 'Namespace of its payloads', usual: [] },
   access_model: {
     type: 'list-single', label: 'Who may read it', usual: ['presence'],
-    choices: [['open', 'Everybody'], ['presence', 'Who sees the owner online'], ['roster', 'Contacts in some groups'], ['whitelist', 'Members']],
+    choices: [['open', 'Everybody'], ['presence', 'Who sees the owner online'], ['roster', 'Contacts in some groups'], ['whitelist', 'Members'], ['authorize', 'Whom an owner approves']],
   },
   roster_groups_allowed: { type: 'text-multi', label: 'These groups', usual: [] },
   publish_model: { type: 'list-single', label: 'Who may publish', usual: ['publishers'], choices: [['publishers', 'Publishers'], ['subscribers', 'Subscribers'], ['open', 'Everybody']] },
@@ -56,6 +56,9 @@ const all: Readonly<Record<string, Option>> = {
   },
 };
 
+/** The access models of an account's nodes (XEP-0163 §5). */
+const personalModels: readonly string[] = ['open', 'presence', 'roster', 'whitelist'];
+
 /** The options that a new node has. */
 export const usualOptions: Options = Object.fromEntries(Object.entries(all).map(([name, { usual }]) => [name, usual]));
 
@@ -74,7 +77,7 @@ export function mostItems(options: Options, { items }: NodeLimits): number {
 
 /** Reads a form; what it leaves out stays as it is.
  *  @param formType what its FORM_TYPE must be */
-export function readOptions(form: Element, formType: string, { limits, models }: { readonly limits: NodeLimits; readonly models?: readonly string[] }): Options | StanzaError {
+export function readOptions(form: Element, formType: string, { limits, models = personalModels }: { readonly limits: NodeLimits; readonly models?: readonly string[] }): Options | StanzaError {
   const fields = readForm(form, formType, { fields: 64, affiliations: MOST_VALUES, fieldCharacters: MOST_CHARACTERS });
   if (fields instanceof StanzaError) return fields;
   const options: Record<string, readonly string[]> = {};
@@ -84,7 +87,7 @@ export function readOptions(form: Element, formType: string, { limits, models }:
     const option = Object.hasOwn(all, name) ? all[name] : undefined;
     if (option === undefined) return new StanzaError('not-acceptable', `A node has no option ${field}.`); // §7.1.5
     const read = valuesOf(option, values, limits);
-    if (read === undefined || (name === 'access_model' && models?.includes(read[0] ?? '') === false)) return new StanzaError('not-acceptable', `'${values.join(' ')}' is no value of ${field}.`); // §8.2.5.2
+    if (read === undefined || (name === 'access_model' && !models.includes(read[0] ?? ''))) return new StanzaError('not-acceptable', `'${values.join(' ')}' is no value of ${field}.`); // §8.2.5.2
     options[name] = read;
   }
   return options;
@@ -112,7 +115,7 @@ export function unmetIn(options: Options, conditions: Options): string | undefin
 }
 
 /** Writes the form of a node, or what everybody may know of it. */
-export function optionsForm(options: Options): Element {
+export function optionsForm(options: Options, models = personalModels): Element {
   return formElement('form', NS.pubsubNodeConfig, Object.entries(all).map(([name, { type, label, choices }]): FormField =>
-    ({ var: `pubsub#${name}`, type, label, values: options[name] ?? [], ...(choices !== undefined && { options: choices }) })));
+    ({ var: `pubsub#${name}`, type, label, values: options[name] ?? [], ...(choices !== undefined && { options: choices.filter(([choice]) => name !== 'access_model' || models.includes(choice)) }) })));
 }

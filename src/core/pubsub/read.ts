@@ -7,7 +7,8 @@ import { childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
-import { affiliationOf, pubsubError, readingRefusal } from './access.ts';
+import { affiliationOf, pubsubError, readingRefusal, subscriptionOf } from './access.ts';
+import { askOwners } from './approval.ts';
 import type { Asked } from './asked.ts';
 import { itemsEvent } from './events.ts';
 import { keep } from './nodes.ts';
@@ -68,23 +69,27 @@ function answerOf({ name }: Node, page: ItemPage, isPaged: boolean): Element {
 
 /** §6.1. A subscription is needed only by who doesn't ask for events by its capabilities. */
 export function* subscribe(asked: Asked): Task<IqAnswer> {
-  const { collection, from } = asked;
-  const node = readable(asked);
+  const { collection, element, from } = asked;
+  const named = collection.nodes.get(element.attrs.node ?? '');
+  const isPending = named !== undefined && subscriptionOf(named, from.bare) === 'pending';
+  const node = isPending ? named : readable(asked);
   if (node instanceof StanzaError) return node;
   const address = subscriberIn(asked);
   if (address instanceof StanzaError) return address;
+  if (isPending && node.subscriptions.has(address)) return pubsubError('not-authorized', 'pending-subscription');
   if (!node.subscriptions.has(address)) {
     if (node.subscriptions.size >= collection.limits.people) return beyond(collection.limits.people, 'subscribers of a node');
     node.subscriptions.add(address);
     yield* keep(collection, node, () => node.subscriptions.delete(address));
   }
-  if (optionOf(node.options, 'send_last_published_item') !== 'never' && isOn(node.options, 'persist_items')) {
+  if (isPending) askOwners(asked, node, address);
+  else if (optionOf(node.options, 'send_last_published_item') !== 'never' && isOn(node.options, 'persist_items')) {
     const page = yield* ask({ op: 'item.read', owner: collection.owner, node: node.name, isLast: true, limit: 1, maxLength: 0 });
     const [item] = page?.items ?? [];
     if (item !== undefined) asked.tell(node, itemsEvent(node, item), from.full ?? from.bare);
   }
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
-  answer.c('subscription', { node: node.name, jid: address, subscription: 'subscribed' });
+  answer.c('subscription', { node: node.name, jid: address, subscription: subscriptionOf(node, address) });
   return answer;
 }
 
@@ -114,7 +119,7 @@ export function ownSubscriptions({ collection: { nodes }, element, from }: Asked
   const list = answer.c('subscriptions', element.attrs);
   for (const node of nodes.values()) {
     if (element.attrs.node !== undefined && element.attrs.node !== node.name) continue;
-    for (const jid of [from.bare, from.full]) if (jid !== undefined && node.subscriptions.has(jid)) list.c('subscription', { node: node.name, jid, subscription: 'subscribed' });
+    for (const jid of [from.bare, from.full]) if (jid !== undefined && node.subscriptions.has(jid)) list.c('subscription', { node: node.name, jid, subscription: subscriptionOf(node, jid) });
   }
   return answer;
 }

@@ -56,6 +56,27 @@ test('a client that doesn\'t answer holds up nobody who announces the same (XEP-
   expect(eventsIn((await ask(juliet, 'set', publishing(devices, 'current', '1'))).others)).toEqual([`juliet@localhost ${devices} current:1`]);
 });
 
+test('an answer that has not the announced hash holds for its sender alone (XEP-0115 §5.4)', async () => {
+  romeo.send(`<presence><c xmlns="${NS.caps}" hash="sha-1" node="http://test" ver="${verificationOf(parse(infoOf(devices)), 'sha-1')}"/></presence>`);
+  const question = (await all(romeo)).find(({ name }) => name === 'iq');
+  romeo.send(`<iq type="result" id="${question?.attrs.id}" to="${question?.attrs.from}">${infoOf('forged')}</iq>`);
+  await show(juliet, devices);
+  const echoes = async (client: Client, node: string): Promise<number> => eventsIn((await ask(client, 'set', publishing(node, '1', '1'))).others).length;
+  expect([await echoes(juliet, devices), await echoes(juliet, 'forged'), await echoes(romeo, 'forged')]).toEqual([1, 0, 1]);
+});
+
+test('how far each chat was read reaches the user\'s other devices, and no contact, whatever a client says (XEP-0490 §3)', async () => {
+  const displayed = 'urn:xmpp:mds:displayed:0';
+  await approve({ world, juliet, romeo });
+  const chamber = await world.connect('juliet', 'chamber');
+  for (const client of [chamber, romeo]) await show(client, displayed);
+  for (const chat of ['romeo@localhost', 'nurse@localhost']) await ask(juliet, 'set', publishing(displayed, chat, '7', { access_model: 'presence' }));
+  expect(eventsIn(await all(chamber))).toHaveLength(2);
+  expect(itemsIn((await ask(chamber, 'get', reading(displayed))).answer)).toEqual(['romeo@localhost:7', 'nurse@localhost:7']);
+  const { errors, others } = await ask(romeo, 'get', reading(displayed), 'juliet@localhost');
+  expect([errors, eventsIn(others)]).toEqual([['not-allowed', 'closed-node'], []]);
+});
+
 test('who has another device hears what this one has published before', async () => {
   await ask(juliet, 'set', publishing(devices, 'current', '1'));
   expect(eventsIn(await show(await world.connect('juliet', 'chamber'), devices))).toEqual([`juliet@localhost ${devices} current:1`]);
@@ -166,6 +187,10 @@ test.each([
   ['two payloads', pubsub('<publish node="n"><item id="1"><x xmlns="y"/><x xmlns="y"/></item></publish>'), ['bad-request', 'invalid-payload']],
   ['two items', pubsub('<publish node="n"><item id="1"><x xmlns="y"/></item><item id="2"><x xmlns="y"/></item></publish>'), ['bad-request', 'max-items-exceeded']],
   ['too much', publishing('n', '1', 'x'.repeat(140_000)), ['not-acceptable', 'payload-too-big']],
+  ['a form of another type', publishing('n', '1', '1', { access_model: 'open' }).replace('#publish-options', '#node_config'), ['bad-request']],
+  ['a word for a number', publishing('n', '1', '1', { max_items: 'many' }), ['not-acceptable']],
+  ['a word for yes or no', publishing('n', '1', '1', { persist_items: 'perhaps' }), ['not-acceptable']],
+  ['an access model that accounts have not', publishing('n', '1', '1', { access_model: 'authorize' }), ['not-acceptable']],
   ['something else', pubsub('<dance/>'), ['feature-not-implemented', 'unsupported']],
   ['nothing', pubsub(''), ['bad-request']],
 ])('%s is an error, and makes no node', async (_what, payload, errors) => {

@@ -33,7 +33,7 @@ const accountFeatures = [
 ];
 const identity = { category: 'pubsub', type: 'pep' } as const;
 /** The same where there is no presence. */
-const publicFeatures = accountFeatures.filter((name) => name.startsWith(NS.pubsub) && !/presence|roster|filtered|auto-subscribe/.test(name));
+const publicFeatures = [...accountFeatures, feature('access-authorize')].filter((name) => name.startsWith(NS.pubsub) && !/presence|roster|filtered|auto-subscribe/.test(name));
 
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 

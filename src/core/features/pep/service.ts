@@ -2,12 +2,14 @@
  *  (pubsub/requests.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { deliver } from '../../destination.ts';
 import type { IqAnswer } from '../../feature.ts';
 import type { PubsubLimits } from '../../config.ts';
 import type { Kernel } from '../../kernel.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { eventMessage } from '../../pubsub/events.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
+import { decisionIn } from '../../pubsub/approval.ts';
 import { forgetPerson, readNodes, writeNode } from '../../pubsub/nodes.ts';
 import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
 import { usualOptions } from '../../pubsub/options.ts';
@@ -15,7 +17,7 @@ import { answerPubsub } from '../../pubsub/requests.ts';
 import { deliverCopies } from '../../routing/arrive.ts';
 import { answerForService } from '../../routing/service-iq.ts';
 import type { Service } from '../../service.ts';
-import { StanzaError } from '../../stanzas/error.ts';
+import { bounceOf, StanzaError } from '../../stanzas/error.ts';
 import { infoElement } from '../../stanzas/info.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
@@ -43,7 +45,15 @@ export class PubsubService implements Service {
   }
 
   receive(stanza: Element, from: Jid, to: Jid): void {
-    answerForService(this.#kernel, stanza, from, to, (payload, type) => this.#answer(payload, type, from));
+    const decision = stanza.name === 'message' && stanza.attrs.type !== 'error' && to.local === undefined ? decisionIn(stanza) : undefined;
+    if (decision === undefined) return answerForService(this.#kernel, stanza, from, to, (payload, type) => this.#answer(payload, type, from));
+    // A message has no result: its sender hears of errors only.
+    const reply = (answer: IqAnswer): void => {
+      const bounce = answer instanceof StanzaError ? bounceOf(stanza, answer) : undefined;
+      if (bounce !== undefined) deliver(this.#kernel, bounce, from);
+    };
+    if (decision instanceof Element) this.#kernel.run(this.#answer(decision, 'set', from), reply, () => reply(new StanzaError('internal-server-error')));
+    else reply(decision);
   }
 
   /** Whoever takes the name of an account that is gone is a stranger here. A node that nobody owns any more goes with its last owner. */
@@ -63,7 +73,7 @@ export class PubsubService implements Service {
     if (this.#collection !== undefined) return this.#collection;
     const owner = this.domain as BareJid;
     const nodes = yield* readNodes(owner);
-    return this.#collection ??= { owner, limits: this.#limits, nodes, named: 0, usual, models: ['open', 'whitelist'], relationOf: (somebody) => this.#relationOf(somebody) };
+    return this.#collection ??= { owner, limits: this.#limits, nodes, named: 0, usual, models: ['open', 'whitelist', 'authorize'], relationOf: (somebody) => this.#relationOf(somebody) };
   }
 
   #relationOf({ domain, local }: Jid): Relation {
@@ -79,8 +89,14 @@ export class PubsubService implements Service {
     if (xmlns === NS.discoInfo && node !== undefined && isGet) return aboutNode(collection, node, relation, from);
     if (xmlns === NS.discoItems && isGet) return node === undefined ? listNodes(collection, relation, from) : yield* itemsOfNode(collection, node, relation, from);
     if (payload.name !== 'pubsub' || (xmlns !== NS.pubsub && xmlns !== NS.pubsubOwner)) return new StanzaError('service-unavailable');
-    const answer = answerPubsub(type, { collection, from, relation, at: this.#kernel.at, payload, tell: (about, event, only) => this.#tell(about, event, only) });
+    const answer = answerPubsub(type, { collection, from, relation, at: this.#kernel.at, payload, tell: (about, event, only) => this.#tell(about, event, only), send: (to, content) => this.#send(to, content) });
     return isTask(answer) ? yield* answer : answer;
+  }
+
+  #send(to: string, content: Element): void {
+    const message = new Element('message', { from: this.domain, to });
+    message.cnode(content);
+    this.#kernel.submit(message);
   }
 
   /** Those who have subscribed, and may still read it. */
