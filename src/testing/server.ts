@@ -16,6 +16,8 @@ import type { OfflineMessage, RosterRecord } from '../core/store.ts';
 import { encodeTrace } from '../core/traces/trace.ts';
 import type { TraceStep } from '../core/traces/trace.ts';
 import { createDriver } from '../runtime/driver.ts';
+import { FileDoor } from '../runtime/files/door.ts';
+import { memoryFiles } from '../runtime/files/memory.ts';
 import { defaultLimits } from '../runtime/limits.ts';
 import type { Limits } from '../runtime/limits.ts';
 import { startListeners } from '../runtime/listener.ts';
@@ -82,12 +84,14 @@ class InMemory implements TestServer {
   readonly #entropy: (bytes: number) => Uint8Array;
   readonly #steps: TraceStep[] = [];
   #listeners: Listeners | undefined;
+  #fileDoor: FileDoor | undefined;
   #deriving = 0;
   #stopping: Promise<void> | undefined;
 
   constructor(options: TestServerOptions) {
-    const { domain = 'localhost', now = Date.UTC(2026, 0, 1), seed = 'waystate', features = standardFeatures, log = silent, traceSteps = defaultTraceSteps, strangersMayAsk } = options;
-    const config: CoreConfig = { ...defaultConfig, streamManagement: false, domain, secret, rooms: { domain: `rooms.${domain}` }, pubsub: {}, push: true, ...options.config, ...(strangersMayAsk !== undefined && { strangersMayAsk }) };
+    const { domain = 'localhost', now = Date.UTC(2026, 0, 1), seed = 'waystate', features = standardFeatures, log = silent, traceSteps = defaultTraceSteps, strangersMayAsk, files = false } = options;
+    const uploads = files !== false && { files: { ...(files !== true && files), url: () => `http://${new URL(this.webSocketUrl).host}/files` } };
+    const config: CoreConfig = { ...defaultConfig, streamManagement: false, domain, secret, rooms: { domain: `rooms.${domain}` }, pubsub: {}, push: true, ...options.config, ...uploads, ...(strangersMayAsk !== undefined && { strangersMayAsk }) };
     const store = this.store;
     this.domain = domain;
     this.#options = options;
@@ -108,11 +112,22 @@ class InMemory implements TestServer {
 
   /** Opens the ports. */
   async open(): Promise<void> {
-    const { tls, port = 0, webSocketPort = 0 } = this.#options;
+    const { tls, port = 0, webSocketPort = 0, files = false } = this.#options;
+    if (files !== false) this.#fileDoor = this.#doorForFiles();
     this.#listeners = await startListeners({
       driver: this.#wire, authenticator: this.logins, log: this.#log, limits: this.#limits, domain: this.domain, identity: new Identity(tls), insecurePlain: true, ...(tls && { tls }),
-      listeners: [{ kind: 'c2s', host, port }, { kind: 'http', host, port: webSocketPort }],
+      listeners: [{ kind: 'c2s', host, port }, { kind: 'http', host, port: webSocketPort }], ...(this.#fileDoor && { fileDoor: this.#fileDoor }),
+    }).catch(async (error: unknown) => {
+      await this.#fileDoor?.stop();
+      throw error;
     });
+  }
+
+  #doorForFiles(): FileDoor {
+    const { config } = this.#making;
+    const door = new FileDoor({ ...config.files, secret: config.secret ?? secret, storage: memoryFiles() }, { store: this.store, log: this.#log, clock: () => this.clock.now });
+    this.#core.observe({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && door.forget(account)) });
+    return door;
   }
 
   get url(): string {
@@ -194,6 +209,7 @@ class InMemory implements TestServer {
     this.store.release();
     this.logins.release();
     await this.#wire.stop(graceMs);
+    await this.#fileDoor?.stop();
     await this.#listeners?.close();
     await this.store.close();
   }

@@ -1,6 +1,6 @@
 /** A server for a test, as the test sees it. Not here: what it is made of (server.ts). @module */
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
-import type { CoreConfig } from '../core/config.ts';
+import type { CoreConfig, FilesConfig } from '../core/config.ts';
 import type { Feature } from '../core/feature.ts';
 import type { OfflineMessage, RosterRecord } from '../core/store.ts';
 import type { KeyAndCertificate } from '../runtime/certificate.ts';
@@ -29,6 +29,8 @@ export interface TestServerOptions {
   /** Requests between clients reach their recipient though they don't share presence, as with many servers; false unless given
    *  (RFC 6121 §8.5.3.1). */
   readonly strangersMayAsk?: boolean;
+  /** Lets clients upload files (XEP-0363), which are kept in memory and served on the port of `webSocketUrl`: true, or the limits. */
+  readonly files?: boolean | Omit<FilesConfig, 'url'>;
   readonly limits?: Partial<Limits>;
   /** Offers STARTTLS. */
   readonly tls?: KeyAndCertificate;

@@ -236,3 +236,19 @@ describe('test server', () => {
     expect(await server.offline('romeo')).toHaveLength(1);
   });
 });
+
+test('a client uploads a file and reads it, and a slot ends by the clock of the test (XEP-0363 §4, §7)', async () => {
+  const server = await serving({ files: { maxBytes: 10 } });
+  const juliet = await loggedIn(server, 'juliet');
+  await juliet.say([6, 6, 11].map((size, id) => `<iq type='get' id='${id}' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='a.txt' size='${size}'/></iq>`).join(''));
+  const slots = (): RegExpExecArray[] => [...juliet.heard().matchAll(/<put url="([^"]+)"><header name="Authorization">([^<]+)/g)];
+  await expect.poll(() => [slots().length, juliet.heard().includes('file-too-large')], { timeout: 20_000 }).toEqual([2, true]);
+  const put = async ([, url = '', Authorization = '']: readonly string[] = []): Promise<number> => (await fetch(url, { method: 'PUT', body: 'a rose', headers: { Authorization } })).status;
+  const [first, second] = slots();
+  expect(await put(first)).toBe(201);
+  expect(await (await fetch(first?.[1] ?? '')).text()).toBe('a rose');
+  await server.clock.advance(3_600_000);
+  expect(await put(second)).toBe(403);
+  const trace = decodeTrace(server.trace());
+  expect([...replaySession(trace)]).toEqual(trace.steps);
+});
