@@ -12,6 +12,9 @@ const others: Readonly<Record<string, string>> = {
   export: 'sets a variable of the shell',
   cd: 'goes into the checkout',
   git: 'fetches the checkout',
+  certbot: 'gets a certificate',
+  install: 'makes a folder that belongs to the server',
+  useradd: 'makes the user of the server',
   mkdir: 'makes a folder',
   sqlite3: 'copies a database that is in use',
 };
@@ -39,7 +42,8 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
     case 'npx': return words[0] === 'node' || words[0] === 'vitest' || words[0] === 'waystate' ? faultOf(words) : `npx ${words[0] ?? ''} is not known here`;
     case 'vitest': return words[0] === 'run' ? faultOfFile(words[1]) : `vitest ${words[0] ?? ''} is not known here`;
     case 'python3': return faultOfFile(words[0]);
-    case 'node': return faultOfNode(words.filter((word) => word !== '--test'));
+    case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
+    case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));
     case 'waystate': return faultOfWaystate(words);
     default: return program in others ? undefined : `${program} is not known here`;
   }
