@@ -2,6 +2,7 @@
  *  and the core never notices. Not here: what is watched (theorems.ts), lights and lines of the log (inspector, cli). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
+import type { Transition } from '../core/observer.ts';
 import type { Core } from '../core/server.ts';
 import { tell } from '../core/traces/recording.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
@@ -13,6 +14,13 @@ const MOST_STEPS = 500;
 const MOST_MESSAGES_A_SECOND = 250;
 /** Violations that are kept. */
 const MOST_VIOLATIONS = 100;
+
+/** Who has done what: an element that was sent, another input, or a change of state. */
+interface Step {
+  readonly of: string;
+  readonly type: string;
+  readonly what: string | Pick<Transition, 'machine' | 'from' | 'to'> | undefined;
+}
 
 interface Watched {
   readonly monitor: Monitor;
@@ -55,8 +63,8 @@ export class Monitors {
   readonly #always: readonly Watched[];
   readonly #ofMessages: readonly Watched[];
   readonly #onViolation: (violation: Violation) => void;
-  /** A ring of the last steps: who, and what. */
-  readonly #steps: { readonly of: string; readonly what: string }[] = [];
+  /** A ring of the last steps. Nearly none is ever read, so they are put into words only then. */
+  readonly #steps: Step[] = [];
   #next = 0;
   #at = 0;
   /** When the second began in which messages are counted, and how many there were. */
@@ -74,7 +82,7 @@ export class Monitors {
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        if (from !== to) this.#keep(of, `${machine}: ${textOf(from)} → ${textOf(to)} (${event.type})`);
+        if (from !== to) this.#keep({ of, type: event.type, what: { machine, from, to } });
         for (const watched of this.#watched) this.#ask(watched, (watch) => watch.moved?.(transition) as undefined);
       },
     });
@@ -82,7 +90,7 @@ export class Monitors {
       this.#at = at;
       if (at - this.#second >= 1000 || at < this.#second) this.#beginSecond(core);
       const effects = tell(core, told, at);
-      if ('stream' in told) this.#keep(told.stream, told.type === 'stream.element' ? `sends ${told.element.name}` : told.type);
+      if ('stream' in told) this.#keep({ of: told.stream, type: told.type, what: told.type === 'stream.element' ? told.element.name : undefined });
       this.#step(this.#always, told, effects);
       if (this.#leave === undefined) return effects;
       this.#step(this.#ofMessages, told, effects);
@@ -148,16 +156,21 @@ export class Monitors {
   #tell(watched: Watched, fault: Fault): void {
     watched.violations += 1;
     const ofThem = [...this.#steps.slice(this.#next), ...this.#steps.slice(0, this.#next)].filter(({ of }) => of === fault.of || of.startsWith(`${fault.of} `) || fault.sentence.includes(of));
-    const violation = { ...fault, theorem: watched.monitor.name, at: this.#at, steps: ofThem.slice(-50).map(({ of, what }) => `${of} ${what}`) };
+    const violation = { ...fault, theorem: watched.monitor.name, at: this.#at, steps: ofThem.slice(-50).map(inWords) };
     this.violations.push(violation);
     if (this.violations.length > MOST_VIOLATIONS) this.violations.shift();
     this.#onViolation(violation);
   }
 
-  #keep(of: string, what: string): void {
-    this.#steps[this.#next] = { of, what };
+  #keep(step: Step): void {
+    this.#steps[this.#next] = step;
     this.#next = (this.#next + 1) % MOST_STEPS;
   }
+}
+
+function inWords({ of, type, what }: Step): string {
+  if (what === undefined) return `${of} ${type}`;
+  return typeof what === 'string' ? `${of} sends ${what}` : `${of} ${what.machine}: ${textOf(what.from)} → ${textOf(what.to)} (${type})`;
 }
 
 const textOf = (state: unknown): string => (typeof state === 'string' ? state : JSON.stringify(state));
