@@ -79,6 +79,8 @@ export interface Config extends OtherDomains {
   /** Whether telephones are woken. */
   readonly push?: boolean;
   readonly pushText?: readonly string[];
+  /** Small extensions that are left out, by name. */
+  readonly without?: readonly string[];
   /** The STUN and TURN server that clients are told of; none without a host. It has at most one of the two secrets. */
   readonly calls?: CallsSettings;
   readonly contacts?: ContactAddresses;

@@ -2,7 +2,7 @@
  *  and the ports. Not here: signals and messages (serve.ts). @module */
 import { isIPv6 } from 'node:net';
 import { defaultConfig } from '../core/config.ts';
-import type { CallsConfig, ComponentConfig, CoreConfig, FederationConfig, ResumptionLimits } from '../core/config.ts';
+import type { CallsConfig, ComponentConfig, CoreConfig, FederationConfig, PubsubConfig, ResumptionLimits } from '../core/config.ts';
 import { standardFeatures } from '../core/features/all.ts';
 import { passwordChange, register } from '../core/features/register.ts';
 import type { RegistrationLimit } from '../core/features/register.ts';
@@ -25,7 +25,7 @@ import { startServer as startRuntime } from '../runtime/server.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import { attend } from './attendance.ts';
 import { endAll } from './endings.ts';
-import type { ComponentSettings, S2sConfig } from './config-federation.ts';
+import type { ComponentSettings, PubsubSettings, S2sConfig } from './config-federation.ts';
 import type { CallsSettings, Config } from './config.ts';
 import { Files } from './files.ts';
 import { GroupsKeeper } from './groups.ts';
@@ -189,7 +189,7 @@ async function coreConfigOf(config: Config): Promise<CoreConfig> {
     ...(archive !== undefined && { archive: { accounts: archive.accounts, rooms: archive.rooms, time: archive.days * 86_400_000 } }),
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
-    ...(pubsub?.enabled === true && { pubsub: { ...(typeof pubsub.domain === 'string' && { domain: pubsub.domain }), limits: { nodes: pubsub.nodeLimit, items: pubsub.itemLimit, itemCharacters: pubsub.itemLength } } }),
+    ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
     secret: memory ? makeSecret() : await keptSecret(data),
     components: await Promise.all(config.components.map(componentOf)),
     ...(forCalls && { calls: forCalls }),
@@ -205,6 +205,13 @@ async function coreConfigOf(config: Config): Promise<CoreConfig> {
     ...(s2s.enabled && { federation: federationOf(s2s) }),
   };
 }
+
+const pubsubOf = ({ domain, nodeLimit, itemLimit, itemLength }: PubsubSettings, { without = [] }: Config): PubsubConfig => ({
+  ...(typeof domain === 'string' && { domain }),
+  limits: { nodes: nodeLimit, items: itemLimit, itemCharacters: itemLength },
+  convertsAvatars: !without.includes('avatar-conversion'),
+  convertsBookmarks: !without.includes('bookmark-conversion'),
+});
 
 const resumptionOf = ({ longestSeconds, sessions, queueBytes, waitingBytes }: Required<Config>['resumption']): Partial<ResumptionLimits> =>
   ({ longest: longestSeconds * 1000, sessions, queue: queueBytes, waiting: waitingBytes });
@@ -230,7 +237,7 @@ function federationOf({ allow, deny, requireTls, dialback, queueLimit, linkLimit
 }
 
 function featuresOf(config: Config): readonly Feature[] {
-  return [...standardFeatures, config.registration ? register(registrationOf(config)) : passwordChange];
+  return [...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true), config.registration ? register(registrationOf(config)) : passwordChange];
 }
 
 /** What limits registration; undefined when it is off, or open to all. */

@@ -71,6 +71,10 @@ export interface PubsubConfig {
   readonly domain?: string;
   /** Those that are not given are those of {@link defaultPubsubLimits}. */
   readonly limits?: Partial<PubsubLimits>;
+  /** With false, the three places of bookmarks are not kept the same (XEP-0402 §5.3, XEP-0411). */
+  readonly convertsBookmarks?: boolean;
+  /** With false, a published picture and that of the vCard are not kept the same (XEP-0398). */
+  readonly convertsAvatars?: boolean;
 }
 
 /** What one account may publish; whoever wants more is told the number. */

@@ -8,6 +8,7 @@ import { loadConfig } from '../../src/cli/config.ts';
 import type { JsonObject } from '../../src/cli/config-source.ts';
 import type { RunningServer } from '../../src/cli/serve.ts';
 import { startServer } from '../../src/cli/start.ts';
+import { watchedTheorems } from '../../src/monitors/theorems.ts';
 import { signCertificate } from '../../src/runtime/self-signed.ts';
 import { header, Peer } from '../runtime/peer.ts';
 import { KeptLog } from '../runtime/running.ts';
@@ -33,6 +34,25 @@ async function started(settings: JsonObject): Promise<{ readonly server: Running
 test.each([[true, 'ANONYMOUS'], [false, 'PLAIN']])('start: where auth.anonymous is %s the last mechanism is %s (XEP-0175 §3)', async (anonymous, last) => {
   const { peer } = await started({ memory: true, auth: { anonymous } });
   expect(peer.text.match(/<mechanism>[^<]+/g)?.at(-1)).toBe(`<mechanism>${last}`);
+});
+
+const signs = { 'avatar-conversion': 'pep-vcard-conversion', 'bookmark-conversion': '#compat', capabilities: 'protocol/caps', 'last-activity': 'jabber:iq:last', time: 'urn:xmpp:time', version: 'jabber:iq:version' };
+
+test.each(Object.keys(signs))('start: without %s the server announces all but that (XEP-0030 §3.1)', async (name) => {
+  const { peer } = await started({ memory: true, auth: { anonymous: true }, without: [name] });
+  await peer.send("<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='ANONYMOUS'>=</auth>").hears('<success');
+  const info = "<query xmlns='http://jabber.org/protocol/disco#info'/>";
+  await peer.send(`${header}<iq id='b' type='set'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></iq>`).hears('</jid>');
+  await peer.send(`<iq id='1' type='get'>${info}</iq><iq id='2' type='get' to='localhost'>${info}</iq></stream:stream>`).hears('</stream:stream>');
+  expect(Object.entries(signs).filter(([, sign]) => !peer.text.includes(sign)).map(([missing]) => missing)).toEqual([name]);
+});
+
+test('start: a theorem that is broken is one line of the log, and the server goes on', async () => {
+  const [monitor] = watchedTheorems;
+  if (monitor === undefined) throw new Error('nothing is watched');
+  vi.spyOn(monitor, 'begin').mockReturnValue({ premises: 1, stepped: ({ type }) => (type === 'stream.opened' ? { sentence: 'so it seems', of: 'c1' } : undefined) });
+  const { log } = await started({ memory: true, monitors: true });
+  expect(log.lines.filter(({ level }) => level === 'error')).toEqual([{ level: 'error', sentence: 'a theorem is broken: so it seems', facts: { theorem: monitor.name, steps: ['c1 stream.opened'] } }]);
 });
 
 test('start: every port is opened for its kind, and greets in its namespace', async () => {

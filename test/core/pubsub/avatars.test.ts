@@ -36,6 +36,13 @@ test('a published picture is in the vCard of who may see it, and beside everythi
   expect([photoIn(answer), answer.getChild('vCard')?.getChildText('FN')]).toEqual([picture, 'Juliet']);
 });
 
+test('without the conversion a published picture stays out of the vCard (§2)', async () => {
+  await world.dispose();
+  ({ world, juliet } = await meet({ convertsAvatars: false }));
+  await publish();
+  expect(photoIn((await ask(juliet, 'get', card)).answer)).toBeUndefined();
+});
+
 test('it is there without anything else, too; who may not see it hears what he hears without one (§4.1, THEOREMS T5)', async () => {
   const before = await ask(romeo, 'get', card, 'juliet@localhost');
   await publish(false);

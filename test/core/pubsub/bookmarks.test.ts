@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
-import { all, ask, eventsIn, options, pubsub, show } from './asking.ts';
+import { all, ask, eventsIn, meet, options, pubsub, show } from './asking.ts';
 
 let world: InProcess;
 /** Of today, and of long ago. */
@@ -42,6 +42,15 @@ test('what one client saves, each other finds in its own place (XEP-0402 §6)', 
   expect(await places()).toEqual(Array.from({ length: 3 }, () => 'a@rooms.lit true J, b@rooms.lit false '));
   await ask(old, 'set', pubsub(`<publish node="${NS.bookmarkStorage}"><item id="current">${list('<conference jid="b@rooms.lit" autojoin="false"/>')}</item></publish>`));
   expect(await places()).toEqual(Array.from({ length: 3 }, () => 'b@rooms.lit false '));
+});
+
+test('without the conversion each place keeps what was saved there (XEP-0402 §5.3)', async () => {
+  await world.dispose();
+  ({ world, juliet: today } = await meet({ convertsBookmarks: false }));
+  old = today;
+  await ask(old, 'set', writing('<conference jid="b@rooms.lit" autojoin="0"/>'));
+  await ask(today, 'set', bookmark('a@rooms.lit', conference('autojoin="true"')));
+  expect(await places()).toEqual(['a@rooms.lit true ', 'b@rooms.lit 0 ', '']);
 });
 
 test('a save that changes nothing is told to nobody: some clients leave a room that is taken away and put back', async () => {

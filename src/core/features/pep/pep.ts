@@ -24,21 +24,23 @@ import { answerAsList, answerDocument, emptyNode, hasBookmarks, mergeBookmarks, 
 const feature = (name: string): string => `${NS.pubsub}#${name}`;
 
 /** What clients look for before they use it (§6.1, XEP-0060 §10, XEP-0402 §6). */
-const accountFeatures = [
+const nodeFeatures = [
   NS.pubsub,
   ...['access-open', 'access-presence', 'access-roster', 'access-whitelist', 'auto-create', 'auto-subscribe', 'config-node', 'config-node-max', 'create-and-configure', 'create-nodes', 'delete-items', 'delete-nodes',
     'filtered-notifications', 'instant-nodes', 'item-ids', 'last-published', 'manage-subscriptions', 'member-affiliation', 'meta-data', 'modify-affiliations', 'multi-items', 'outcast-affiliation', 'persistent-items',
     'presence-subscribe', 'publish', 'publish-only-affiliation', 'publish-options', 'publisher-affiliation', 'purge-nodes', 'retrieve-affiliations', 'retrieve-default', 'retrieve-items', 'retrieve-subscriptions', 'rsm', 'subscribe'].map(feature),
-  `${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:pep-vcard-conversion:0', 'urn:xmpp:bookmarks-conversion:0',
 ];
+const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
+const avatarFeatures = ['urn:xmpp:pep-vcard-conversion:0'];
 const identity = { category: 'pubsub', type: 'pep' } as const;
 /** The same where there is no presence. */
-const publicFeatures = [...accountFeatures, feature('access-authorize')].filter((name) => name.startsWith(NS.pubsub) && !/presence|roster|filtered|auto-subscribe/.test(name));
+const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter((name) => !/presence|roster|filtered|auto-subscribe/.test(name));
 
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 
 /** A core has it when its configuration has `pubsub`. */
-export function pep({ domain, limits }: PubsubConfig): Feature {
+export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars = true }: PubsubConfig): Feature {
+  const accountFeatures = [...nodeFeatures, ...(convertsBookmarks ? bookmarkFeatures : []), ...(convertsAvatars ? avatarFeatures : [])];
   const all = new WeakMap<Kernel, AccountNodes>();
   const nodesOf = (host: Host): AccountNodes => {
     const kernel = kernelOf(host);
@@ -56,13 +58,13 @@ export function pep({ domain, limits }: PubsubConfig): Feature {
       if (owned === undefined) return isOwn ? new StanzaError('not-allowed') : readingRefusal(undefined, nobody, from) ?? null;
       const { account, collection } = owned;
       const asked = { collection, from, relation: collection.relationOf(from), at: host.at, payload, tell: nodes.tell.bind(nodes, account) };
-      if (isOwn && hasBookmarks(node)) yield* mergeBookmarks(nodes, owned, host.at);
-      if (isOwn && element !== undefined && node === NS.bookmarkStorage) return yield* answerAsList(nodes, owned, { ...asked, element });
+      if (convertsBookmarks && isOwn && hasBookmarks(node)) yield* mergeBookmarks(nodes, owned, host.at);
+      if (convertsBookmarks && isOwn && element !== undefined && node === NS.bookmarkStorage) return yield* answerAsList(nodes, owned, { ...asked, element });
       if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node)) return emptyNode();
       const given = answerPubsub(type, asked);
       const answered = isTask(given) ? yield* given : given;
-      if (type === 'set' && isOwn && node === NS.avatarMetadata) yield* changePhoto(nodes, account);
-      if (type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError)) yield* tellList(nodes, owned);
+      if (convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata) yield* changePhoto(nodes, account);
+      if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError)) yield* tellList(nodes, owned);
       return answered;
     });
   }
@@ -102,9 +104,24 @@ export function pep({ domain, limits }: PubsubConfig): Feature {
         return about === 'info' ? new StanzaError('service-unavailable') : new Element('query', { xmlns: NS.discoItems, node });
       }
       if (about === 'items') return listNodes(owned?.collection, relation, from);
-      return relation.isSubscriber ? aboutAccount() : new StanzaError('service-unavailable');
+      return relation.isSubscriber ? aboutAccount(accountFeatures) : new StanzaError('service-unavailable');
     });
   }
+
+  const avatars: Pick<Feature, 'vcard' | 'complete'> = {
+    vcard,
+    complete(_, presence, { account }) {
+      if (account.photo !== undefined) return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
+      return account.exists !== true ? undefined : (function* (): Task {
+        showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));
+      })();
+    },
+  };
+  const bookmarks: Pick<Feature, 'document'> = {
+    document: (host, request: PrivateDocument) => (request.document.attrs.xmlns !== NS.bookmarkStorage ? undefined : nodesOf(host).with(request.account, function* (owned) {
+      return owned === undefined ? new StanzaError('not-allowed') : yield* answerDocument(nodesOf(host), owned, request, host.at);
+    })),
+  };
 
   return {
     name: 'pep',
@@ -115,20 +132,12 @@ export function pep({ domain, limits }: PubsubConfig): Feature {
     accountFeatures,
     iq: [NS.pubsub, NS.pubsubOwner].map((xmlns) => ({ name: 'pubsub', xmlns, types: ['get', 'set'], to: ['own', 'contact'], answer, isWrite })),
     discover,
-    vcard,
-    complete(_, presence, { account }) {
-      if (account.photo !== undefined) return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
-      return account.exists !== true ? undefined : (function* (): Task {
-        showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));
-      })();
-    },
     passed: (host, presence) => nodesOf(host).see(presence),
     met: (host, meeting) => nodesOf(host).meet(meeting),
-    document: (host, request: PrivateDocument) => (request.document.attrs.xmlns !== NS.bookmarkStorage ? undefined : nodesOf(host).with(request.account, function* (owned) {
-      return owned === undefined ? new StanzaError('not-allowed') : yield* answerDocument(nodesOf(host), owned, request, host.at);
-    })),
+    ...(convertsAvatars && avatars),
+    ...(convertsBookmarks && bookmarks),
   };
 }
 
 /** What a contact is told of an account whose presence it sees (§6.1). */
-const aboutAccount = (): Element => infoElement([{ category: 'account', type: 'registered' }, identity], [NS.discoInfo, NS.discoItems, ...accountFeatures]);
+const aboutAccount = (accountFeatures: readonly string[]): Element => infoElement([{ category: 'account', type: 'registered' }, identity], [NS.discoInfo, NS.discoItems, ...accountFeatures]);
