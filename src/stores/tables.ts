@@ -1,0 +1,49 @@
+/** A store as rows. SQLite and PostgreSQL have the same tables with the same columns, so a copy keeps every number that clients know. Not here: how
+ *  each reads and writes them (sqlite-tables.ts, postgres/tables.ts). @module */
+
+/** The tables, each behind those that it refers to.
+ *  @internal */
+export const tables = ['retired', 'account', 'credentials', 'roster', 'document', 'privacy', 'room', 'owner', 'peer', 'archive', 'offline', 'aside', 'node', 'item'] as const;
+
+/** @internal */
+export type Table = (typeof tables)[number];
+
+/** @internal */
+export type Row = Readonly<Record<string, string | number | null>>;
+
+/** How many rows travel together: with the biggest stanzas that is 64 MB.
+ *  @internal */
+export const pageRows = 250;
+
+/** Gives a row if the store has anything. `retired` has its one row from the beginning.
+ *  @internal */
+export const anyRow = `${tables.filter((table) => table !== 'retired').map((table) => `SELECT 1 FROM ${table}`).join(' UNION ALL ')} LIMIT 1`;
+
+/** The tables of a store that nobody else has, within one transaction.
+ *  @internal */
+export interface Tables {
+  isEmpty(): Promise<boolean>;
+  /** In pages, none of which is empty. */
+  read(table: Table): AsyncIterable<readonly Row[]> | Iterable<readonly Row[]>;
+  clear(): Promise<void>;
+  write(table: Table, rows: readonly Row[]): Promise<void>;
+  commit(): Promise<void>;
+  /** Undoes what is not committed, and lets go of the store. */
+  close(): Promise<void>;
+}
+
+/** Puts all rows of one store in the place of those of another, and commits that.
+ *  @returns how many each table has
+ *  @internal */
+export async function copyTables(from: Tables, to: Tables): Promise<ReadonlyMap<Table, number>> {
+  const counts = new Map<Table, number>();
+  await to.clear();
+  for (const table of tables) {
+    for await (const rows of from.read(table)) {
+      await to.write(table, rows);
+      counts.set(table, (counts.get(table) ?? 0) + rows.length);
+    }
+  }
+  await to.commit();
+  return counts;
+}
