@@ -5,6 +5,9 @@ export { memoryStore } from './stores/memory.ts';
 export { sqliteStore } from './stores/sqlite.ts';
 export type { EmbeddedStore } from './stores/sqlite.ts';
 export type { SqliteStoreOptions } from './stores/sqlite-database.ts';
+export { postgresStore } from './stores/postgres.ts';
+export type { PostgresStore } from './stores/postgres.ts';
+export type { PostgresStoreOptions } from './stores/postgres/options.ts';
 
 export { startServer } from './runtime/server.ts';
 export type { RunningServer, ServerOptions } from './runtime/server.ts';

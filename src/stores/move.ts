@@ -42,7 +42,9 @@ export function moveDomain(options: SqliteStoreOptions, from: string, to: string
   }
 }
 
-function move(database: DatabaseSync, from: string, to: string): Moved {
+/** Moves them in an open database.
+ *  @internal */
+export function move(database: DatabaseSync, from: string, to: string): Moved {
   const addresses = new Addresses(new Map([[from, to], ...domainsBelow(database, from).map((domain) => [domain, `${domain.slice(0, -from.length)}${to}`] as const)]));
   const json = <T>(change: (record: T) => T) => (text: string): string => JSON.stringify(change(JSON.parse(text) as T));
   const functions = {

@@ -1,5 +1,5 @@
 /** The tables of the SQLite store, and how an older file gets them. A migration, once released, is
- *  never edited: a change is one more at the end of the list. Not here: the statements that read and
+ *  never edited: a change is one more at the end of the list, here and in postgres/schema.ts. Not here: the statements that read and
  *  write the tables (sqlite-operations.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import { undo } from './transaction.ts';

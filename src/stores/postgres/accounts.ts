@@ -1,0 +1,97 @@
+/** Accounts with their credentials, rosters, documents and lists, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { RosterRecord } from '../../core/store.ts';
+import { noAccount } from '../operations.ts';
+import { accountId, all, found, one, parsed, refuse } from './procedure.ts';
+import type { ProceduresOf } from './procedure.ts';
+
+interface OfAccount {
+  readonly account: BareJid;
+}
+
+const written = (exists: boolean, { account }: OfAccount): null => (exists ? null : refuse(noAccount(account)));
+
+/** Changes a roster, and answers its new version. */
+const changingRoster = (statement: string) => ({
+  sql: `
+    DECLARE _account bigint; _version bigint;
+    BEGIN
+      UPDATE account SET roster_version = greatest(roster_version + 1, (r->'at')::bigint) WHERE jid = r->>'account' RETURNING id, roster_version INTO _account, _version;
+      IF FOUND THEN ${statement}; END IF;
+      RETURN to_jsonb(_version);
+    END`,
+  reply: (version: number | null, { account }: OfAccount): number => version ?? refuse(noAccount(account)),
+});
+
+/** @internal */
+export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
+  'account.read': {
+    sql: one(`
+      SELECT ARRAY[offline_waiting, (SELECT count(*) FROM aside WHERE aside.account = account.id), guarded] FROM account WHERE jid = r->>'account'`),
+    reply: (row: readonly number[] | null) => {
+      const [offline = 0, aside = 0, guarded] = row ?? [];
+      return { exists: row !== null, offline, aside, ...(guarded === 1 && { guarded: true }) };
+    },
+  },
+  'account.list': {
+    sql: all(`
+      SELECT jid FROM account WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain'
+        AND (NOT r ? 'contact' OR EXISTS (SELECT FROM roster WHERE roster.account = account.id AND roster.jid = r->>'contact')) ORDER BY jid`),
+  },
+  'account.create': {
+    send: ({ credentials }) => ({ credentials: JSON.stringify(credentials) }),
+    sql: found(`
+      WITH made AS (
+        INSERT INTO account (jid, roster_version, offline_sequence) SELECT r->>'account', roster_version, offline_sequence FROM retired
+        ON CONFLICT (jid) DO NOTHING RETURNING id)
+      INSERT INTO credentials (account, keys) SELECT id, r->>'credentials' FROM made`),
+  },
+  'account.remove': {
+    sql: `
+      DECLARE _gone account;
+      BEGIN
+        DELETE FROM account WHERE jid = r->>'account' RETURNING * INTO _gone;
+        IF NOT FOUND THEN RETURN 'false'; END IF;
+        -- An empty roster is another than the last one of the same name.
+        UPDATE retired SET roster_version = greatest(roster_version, _gone.roster_version + 1), offline_sequence = greatest(offline_sequence, _gone.offline_sequence);
+        PERFORM leave_archive(r->>'account'), leave_nodes(r->>'account');
+        RETURN 'true';
+      END`,
+  },
+  'credentials.read': { sql: one(`SELECT keys FROM credentials WHERE account = ${accountId}`), reply: parsed },
+  'credentials.write': {
+    send: ({ credentials }) => ({ credentials: JSON.stringify(credentials) }),
+    sql: found(`UPDATE credentials SET keys = r->>'credentials' WHERE account = ${accountId}`),
+  },
+  'roster.read': {
+    sql: one(`
+      SELECT jsonb_build_object('version', roster_version, 'records', ARRAY(SELECT record FROM roster WHERE roster.account = account.id ORDER BY roster.jid))
+      FROM account WHERE jid = r->>'account'`),
+    reply: (row: { version: number; records: string[] } | null) => ({ version: row?.version ?? 0, records: row?.records.map(parsed<RosterRecord>) ?? [] }),
+  },
+  'roster.write': {
+    send: ({ record }) => ({ jid: record.jid, record: JSON.stringify(record) }),
+    ...changingRoster("INSERT INTO roster (account, jid, record) VALUES (_account, r->>'jid', r->>'record') ON CONFLICT (account, jid) DO UPDATE SET record = excluded.record"),
+  },
+  'roster.remove': changingRoster("DELETE FROM roster WHERE account = _account AND jid = r->>'jid'"),
+  'document.read': { sql: one(`SELECT xml FROM document WHERE account = ${accountId} AND hashed(space) = hashed(r->>'space') AND hashed(key) = hashed(r->>'key')`) },
+  'document.write': {
+    sql: found(`
+      INSERT INTO document (account, space, key, xml) SELECT id, r->>'space', r->>'key', r->>'xml' FROM account WHERE jid = r->>'account'
+      ON CONFLICT (account, hashed(space), hashed(key)) DO UPDATE SET xml = excluded.xml`),
+    reply: written,
+  },
+  'privacy.read': { sql: one(`SELECT lists FROM privacy WHERE account = ${accountId}`) },
+  'privacy.write': {
+    sql: `
+      DECLARE _account bigint;
+      BEGIN
+        UPDATE account SET guarded = (r->>'xml' IS NOT NULL)::integer WHERE jid = r->>'account' RETURNING id INTO _account;
+        IF NOT FOUND THEN RETURN 'false'; END IF;
+        DELETE FROM privacy WHERE account = _account;
+        INSERT INTO privacy (account, lists) SELECT _account, r->>'xml' WHERE r->>'xml' IS NOT NULL;
+        RETURN 'true';
+      END`,
+    reply: written,
+  },
+};

@@ -1,0 +1,111 @@
+/** The archives of accounts and rooms, in PL/pgSQL. Not here: what numbers mean (../archive.ts), how this is written (procedure.ts). @module */
+import type { ArchivedMessage } from '../../core/archive/operations.ts';
+import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
+import { fitting } from '../operations.ts';
+import { removalBite } from '../sqlite-archive.ts';
+import { define, found, pagingBy, texts } from './procedure.ts';
+import type { ProceduresOf } from './procedure.ts';
+
+const lastNumber = 'greatest(archive_id, (SELECT max(id) FROM archive))';
+
+const message = "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml";
+
+/** Reads a page and counts, both by one index. With `owner = _owner` the planner may walk through the messages of everybody, since they are in the right order
+ *  too. With `= ANY` the column stays a part of the order, which only one index has. */
+function reading(condition: string, ...order: readonly string[]): string {
+  const range = `FROM archive WHERE ${condition} AND id BETWEEN (r->'range'->0)::bigint AND (r->'range'->1)::bigint`;
+  return `
+    ${pagingBy(`SELECT ${message} ${range}`, ...order)}
+    IF r ? 'countTo' THEN SELECT count(*) INTO _count FROM (SELECT ${range} ORDER BY ${order.join()} LIMIT (r->'countTo')::bigint + 1) AS counted; END IF;`;
+}
+
+/** @internal */
+export const archiveFunctions = [
+  define('is_archived(_jid text, _id bigint) RETURNS boolean', `
+    BEGIN RETURN coalesce((SELECT owner FROM archive WHERE id = _id) = (SELECT id FROM owner WHERE jid = _jid), false); END`),
+  // Removes messages, and the peers of whom nothing is left; what waits for an account gets its text.
+  define('remove_messages(_ids bigint[]) RETURNS bigint', `
+    DECLARE _peers bigint[];
+    BEGIN
+      IF cardinality(_ids) = 0 THEN RETURN 0; END IF;
+      UPDATE retired SET archive_id = ${lastNumber};
+      UPDATE offline SET xml = (SELECT archive.xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ANY (_ids) AND archived IS NOT NULL;
+      WITH gone AS (DELETE FROM archive WHERE id = ANY (_ids) RETURNING peer) SELECT array_agg(DISTINCT peer) INTO _peers FROM gone;
+      DELETE FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL;
+      RETURN cardinality(_ids);
+    END`),
+  // Removes messages of those who are gone.
+  define('clear_archives(_limit bigint) RETURNS bigint', `
+    DECLARE _owner bigint; _count bigint := 0;
+    BEGIN
+      FOR _owner IN SELECT id FROM owner WHERE jid IS NULL LOOP
+        _count := _count + remove_messages(ARRAY(SELECT id FROM archive WHERE owner = ANY (ARRAY[_owner]) ORDER BY owner, id LIMIT _limit - _count));
+        EXIT WHEN _count >= _limit;
+        DELETE FROM owner WHERE id = _owner;
+      END LOOP;
+      RETURN _count;
+    END`),
+  // Takes the archive from an address that has lost its account or its room.
+  define('leave_archive(_jid text) RETURNS void', `
+    BEGIN
+      UPDATE owner SET jid = NULL WHERE jid = _jid AND NOT EXISTS (SELECT FROM account WHERE jid = _jid);
+      IF FOUND THEN PERFORM clear_archives(${removalBite}); END IF;
+    END`),
+  // Answers an `ArchiveOutcome`; `r` is an entry.
+  define('append_entry(r jsonb) RETURNS jsonb', `
+    DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _queued text;
+    BEGIN
+      SELECT (SELECT id FROM owner WHERE jid = _jid), (SELECT id FROM peer WHERE jid = r->'peer'->>0), greatest(${lastNumber} + 1, (r->'least')::bigint)
+      INTO _owner, _peer, _id FROM retired;
+      IF _owner IS NULL THEN
+        INSERT INTO owner (jid) SELECT _jid WHERE EXISTS (SELECT FROM account WHERE jid = _jid) OR EXISTS (SELECT FROM room WHERE jid = _jid) RETURNING id INTO _owner;
+        IF NOT FOUND THEN RETURN '"no-owner"'; END IF;
+      END IF;
+      IF r ? 'offline' THEN _queued := enqueue(_jid, (r->'at')::bigint, '', _id, r->'offline'); END IF;
+      IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
+      IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) RETURNING id INTO _peer; END IF;
+      INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml');
+      RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
+    END`),
+  // While there are few messages to sort them looks cheap, and the plan stays when there are many.
+  define('read_archive(r jsonb) RETURNS jsonb SET enable_sort = off', `
+    DECLARE
+      _owner bigint := (SELECT id FROM owner WHERE jid = r->>'owner'); _peer bigint := (SELECT id FROM peer WHERE jid = r->'with'->>0);
+      _resource text := r->'with'->>1; _page jsonb[] := '{}'; _count bigint;
+    BEGIN
+      IF EXISTS (SELECT FROM jsonb_array_elements(r->'numbers') WHERE NOT is_archived(r->>'owner', value::bigint)) THEN RETURN NULL; END IF;
+      IF r ? 'ids' THEN ${reading(`id = ANY (${texts('ids')}::bigint[]) AND (NOT r ? 'with' OR peer = _peer) AND (_resource IS NULL OR resource = _resource)`, 'id')}
+      ELSIF _resource IS NOT NULL THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner = _owner AND resource = _resource', 'archive.peer', 'id')}
+      ELSIF r ? 'with' THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner = _owner', 'archive.peer', 'id')}
+      ELSE ${reading('owner = ANY (ARRAY[_owner])', 'owner', 'id')}
+      END IF;
+      RETURN jsonb_build_object('rows', _page, 'count', _count);
+    END`),
+];
+
+/** @internal */
+export const archiveProcedures: ProceduresOf<'archive'> = {
+  'archive.append': {
+    send: ({ entries }) => ({ entries: entries.map((entry) => ({ ...entry, peer: partsOf(entry.peer), least: firstAt(entry.at) })) }),
+    sql: "BEGIN RETURN to_jsonb(ARRAY(SELECT append_entry(jsonb_array_elements(r->'entries')))); END",
+  },
+  'archive.read': {
+    send: (query) => ({ numbers: numbersIn(query), range: rangeOf(query), ...(query.with !== undefined && { with: partsOf(query.with) }) }),
+    sql: 'BEGIN RETURN read_archive(r); END',
+    reply: (page: { rows: Omit<ArchivedMessage, 'at'>[]; count: number | null } | null, query) => {
+      if (page === null) return null;
+      const [messages, more] = fitting(page.rows.map((row) => ({ ...row, at: timeOf(row.id) })), query);
+      return { messages, more, ...(page.count !== null && { count: page.count }) };
+    },
+  },
+  'archive.replace': { sql: found("UPDATE archive SET xml = r->>'xml' WHERE id = (r->'id')::bigint AND is_archived(r->>'owner', id)") },
+  'archive.expire': {
+    send: ({ before }) => ({ before: firstAt(before) }),
+    sql: `
+      DECLARE _limit bigint := (r->'limit')::bigint; _count bigint := clear_archives(_limit);
+      BEGIN
+        _count := _count + clear_nodes(_limit - _count);
+        RETURN to_jsonb(_count + remove_messages(ARRAY(SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count)));
+      END`,
+  },
+};

@@ -1,0 +1,72 @@
+/** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip. Variables of PL/pgSQL begin with an
+ *  underscore, which no column does; `r` is the request. Not here: the table of all of them (procedures.ts). @module */
+import type { AllOperations } from '../../core/pubsub/operations.ts';
+import type { Operation, Reply } from '../operations.ts';
+
+/** @internal */
+export interface Procedure<O extends Operation> {
+  /** A block of PL/pgSQL that returns `jsonb`. To refuse a request it returns before it has written anything, and `reply` throws. */
+  readonly sql: string;
+  /** What `r` has beside the parameters of the request, or in their place. */
+  readonly send?: (request: AllOperations[O]['request']) => object;
+  /** Makes the reply of what the block has returned, where they differ. */
+  readonly reply?: (answer: never, request: AllOperations[O]['request']) => Reply<O>;
+}
+
+/** Those of the operations that begin with a word.
+ *  @internal */
+export type ProceduresOf<Noun extends string> = { readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O> };
+
+/** The statement that makes a function.
+ *  @internal */
+export const define = (head: string, block: string): string => `CREATE OR REPLACE FUNCTION ${head} LANGUAGE plpgsql AS $$ ${block} $$;\n`;
+
+/** A block that returns one value, or null where the query has no row.
+ *  @internal */
+export const one = (query: string): string => `BEGIN RETURN to_jsonb((${query})); END`;
+
+/** A block that returns a list.
+ *  @internal */
+export const all = (query: string): string => `BEGIN RETURN to_jsonb(ARRAY(${query})); END`;
+
+/** A block that returns whether a statement has found a row.
+ *  @internal */
+export const found = (statement: string): string => `BEGIN ${statement}; RETURN to_jsonb(FOUND); END`;
+
+/** The number of the account that a request names.
+ *  @internal */
+export const accountId = "(SELECT id FROM account WHERE jid = r->>'account')";
+
+/** A list of a request, as an array of texts.
+ *  @internal */
+export const texts = (name: string): string => `ARRAY(SELECT jsonb_array_elements_text(r->'${name}'))`;
+
+/** A block that adds rows to `_page` until there is one more than fits. PostgreSQL counts code points, which are never more than the code units that
+ *  the limit means: so it reads enough, and `fitting` (../operations.ts) makes the cut.
+ *  @internal */
+export const paging = (query: string): string => `
+  DECLARE _row record; _length bigint := 0;
+  BEGIN
+    FOR _row IN ${query} LOOP
+      _page := array_append(_page, jsonb_strip_nulls(to_jsonb(_row)));
+      _length := _length + length(_row.xml);
+      EXIT WHEN cardinality(_page) > (r->'limit')::bigint OR (cardinality(_page) > 1 AND _length > (r->'maxLength')::bigint);
+    END LOOP;
+  END;`;
+
+/** The same, from the end that the request asks for.
+ *  @internal */
+export const pagingBy = (query: string, ...columns: readonly string[]): string => `
+  IF (r->'isLast')::boolean THEN ${paging(`${query} ORDER BY ${columns.map((column) => `${column} DESC`).join()} LIMIT (r->'limit')::bigint + 1`)}
+  ELSE ${paging(`${query} ORDER BY ${columns.join()} LIMIT (r->'limit')::bigint + 1`)}
+  END IF;`;
+
+/** A record. It is kept and travels as text, since `jsonb` would sort its keys.
+ *  @internal */
+export const parsed = <T>(text: string | null): T => JSON.parse(text ?? 'null') as T;
+
+/** Refuses a request.
+ *  @internal */
+export function refuse(reason: Error): never {
+  throw reason;
+}

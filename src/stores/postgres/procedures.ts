@@ -1,0 +1,61 @@
+/** Every operation as a function of the database, and how requests and answers travel. Not here: what each does (accounts.ts, offline.ts, archive.ts,
+ *  nodes.ts, rooms.ts). @module */
+import type { AllOperations } from '../../core/pubsub/operations.ts';
+import type { Operation, Reply } from '../operations.ts';
+import { accountProcedures } from './accounts.ts';
+import { archiveFunctions, archiveProcedures } from './archive.ts';
+import { nodeFunctions, nodeProcedures } from './nodes.ts';
+import { offlineFunctions, offlineProcedures } from './offline.ts';
+import { all, define, one } from './procedure.ts';
+import type { Procedure } from './procedure.ts';
+import { roomProcedures } from './rooms.ts';
+
+/** The most frequent come first: they are looked for in this order. */
+const procedures: { readonly [O in Operation]: Procedure<O> } = { ...archiveProcedures, ...offlineProcedures, ...accountProcedures, ...nodeProcedures, ...roomProcedures };
+
+const inquiries = {
+  domains: {
+    sql: all(`
+      SELECT jsonb_build_object('domain', domain, 'accounts', sum(accounts), 'rooms', sum(rooms))
+      FROM (SELECT jid, 1, 0 FROM account UNION ALL SELECT jid, 0, 1 FROM room) AS kept (jid, accounts, rooms), substr(jid, strpos(jid, '@') + 1) AS domain
+      GROUP BY domain ORDER BY domain`),
+  },
+  leftovers: { sql: one("EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')") },
+};
+
+/** What is asked by others than the core.
+ *  @internal */
+export type Inquiry = keyof typeof inquiries;
+
+const blocks = Object.entries({ ...procedures, ...inquiries });
+
+/** The script that makes all functions. One whose parameters or result change has to be dropped by a migration.
+ *  @internal */
+export const functions = [
+  ...offlineFunctions, ...archiveFunctions, ...nodeFunctions,
+  ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
+  define('carry_out(r jsonb) RETURNS jsonb', `BEGIN CASE r->>'op' ${blocks.map(([op]) => `WHEN '${op}' THEN RETURN "${op}"(r);`).join('\n')} END CASE; END`),
+].join('');
+
+type Request<O extends Operation> = { readonly op: O } & AllOperations[O]['request'];
+
+/** A request as the database is sent it.
+ *  @internal */
+export function textOf<O extends Operation>(request: Request<O>): string {
+  const { send }: Procedure<O> = procedures[request.op];
+  return JSON.stringify({ ...request, ...send?.(request) }, representable);
+}
+
+/** JSON has no Infinity, and UTF-8 no half of a surrogate pair. */
+function representable(_key: string, value: unknown): unknown {
+  if (typeof value === 'number') return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
+  return typeof value === 'string' ? value.toWellFormed() : value;
+}
+
+/** The reply to a request, of what the database has answered.
+ *  @throws Error when it is refused
+ *  @internal */
+export function replyOf<O extends Operation>(request: Request<O>, answer: unknown): Reply<O> {
+  const { reply }: Procedure<O> = procedures[request.op];
+  return reply === undefined ? answer as Reply<O> : reply(answer as never, request);
+}

@@ -1,0 +1,154 @@
+/** Carries requests to the database, a group at a time: while one is under way the next one gathers, so that groups grow with the load. Comes back after a
+ *  lost connection. Not here: the transaction of a group (claim.ts), what a request does (procedures.ts). @module */
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import type { AllOperations, FullStore } from '../../core/pubsub/operations.ts';
+import type { KeptDomain } from '../domains.ts';
+import { isWrite, storeClosed } from '../operations.ts';
+import type { Operation, Reply } from '../operations.ts';
+import { removalBite } from '../sqlite-archive.ts';
+import { Claim } from './claim.ts';
+import { DatabaseFailure, failureOf } from './failure.ts';
+import type { PostgresStoreOptions } from './options.ts';
+import { replyOf, textOf } from './procedures.ts';
+import type { Inquiry } from './procedures.ts';
+import { Queue } from './queue.ts';
+import type { Pending } from './queue.ts';
+
+/** How often an idle store goes to the fence: a server that nobody asks anything has to learn, too, that it has lost the database. */
+const pulseMs = 5_000;
+const longestPauseMs = 500;
+
+interface Outage {
+  readonly since: number;
+  readonly failure: DatabaseFailure;
+  /** The answers to the oldest requests, if nobody knows whether they were committed. */
+  readonly doubted: readonly unknown[] | undefined;
+}
+
+/** @internal */
+export class GroupedStore implements FullStore {
+  readonly keepsArchives = true;
+  readonly keepsNodes = true;
+  readonly #failed = Promise.withResolvers<Error>();
+  readonly failure = this.#failed.promise;
+  readonly #claim: Claim;
+  readonly #options: PostgresStoreOptions;
+  readonly #queue = new Queue();
+  readonly #ended: Promise<void>;
+  #wake = (): void => {};
+  /** Why no request is taken any more. */
+  #refusal: Error | undefined;
+  #clearing: NodeJS.Timeout | undefined;
+
+  private constructor(claim: Claim, options: PostgresStoreOptions) {
+    this.#claim = claim;
+    this.#options = options;
+    this.#ended = this.#work();
+    this.#inquire('leftovers').then((hasAny) => hasAny === true && this.#clearSoon(), () => {});
+  }
+
+  /** @throws (rejects) DatabaseFailure */
+  static async open(options: PostgresStoreOptions): Promise<GroupedStore> {
+    return new GroupedStore(await Claim.take(options), options);
+  }
+
+  async perform<O extends Operation>(request: { readonly op: O } & AllOperations[O]['request']): Promise<Reply<O>> {
+    const answer = await this.#ask(textOf<O>(request), isWrite[request.op]);
+    if (request.op === 'account.remove' || request.op === 'room.remove') this.#clearSoon();
+    return replyOf<O>(request, answer);
+  }
+
+  /** The domains that it has anything of. */
+  domains(): Promise<readonly KeptDomain[]> {
+    return this.#inquire('domains') as Promise<readonly KeptDomain[]>;
+  }
+
+  close(): Promise<void> {
+    this.#refusal ??= storeClosed();
+    this.#wake();
+    return this.#ended;
+  }
+
+  #inquire(op: Inquiry): Promise<unknown> {
+    return this.#ask(JSON.stringify({ op }), false);
+  }
+
+  #ask(text: string, writes: boolean): Promise<unknown> {
+    if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
+    this.#wake();
+    return new Promise((resolve, reject) => this.#queue.add({ text, writes, at: performance.now(), resolve, reject }));
+  }
+
+  get #isOver(): boolean {
+    return this.#refusal !== undefined && this.#queue.isEmpty;
+  }
+
+  async #work(): Promise<void> {
+    const pulse = setInterval(() => this.#wake(), pulseMs);
+    this.#watch();
+    while (!this.#isOver) {
+      if (this.#queue.isEmpty) await new Promise<void>((resolve) => (this.#wake = resolve));
+      // The callbacks of this turn may well ask for more.
+      await nextTurn();
+      const outage = this.#isOver ? undefined : await this.#carry(this.#queue.group());
+      if (outage !== undefined) await this.#comeBack(outage);
+    }
+    clearInterval(pulse);
+    clearTimeout(this.#clearing);
+    await this.#claim.connection.close();
+  }
+
+  /** The lock has gone with the connection, so the store comes back at once, also when it has nothing to do. */
+  #watch(): void {
+    void this.#claim.connection.lost.then(() => this.#wake());
+  }
+
+  /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a savepoint. */
+  async #carry(group: readonly Pending[]): Promise<Outage | undefined> {
+    const attempt = await this.#claim.attempt(group.map(({ text }) => text), group.some(({ writes }) => writes));
+    if (attempt.type === 'lost') return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
+    if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
+    if (group.length <= 1) return void this.#queue.refuse(attempt.failure, group.length);
+    const half = group.length >> 1;
+    return await this.#carry(group.slice(0, half)) ?? this.#carry(group.slice(half));
+  }
+
+  async #comeBack({ since, failure: first, doubted }: Outage): Promise<void> {
+    const { url, log, patienceMs = 30_000 } = this.#options;
+    let failure = first;
+    log?.warn({ reason: failure.message }, 'the connection to the database is lost; requests wait');
+    for (let pauseMs = 20; !this.#isOver; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+      await sleep(pauseMs);
+      const outcome = await this.#claim.resume().catch((error: unknown) => failureOf(url, error));
+      const overdue = performance.now() - patienceMs;
+      if (typeof outcome === 'boolean') {
+        if (outcome && doubted === undefined) return this.#fail(new DatabaseFailure(url, 'has a commit that this process has not asked for', 'content'));
+        if (outcome) this.#queue.answer(doubted ?? []);
+        // Also now, or a request that breaks each connection would be tried for ever.
+        this.#queue.expire(failure, overdue);
+        this.#watch();
+        return log?.info({ afterMs: Math.round(performance.now() - since) }, 'the connection to the database is back');
+      }
+      if (outcome.matter === 'content') return this.#fail(outcome);
+      if (outcome.message !== failure.message) log?.warn({ reason: outcome.message }, 'the database is still away');
+      failure = outcome;
+      // A refusal says that nothing was kept. Where that is not known, the server must not go on as if it were.
+      if (doubted === undefined) this.#queue.expire(failure, overdue);
+      else if (since <= overdue) return this.#fail(new DatabaseFailure(url, 'went away during a commit and has not come back, so the last writes may or may not be stored', 'content'));
+    }
+  }
+
+  #fail(failure: Error): void {
+    this.#refusal = failure;
+    this.#failed.resolve(failure);
+    this.#queue.refuse(failure);
+  }
+
+  /** A big archive of somebody who is gone, and many items, go little by little. What fails here is done by the next expiry, or after the next start. */
+  #clearSoon(): void {
+    this.#clearing ??= setTimeout(() => {
+      this.#clearing = undefined;
+      this.perform({ op: 'archive.expire', before: 0, limit: removalBite }).then((count) => count === removalBite && this.#clearSoon(), () => {});
+    }, 100).unref();
+  }
+}
