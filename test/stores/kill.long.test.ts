@@ -1,50 +1,20 @@
 /** A process is killed in the middle of its work, and what it was told is there. A kill shows what the
  *  process had handed to the system; that SQLite also waits for the disk is a setting
  *  (sqlite-database.test.ts). @module */
-import { spawn } from 'node:child_process';
-import type { ChildProcessByStdio } from 'node:child_process';
-import { once } from 'node:events';
 import { rmSync } from 'node:fs';
-import type { Readable } from 'node:stream';
 import { DatabaseSync } from 'node:sqlite';
-import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ItemPage } from '../../src/core/pubsub/operations.ts';
 import { migrations } from '../../src/stores/schema.ts';
 import { databaseFile } from '../../src/stores/sqlite-database.ts';
 import { sqliteStore } from '../../src/stores/sqlite.ts';
 import { create, jid, juliet, temporaryDirectory } from './fixtures.ts';
+import { assertKillsLoseNothing, killed, start } from './kill.ts';
 
 let directory: string;
 beforeEach(() => {
   directory = temporaryDirectory();
 });
 afterEach(() => rmSync(directory, { recursive: true }));
-
-type Victim = ChildProcessByStdio<null, Readable, null>;
-
-function start(task: 'write' | 'migrate', round = 0): Victim {
-  const script = fileURLToPath(new URL('victim.ts', import.meta.url));
-  return spawn(process.execPath, [script, task, directory, `${round}`], { stdio: ['ignore', 'pipe', 'inherit'] });
-}
-
-/** Kills a process some milliseconds after it has told so many lines; returns all that it told. */
-async function killed(victim: Victim, lines: number, afterMs: number): Promise<string[]> {
-  let told = '';
-  victim.stdout.setEncoding('utf8').on('data', (text: string) => (told += text));
-  const gone = once(victim, 'close');
-  while (told.split('\n').length <= lines) await once(victim.stdout, 'data');
-  await new Promise((resolve) => setTimeout(resolve, afterMs));
-  victim.kill('SIGKILL');
-  expect(await gone).toEqual([null, 'SIGKILL']);
-  // What follows the last line feed was cut off by the kill.
-  return told.split('\n').slice(0, -1);
-}
-
-/** The same pseudo-random numbers below 1 in every run (Park and Miller). */
-function* random(seed: number): Generator<number, never> {
-  for (let state = seed; ; ) yield (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647;
-}
 
 function assertIntact(): void {
   const database = new DatabaseSync(databaseFile(directory), { readOnly: true });
@@ -54,56 +24,11 @@ function assertIntact(): void {
   database.close();
 }
 
-/** The places of one account as they must be: rounds in order, and of each round every third message
- *  from its first on, since three accounts take turns. */
-function withoutGaps(places: readonly (readonly [number, number])[]): unknown {
-  const rounds = [...new Set(places.map(([round]) => round))].sort((a, b) => a - b);
-  return rounds.flatMap((round) => {
-    const counts = places.filter((place) => place[0] === round).map(([, count]) => count);
-    return counts.map((_, index) => [round, Math.min(...counts) + 3 * index]);
-  });
-}
-
-/** A node has the newest items without a gap, and among them the last one that was acknowledged. */
-function assertNewest(owner: string, page: ItemPage | null, published: readonly string[]): void {
-  const texts = page?.items.map(({ xml }) => xml) ?? [];
-  const places = texts.map((xml) => xml.split(' ').map(Number) as [number, number]);
-  expect(places).toEqual(withoutGaps(places));
-  const last = published.findLast((line) => line.startsWith(`item ${owner} `));
-  if (last !== undefined) expect(texts.map((xml) => `item ${owner} ${xml}`)).toContain(last);
-}
-
 test('kill: every acknowledged write is there, in order, whether its text is archived or not, and the file is whole', async () => {
-  const numbers = random(20_260_101);
-  const acknowledged: string[] = [];
-  const published: string[] = [];
-  let inArchives = 0;
-  for (let round = 0; round < 10; round++) {
-    const isEarly = round % 5 === 0;
-    const lines = await killed(start('write', round), isEarly ? 0 : numbers.next().value * 100, numbers.next().value * (isEarly ? 300 : 10));
-    acknowledged.push(...lines.filter((line) => line !== 'open' && !line.startsWith('item ')));
-    published.push(...lines.filter((line) => line.startsWith('item ')));
-    const store = await sqliteStore({ directory });
-    const kept: string[] = [];
-    for (const account of await store.perform({ op: 'account.list', domain: 'd.example' })) {
-      const { messages } = await store.perform({ op: 'offline.read', account, maxBytes: Infinity });
-      expect(await store.perform({ op: 'account.read', account })).toEqual({ exists: true, offline: messages.length, aside: 0 });
-      const places = messages.map(({ xml }) => xml.split(' ').map(Number) as [number, number]);
-      expect(places).toEqual(withoutGaps(places));
-      kept.push(...messages.map(({ xml }) => `${account} ${xml}`));
-      const archive = await store.perform({ op: 'archive.read', owner: account, isLast: false, limit: Infinity, maxLength: Infinity });
-      expect(archive?.messages.map(({ id, xml }) => [id, xml])).toEqual(messages.flatMap(({ archived, xml }) => (archived === undefined ? [] : [[archived, xml]])));
-      inArchives += archive?.messages.length ?? 0;
-      assertNewest(account, await store.perform({ op: 'item.read', owner: account, node: 'motto', isLast: false, limit: Infinity, maxLength: Infinity }), published);
-    }
-    await store.close();
-    const keptLines = new Set(kept);
-    expect(acknowledged.filter((line) => !keptLines.has(line))).toEqual([]);
-    assertIntact();
-  }
-  expect(acknowledged.length).toBeGreaterThan(100);
+  const { acknowledged, inArchives, published } = await assertKillsLoseNothing(directory, () => sqliteStore({ directory }), assertIntact);
+  expect(acknowledged).toBeGreaterThan(100);
   expect(inArchives).toBeGreaterThan(100);
-  expect(published.length).toBeGreaterThan(100);
+  expect(published).toBeGreaterThan(100);
 }, 60_000);
 
 test('kill: a migration that is cut off leaves the old schema and all that it held', async () => {
@@ -112,7 +37,7 @@ test('kill: a migration that is cut off leaves the old schema and all that it he
   await before.perform({ op: 'offline.append', account: juliet, at: 1, xml: '<message/>', limit: 9 });
   await before.close();
   for (const afterMs of [0, 40]) {
-    expect(await killed(start('migrate'), 1, afterMs)).toEqual(['half']);
+    expect(await killed(start('migrate', directory), 1, afterMs)).toEqual(['half']);
     assertIntact();
     const store = await sqliteStore({ directory });
     const { messages: [message] } = await store.perform({ op: 'offline.read', account: jid(juliet), maxBytes: Infinity });

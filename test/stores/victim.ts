@@ -1,8 +1,9 @@
 /** A process to be killed. `write`: it writes to a store without end and tells each acknowledged
  *  write on standard output. `migrate`: it brings a store to a schema of tomorrow and says `half` when
- *  it is half-way. Started by kill.test.ts. @module */
+ *  it is half-way. Started by kill.ts. @module */
 import { writeSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
+import { postgresStore } from '../../src/stores/postgres.ts';
 import { migrate, migrations } from '../../src/stores/schema.ts';
 import { databaseFile } from '../../src/stores/sqlite-database.ts';
 import { sqliteStore } from '../../src/stores/sqlite.ts';
@@ -11,13 +12,13 @@ import { create, jid } from './fixtures.ts';
 /** How many items the nodes have room for: more than are ever under way. */
 const mostItems = 30;
 
-const [task, directory = '', round = ''] = process.argv.slice(2);
+const [task, place = '', round = ''] = process.argv.slice(2);
 
 /** One line, handed to the system before anything else happens. */
 const tell = (line: string): void => void writeSync(1, `${line}\n`);
 
 async function write(): Promise<void> {
-  const store = await sqliteStore({ directory });
+  const store = await (place.startsWith('postgres:') ? postgresStore({ url: place, busyTimeoutMs: 50_000 }) : sqliteStore({ directory: place }));
   const accounts = ['a@d.example', 'b@d.example', 'ü@d.example'].map(jid);
   for (const account of accounts) {
     await create((request) => store.perform(request), account);
@@ -44,7 +45,7 @@ async function write(): Promise<void> {
 }
 
 function migrateForEver(): void {
-  const database = new DatabaseSync(databaseFile(directory), { timeout: 5000 });
+  const database = new DatabaseSync(databaseFile(place), { timeout: 5000 });
   database.function('tellHalf', () => {
     tell('half');
     return 0;
