@@ -13,15 +13,14 @@ import { roomsService } from '../core/rooms/service.ts';
 import { createCore } from '../core/server.ts';
 import type { Service } from '../core/service.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
-import type { Store } from '../core/store.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { createDriver } from '../runtime/driver.ts';
 import type { Log } from '../runtime/log.ts';
 import { Removals } from '../runtime/removals.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
-import { domainsIn } from '../stores/domains.ts';
 import { forgetFiles } from './files.ts';
 import { makeSecret } from './secret.ts';
+import { domainsOf, type OpenedStore } from './store.ts';
 
 const graceMs = 5_000;
 const unsentFile = (data: string): string => join(data, 'unsent');
@@ -31,9 +30,9 @@ const domainOf = (jid: BareJid): string => jid.slice(jid.indexOf('@') + 1);
 /** Removes an account from a store that no server of its domain has.
  *  @param data the directory of the store
  *  @returns false when there is no such account */
-export async function removeAbsent(account: BareJid, store: Store, data: string, log: Log): Promise<boolean> {
+export async function removeAbsent(account: BareJid, store: OpenedStore, data: string, log: Log): Promise<boolean> {
   const domain = domainOf(account);
-  const rooms = domainsIn(data).filter((kept) => kept.rooms > 0).map((kept) => kept.domain);
+  const rooms = (await domainsOf(store, data)).filter((kept) => kept.rooms > 0).map((kept) => kept.domain);
   const { records } = await store.perform({ op: 'roster.read', account });
   const elsewhere = new Set(records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)));
   const unsent: string[] = [];

@@ -13,6 +13,7 @@ import { choosePassword, type PasswordOptions, type PasswordSources } from './pa
 import { ask } from './prompt.ts';
 import { withAccounts } from './reach.ts';
 import { explainStore } from './server-error.ts';
+import { placeOf } from './store.ts';
 
 /** What every account command works on. */
 export interface AccountContext {
@@ -38,7 +39,7 @@ export const addAccount = (context: AccountContext, text: string, options: Passw
     // A server that runs now is more likely meant than one that is yet to be started here.
     if (isNew && other !== undefined) return failed(`There is no data directory ${data}, and the running server for this domain uses another one. To use that one, add --data ${other}; to create a new one, add --data ${data}`);
     const note = isNew ? `Created the data directory ${data}. Start the server in the current folder, or with --data ${data}`
-      : other && `Note: the account is in ${data}, but the running server for this domain uses another data directory: --data ${other}`;
+      : other && `Note: the account is in ${placeOf(config)}, but the running server for this domain uses another data directory: --data ${other}`;
     return withPassword(context, account, options, async (accounts, credentials) =>
       (await accounts.add(account, credentials))
         ? done(`Created the account ${account}.`, strangerTo(config, account) ?? note)
@@ -131,7 +132,7 @@ async function servedElsewhere(data: string, account: BareJid): Promise<string |
 }
 
 const unknown = (config: Config, account: BareJid): Outcome =>
-  failed(`There is no account ${account} in ${config.data}. To list the accounts: waystate account list`);
+  failed(`There is no account ${account} in ${placeOf(config)}. To list the accounts: waystate account list`);
 
 function strangerTo({ domain }: Config, account: BareJid): string | undefined {
   if (account.endsWith(`@${domain}`)) return undefined;

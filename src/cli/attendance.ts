@@ -1,22 +1,28 @@
 /** What a server that has a data directory does for its operator beside serving: the account commands reach it and find it, and accounts that it
  *  doesn't serve are named. Not here: the commands (account.ts). @module */
+import { existsSync } from 'node:fs';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Store } from '../core/store.ts';
 import type { Log } from '../runtime/log.ts';
 import type { RunningServer } from '../runtime/server.ts';
-import { domainsIn } from '../stores/domains.ts';
+import type { KeptDomain } from '../stores/domains.ts';
 import { describe, ownerOf } from '../stores/owner.ts';
+import { databaseFile } from '../stores/sqlite-database.ts';
 import { removeAbsent, sendUnsent } from './absent-server.ts';
 import { accountsOf } from './accounts.ts';
 import type { Config } from './config.ts';
 import { openControl } from './control.ts';
 import { appear } from './neighbours.ts';
+import { domainsOf, type OpenedStore } from './store.ts';
 
 /** Begins with it.
  *  @param address where clients connect
  *  @returns ends it, before the server stops */
-export async function attend({ data, domain }: Config, server: RunningServer, store: Store, address: string | undefined, log: Log): Promise<() => Promise<void>> {
-  nameOthers(data, domain, log);
+export async function attend({ data, domain, store: { url } }: Config, server: RunningServer, store: OpenedStore, address: string | undefined, log: Log): Promise<() => Promise<void>> {
+  const domains = await domainsOf(store, data);
+  nameOthers(domains, url === undefined ? 'data directory' : 'database', domain, log);
+  if (url !== undefined && domains.length === 0 && existsSync(databaseFile(data))) {
+    log.warn({ directory: data }, 'the database has no accounts, and the store in the data directory is not used; to bring it over: waystate store copy');
+  }
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const accounts = accountsOf(store, {
@@ -38,12 +44,12 @@ export async function attend({ data, domain }: Config, server: RunningServer, st
 }
 
 /** Accounts of a domain that is not served can't log in, which nobody may have meant. */
-function nameOthers(data: string, domain: string, log: Log): void {
-  const kept = domainsIn(data).filter(({ accounts }) => accounts > 0);
+function nameOthers(domains: readonly KeptDomain[], place: string, domain: string, log: Log): void {
+  const kept = domains.filter(({ accounts }) => accounts > 0);
   const hasOwn = kept.some((each) => each.domain === domain);
   for (const { domain: other, accounts } of kept) {
     if (other === domain) continue;
-    const sentence = `the data directory has accounts of ${other}, which can't log in at ${domain}; to move them: waystate account move ${other} ${domain}`;
+    const sentence = `the ${place} has accounts of ${other}, which can't log in at ${domain}; to move them: waystate account move ${other} ${domain}`;
     if (hasOwn) log.info({ domain: other, accounts }, sentence);
     else log.warn({ domain: other, accounts }, sentence);
   }

@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import { isLoopback } from '../runtime/address.ts';
 import type { Config, ConfigArguments } from './config.ts';
 import type { Addresses } from './serve.ts';
+import { placeOf } from './store.ts';
 
 /** How the command line was started, as far as commands that are shown must repeat it. */
 export interface Invocation {
@@ -29,7 +30,8 @@ export function banner(config: Config, addresses: Addresses & { readonly inspect
     ['Rooms', config.rooms.domain],
     ['Inspector', addresses.inspector],
     ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
-    ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : config.data],
+    ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
+    ['Files in', !config.memory && config.store.url !== undefined && config.data],
     ['Accounts', accountsLine(config, invocation)],
     ['Next steps', 'docs/start.md'],
   ];
@@ -59,12 +61,15 @@ function warnings({ insecurePlain, s2s, ports, componentHost }: Config): readonl
  *  @param script the program's file, `process.argv[1]`. */
 export function invocationOf(script: string, directory: string, { file, options }: ConfigArguments): Invocation {
   const data = options['data'];
+  const { url, passwordFile } = (options['store'] ?? {}) as Partial<Config['store']>;
   return {
     // The sources need the Node of the package, which npx finds; an installed program has a name.
     program: script.endsWith('.ts') ? `npx node ${shellWord(relative(directory, script))}` : 'waystate',
     storeOptions: [
       ...(file === undefined ? [] : ['--config', shellWord(file)]),
       ...(typeof data === 'string' ? ['--data', shellWord(data)] : []),
+      ...(url === undefined ? [] : ['--store', shellWord(url)]),
+      ...(passwordFile === undefined ? [] : ['--store-password-file', shellWord(passwordFile)]),
     ],
   };
 }

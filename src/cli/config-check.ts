@@ -54,7 +54,8 @@ const valueAt = (value: unknown, path: KeyPath): unknown =>
 /** A value in a message; what may hold a secret is not shown. */
 function shownAt(path: KeyPath, { value }: ConfigSource): string {
   const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
-  return mayBeSecret ? 'wrong' : shown(valueAt(value, path));
+  const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
+  return mayBeSecret || mayBeUrl ? 'wrong' : shown(valueAt(value, path));
 }
 
 /** A value as the operator wrote it, no longer than a line. */

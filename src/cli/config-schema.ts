@@ -1,12 +1,13 @@
 /** The schema of the configuration, read as a list of keys. Everything that is said about a key (its
  *  default, what it allows, what it is for) is said once, in config.schema.json, and taken from here
  *  by the checks, the help of the command line and the reference page. @module */
+import { urlText } from '../stores/postgres/url.ts';
 import schema from './config.schema.json' with { type: 'json' };
 
 /** The part of JSON Schema that config.schema.json uses. */
 export interface SchemaNode {
   readonly $ref?: string;
-  readonly type?: string;
+  readonly type?: string | readonly string[];
   readonly format?: string;
   readonly enum?: readonly unknown[];
   readonly const?: unknown;
@@ -48,8 +49,9 @@ export const resolved = (node: SchemaNode): SchemaNode => {
 export const configKeys: ReadonlyMap<string, SchemaNode> = new Map(leaves(configSchema, []));
 
 function leaves(node: SchemaNode, path: readonly string[]): [string, SchemaNode][] {
-  if (node.properties === undefined) return [[path.join('.'), resolved(node)]];
-  return Object.entries(node.properties).flatMap(([name, child]) => leaves(child, [...path, name]));
+  const inside = Object.entries(node.properties ?? {}).flatMap(([name, child]) => leaves(child, [...path, name]));
+  // A key such as `store` is a value or a group.
+  return node.properties === undefined || Array.isArray(node.type) ? [[path.join('.'), resolved(node)], ...inside] : inside;
 }
 
 /** The keys of the objects that a list or a table holds, such as `components[].domain`. */
@@ -102,6 +104,7 @@ const formats: Readonly<Record<string, string>> = {
   target: 'an address such as 127.0.0.3:5269',
   origin: 'an origin such as https://example.org',
   path: 'a path (in JSON, write each backslash twice)',
+  postgres: urlText,
   website: 'an address such as https://example.org/files',
   uri: 'a URI such as mailto:admin@example.org or xmpp:admin@example.org',
   websocket: 'an address such as wss://example.org/xmpp-websocket',
@@ -111,6 +114,7 @@ const formats: Readonly<Record<string, string>> = {
  *  @param none how the value `false` of a port is written: `false` in a file, `off` in an option. */
 export function allowedText(node: SchemaNode, none = 'false'): string {
   if (node.anyOf) return node.anyOf.map((choice) => allowedText(choice, none)).join(', or ');
+  if (typeof node.type === 'object') return node.type.map((type) => allowedText({ ...node, type }, none)).join(', or ');
   if (node.enum) return node.enum.length > 1 ? `one of ${node.enum.join(', ')}` : String(node.enum[0]);
   if (node.const === false) return none;
   if (node.type === 'boolean') return 'true or false';

@@ -15,6 +15,7 @@ import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
 import { configKeys } from './config-schema.ts';
 import { fileSource, optionSource, wholeFile, type ConfigSource, type JsonObject } from './config-source.ts';
+import { checkStoreKeys, storeIn } from './config-store.ts';
 
 /** A port to listen on; 0 is any free one, false is none. */
 export type Port = number | false;
@@ -41,7 +42,8 @@ export interface Config extends OtherDomains {
   /** The absolute path of the data directory; with `memory` nothing may be written there. */
   readonly data: string;
   readonly memory: boolean;
-  readonly store: { readonly synchronous: 'full' | 'normal' };
+  /** With `url` it is in PostgreSQL, unless `memory` is set; `passwordFile` is an absolute path. */
+  readonly store: { readonly synchronous: 'full' | 'normal'; readonly url?: string; readonly passwordFile?: string; readonly patienceMs?: number };
   /** Both files or neither; absolute paths. */
   readonly tls: {
     readonly keyFile?: string;
@@ -117,8 +119,8 @@ export interface ConfigArguments {
  *  const config = loadConfig({ file: 'config.json', options: { domain: 'example.org' }, flags: new Map() });
  *  @public */
 export function loadConfig(args: ConfigArguments): Config {
-  // `--data` takes the place of a file's `memory`, as `--memory` does that of its `data`.
-  const options = 'data' in args.options ? { memory: false, ...args.options } : args.options;
+  // `--data` or `--store` takes the place of a file's `memory`, as `--memory` does that of its `data`.
+  const options = 'data' in args.options || 'url' in storeIn(args.options) ? { memory: false, ...args.options } : args.options;
   const file = args.file === undefined ? [] : [fileSource(readText(args.file), args.file)];
   return combine([...file, optionSource(options, args.flags)]);
 }
@@ -135,6 +137,7 @@ export const parseConfig = (text: string, fileName: string): Config => combine([
 /** Lays the sources over the defaults, the last one on top. */
 function combine(sources: readonly ConfigSource[]): Config {
   for (const source of sources) checkSource(source);
+  for (const source of sources) checkStoreKeys(source);
   const given = sources.map(withAbsolutePaths).reduce(merge);
   const { $schema, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
@@ -248,6 +251,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
   return {
     ...absolute(value, 'data'),
     ...(typeof value['groups'] === 'string' && absolute(value, 'groups')),
+    store: absolute(storeIn(value), 'passwordFile'),
     ...(isObject(tls) && { tls: absolute(tls, 'keyFile', 'certFile') }),
     ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),

@@ -90,6 +90,15 @@ Examples:
   waystate account move old.example new.example --dry-run
   waystate account move old.example new.example --config /etc/waystate.json`;
 
+/** Under the help of `store copy`. */
+export const copyText = `
+Stop the server first. The command copies everything or nothing, and the old store keeps
+its data. The secret, the certificates and uploaded files stay in the data directory.
+
+Examples:
+  waystate store copy /var/lib/waystate postgres://waystate@localhost/waystate
+  waystate store copy postgres://waystate@localhost/waystate /var/lib/waystate`;
+
 /** Under the help of the commands that set a password. */
 export const passwordText = `
 The command asks for the password and doesn't display it. In a script, use

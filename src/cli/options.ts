@@ -31,6 +31,8 @@ export const configOptions: readonly ConfigOption[] = [
   { flags: '--component-port <port>', key: 'ports.component', read: port },
   { flags: '--muc <domain>', key: 'rooms.domain', read: domain },
   { flags: '--data <directory>', key: 'data' },
+  { flags: '--store <url>', key: 'store.url' },
+  { flags: '--store-password-file <file>', key: 'store.passwordFile' },
   { flags: '--memory', key: 'memory' },
   { flags: '--open-registration', key: 'openRegistration' },
   { flags: '--insecure-plain', key: 'insecurePlain' },

@@ -6,8 +6,9 @@ import { banner, invocationOf } from './banner.ts';
 import { commandFor } from './built.ts';
 import { ConfigError } from './config-error.ts';
 import { loadConfig, type ConfigArguments } from './config.ts';
+import type { CopyOptions } from './copy.ts';
 import type { ExportOptions } from './export.ts';
-import { exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, verifyText } from './help.ts';
+import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, verifyText } from './help.ts';
 import { answerFrom } from './keys.ts';
 import type { moveAccounts } from './move.ts';
 import { createLog } from './log.ts';
@@ -40,6 +41,9 @@ addConfigOptions(program.command('serve').summary('run the server').description(
   .addHelpText('after', serveText)
   .action((_options, command: Command) => report(runServer(configArguments(command))));
 
+/** The keys that say which store a command is about. */
+const storeKeys = ['data', 'store.url', 'store.passwordFile'];
+
 const account = program.command('account').summary('add, change, remove and list accounts')
   .description('Manages the accounts of a server, also while the server runs.')
   .helpCommand(false);
@@ -51,12 +55,19 @@ takesPassword(accountCommand('passwd', 'Change the password of an account.', cha
 accountCommand('remove', 'Remove an account and all its data.', removeAccount)
   .option('--yes', 'Remove the account without asking for confirmation.');
 addConfigOptions(account.command('move').description('Move all accounts of one domain to another, with all their data.')
-  .argument('<from>', 'the old domain').argument('<to>', 'the new domain'), ['data'])
+  .argument('<from>', 'the old domain').argument('<to>', 'the new domain'), storeKeys)
   .option('--dry-run', 'Print what would be moved, and change nothing.')
   .addHelpText('after', moveText)
   .action((from: string, to: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) => report(moveDomain(loadConfig(configArguments(command)), [from, to], dryRun)));
-addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), ['domain', 'data'])
+addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), ['domain', ...storeKeys])
   .action((_options, command: Command) => report(listAccounts(contextOf(command))));
+
+program.command('store').summary('copy the store to PostgreSQL, or back').description('Manages the store of a server that is stopped.').helpCommand(false)
+  .command('copy').description('Copy all stored data into an empty store.')
+  .argument('<from>', 'a data directory, or a URL such as postgres://user@host/database').argument('<to>', 'the same, for the new store')
+  .option('--store-password-file <file>', 'The file with the password of the database.')
+  .addHelpText('after', copyText)
+  .action((from: string, to: string, options: CopyOptions) => report(copyStore(from, to, options)));
 
 program.command('replay').summary('replay a trace').description('Replays a trace on this build, and compares each step with the recorded one.')
   .argument('<file>', 'the trace to replay (docs/reference/trace.md)')
@@ -122,7 +133,7 @@ function accountCommand(
 ): Command {
   const command = account.command(name).description(description)
     .argument('<jid>', 'the address of the account, such as juliet@localhost');
-  return addConfigOptions(command, ['data'])
+  return addConfigOptions(command, storeKeys)
     .action((jid: string, options: AccountOptions) => report(run(contextOf(command), jid, options)));
 }
 
@@ -145,7 +156,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
   return serve(config, {
     async startServer(given, surroundings) {
-      const store = openStore(given);
+      const store = openStore(given, surroundings.log);
       // Whoever starts the server hears of it.
       store.catch(() => {});
       // Loaded only here, when signals are heard already: the other commands need no server.
@@ -198,6 +209,11 @@ async function exportFiles(options: ExportOptions): Promise<Outcome> {
 async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Outcome> {
   // Loaded only here: the other commands parse no stanza.
   return (await import('./move.ts')).moveAccounts(...given);
+}
+
+async function copyStore(from: string, to: string, options: CopyOptions): Promise<Outcome> {
+  // Loaded only here: it brings the driver of PostgreSQL with it.
+  return (await import('./copy.ts')).copyStore(from, to, options);
 }
 
 async function report(command: Promise<Outcome>): Promise<void> {

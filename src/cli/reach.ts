@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Store } from '../core/store.ts';
 import type { Log } from '../runtime/log.ts';
 import { isOwned, ownerOf } from '../stores/owner.ts';
-import { sqliteStore } from '../stores/sqlite.ts';
 import { accountsOf, type Accounts } from './accounts.ts';
 import type { Config } from './config.ts';
 import { accountsAt } from './control.ts';
+import { openStore } from './store.ts';
 
 const defaultPatienceMs = 5_000;
 const stepMs = 200;
@@ -17,7 +17,7 @@ const stepMs = 200;
  *  @throws (rejects) with one sentence when they can't be had */
 export async function withAccounts<T>(config: Config, log: Log, work: (accounts: Accounts) => Promise<T>, patienceMs = defaultPatienceMs): Promise<T> {
   for (let waitedMs = 0; ; waitedMs += stepMs) {
-    const store = await openAlone(config);
+    const store = await openAlone(config, log);
     if (!(store instanceof Error)) {
       try {
         return await work(alone(store, config, log));
@@ -39,9 +39,9 @@ export async function withAccounts<T>(config: Config, log: Log, work: (accounts:
 }
 
 /** The store, or who has it. */
-async function openAlone({ data, store: { synchronous } }: Config): Promise<Store | Error> {
+async function openAlone(config: Config, log: Log): Promise<Store | Error> {
   try {
-    return await sqliteStore({ directory: data, synchronous, exclusive: 'briefly' });
+    return await openStore(config, log, 'briefly');
   } catch (error) {
     if (error instanceof Error && isOwned(error)) return error;
     throw error;

@@ -4,6 +4,7 @@
 import { isIP } from 'node:net';
 import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
+import { readUrl } from '../stores/postgres/url.ts';
 import { resolved, type KeyPath, type SchemaNode } from './config-schema.ts';
 import { isHostname, readTarget } from './target.ts';
 
@@ -25,6 +26,7 @@ export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   origin: (text) => URL.parse(text)?.origin === text,
   websocket: (text) => /^wss?:$/.test(URL.parse(text)?.protocol ?? ''),
   website: (text) => /^https?:$/.test(URL.parse(text)?.protocol ?? '') && !/[?#]/.test(text),
+  postgres: (text) => readUrl(text) !== undefined,
   uri: (text) => /^[a-z][a-z0-9+.-]*:[^\s<>"]+$/i.test(text),
   path: (text) => !/\p{Cc}|^$/u.test(text),
   domainpart: (text) => prepareDomainpart(text) !== undefined,
@@ -68,6 +70,7 @@ function faultsInside(value: Readonly<Record<string, unknown>>, node: SchemaNode
 
 /** Whether a value is what it must be, whatever is inside it. */
 function isAllowed(value: unknown, node: SchemaNode): boolean {
+  if (typeof node.type === 'object') return node.type.some((type) => isAllowed(value, { ...node, type }));
   if (node.type !== undefined && node.type !== typeOf(value) && !(node.type === 'integer' && Number.isInteger(value))) return false;
   if (node.enum !== undefined && !node.enum.includes(value)) return false;
   if (node.const !== undefined && node.const !== value) return false;

@@ -1,6 +1,7 @@
 /** Why a server did not start, or ended: one line that names the key to change. @module */
 import { resolve, sep } from 'node:path';
 import { isOwned } from '../stores/owner.ts';
+import { DatabaseFailure, type Matter } from '../stores/postgres/failure.ts';
 import type { Config } from './config.ts';
 
 /** What Node says of a failed system call. */
@@ -25,15 +26,24 @@ export function explainError(error: unknown, config: Config): string {
 /** What SQLite says of a file that can't be written, by the low byte of its code (sqlite.org/rescode.html). */
 const ofStore: ReadonlyMap<number, string> = new Map([[8, 'EROFS'], [13, 'ENOSPC'], [14, 'EACCES']]);
 
+const remedies: Readonly<Record<Matter, string>> = {
+  address: 'check that database, or name another with --store or the key store',
+  password: 'check the key store.passwordFile, --store-password-file or the environment variable PGPASSWORD',
+  owner: 'stop that process, or name another database with --store or the key store',
+  content: 'check the database of the key store, then start again',
+};
+
 /** Explains why the store can't be used.
  *  @returns undefined when it is another error */
 export function explainStore(error: unknown, { data }: Config): string | undefined {
+  if (error instanceof DatabaseFailure) return `${error.message.slice(0, -1)}: ${remedies[error.matter]}.`;
   const code = error instanceof Error && 'errcode' in error ? ofStore.get(Number(error.errcode) & 0xff) : undefined;
   return code && `The data directory ${data} ${troubleOf(code)}.`;
 }
 
 function explain(error: SystemError, config: Config): string | undefined {
   const store = explainStore(error, config);
+  if (error instanceof DatabaseFailure) return store;
   if (store !== undefined) return `${store} Choose another with --data or the key data.`;
   if (isOwned(error)) return `${error.message.replace(/\.$/, '')}: stop that process, or choose another directory with --data or the key data.`;
   if (error.syscall === 'listen' || error.syscall === 'bind') return explainListen(error, config);

@@ -53,7 +53,7 @@ export interface Surroundings {
  *  @example
  *  const server = await startServer(parseConfig('{ "memory": true }', 'config.json'), { log });
  *  await server.stop(); */
-export async function startServer(config: Config, { log, observer, store: opening = openStore(config) }: Surroundings): Promise<RunningServer> {
+export async function startServer(config: Config, { log, observer, store: opening = openStore(config, log) }: Surroundings): Promise<RunningServer> {
   const store = await opening;
   let record: RecordFile | undefined;
   let inspector: Inspector | undefined;

@@ -35,7 +35,7 @@ const byDefault: Config = {
   admins: [],
   data: resolve('data'),
   memory: false,
-  store: { synchronous: 'full' },
+  store: { synchronous: 'full', patienceMs: 30_000 },
   tls: { minVersion: 'TLSv1.2', required: false },
   webSocket: { behindProxy: false },
   auth: { mechanisms: ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1-PLUS', 'SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN'], anonymous: false, iterations: 10_000, downgradeProtection: true, tokenDays: 21, tokenLimit: 50 },
@@ -99,7 +99,7 @@ describe('configuration: what holds', () => {
       for (const value of values) {
         const text = JSON.stringify(nested(key, value));
         // The file of a key alone is refused for the lack of the other, not for its value.
-        if (key.endsWith('File') || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
+        if ((key.endsWith('File') && key !== 'store.passwordFile') || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
         else expect(() => parseConfig(text, 'x'), key).not.toThrow();
       }
       expect(node.description, key).toMatch(/\.$/);

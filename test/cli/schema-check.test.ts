@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { configKeys, configSchema, type SchemaNode } from '../../src/cli/config-schema.ts';
 import { faultsOf, formats } from '../../src/cli/schema-check.ts';
 
-const validate = new Ajv2020({ formats: { ...formats } }).compile(configSchema);
+const validate = new Ajv2020({ formats: { ...formats }, allowUnionTypes: true }).compile(configSchema);
 
 /** What is written somewhere in the schema, and what borders on it. */
 const values = [...configKeys.values()].flatMap(({ default: common, examples = [], minimum = 0, maximum = 0, enum: names = [] }) =>
