@@ -17,6 +17,7 @@ const others: Readonly<Record<string, string>> = {
   useradd: 'makes the user of the server',
   mkdir: 'makes a folder',
   sqlite3: 'copies a database that is in use',
+  sudo: 'runs the programs of PostgreSQL as its administrator',
 };
 
 const scripts: Readonly<Record<string, string>> = packageFile.scripts;
