@@ -43,5 +43,6 @@ function problemOf(error: NodeJS.ErrnoException): readonly [problem: string, mat
   if (message.includes('does not support SSL')) return ['offers no TLS, which is required without sslmode=disable', 'address'];
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return ['has a certificate for another name', 'address'];
   if (/CERT|SIGNATURE/.test(code ?? '')) return [`has a certificate that no trusted authority (sslrootcert) vouches for (${code})`, 'address'];
+  if (/not queryable|terminated unexpectedly/.test(message)) return ['can\'t be reached (the connection has ended)', 'address'];
   return [`can't be reached (${code ?? message})`, 'address'];
 }
