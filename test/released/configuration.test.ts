@@ -10,7 +10,7 @@ import released from './configuration/config.schema.json' with { type: 'json' };
 
 interface Node {
   readonly $ref?: string;
-  readonly type?: string;
+  readonly type?: string | readonly string[];
   readonly const?: unknown;
   readonly enum?: readonly unknown[];
   readonly minimum?: number;
