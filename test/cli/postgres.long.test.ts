@@ -50,8 +50,8 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
   const configOf = (store: unknown = cluster.url()) => settingsOf(['c2s'], { data, store, openRegistration: true });
   const overTcp = `postgres://waystate@${cluster.host}:${cluster.port}/waystate`;
 
-  // That one names the versions of a roster, which only the store in memory counts from 1.
-  test.each(readdirSync(scenarios).filter((name) => name.endsWith('.txt') && name !== 'roster.txt'))('plays the scenario %s', async (file) => {
+  // Those about what is stored. Not roster.txt: it names versions, which only the store in memory counts from 1.
+  test.each(readdirSync(scenarios).filter((name) => /^(offline|documents|blocking-offline|privacy-lists|roster-|subscription|rooms-(affiliations|owners|messages)|sessions-not)/.test(name)))('plays the scenario %s', async (file) => {
     const world = await Sockets.start({ memory: false, data, store: cluster.url(), auth: { iterations: 4096 } });
     await runScenario(readScenario(readFileSync(join(scenarios, file), 'utf8')).lines, world).finally(() => world.dispose());
   });
