@@ -211,7 +211,7 @@ describe('sqlite, the thread', () => {
   test('thread: the built store starts its built thread', () => {
     const sources = new URL('../../src/stores/', import.meta.url);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const name of readdirSync(sources)) {
+    for (const name of readdirSync(sources).filter((each) => each.endsWith('.ts'))) {
       const source = readFileSync(new URL(name, sources), 'utf8');
       const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2024, rewriteRelativeImportExtensions: true };
       writeFileSync(join(directory, name.replace(/\.ts$/, '.js')), ts.transpileModule(source, { compilerOptions }).outputText);
