@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
@@ -13,10 +14,15 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/** Files that do the same in each mode: they ask neither how much is to be done, nor which programs there are. Those of clients ask through files beside them. */
+const alwaysWhole = (): string[] => globSync('test/**/*.test.ts').filter((file) => !/\.long\.|clients/.test(file) && !/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_/.test(readFileSync(file, 'utf8')));
+
 /** `npm test` runs every `*.test.ts`; `npm run test:full` (mode `full`) also what takes longer or needs programs that not everybody has
- *  (`*.long.test.ts`), and then, one after the other, what can't share the machine (`*.alone.test.ts`). */
+ *  (`*.long.test.ts`), and then, one after the other, what can't share the machine (`*.alone.test.ts`). Mode `rest` is `full` without the
+ *  files that `npm test` runs whole. */
 export default defineConfig(({ mode }) => {
-  const isFull = mode === 'full';
+  const isFull = mode === 'full' || mode === 'rest';
+  const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts'];
   const common = {
     testTimeout: isFull ? 60_000 : 30_000,
     hookTimeout: 60_000,
@@ -29,7 +35,7 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: LongestFirst },
       projects: [
         // A worker keeps what it has loaded from file to file: loading took a third of the time.
-        { test: { ...common, name: 'tests', include: ['test/**/*.test.ts'], exclude: [alone, ...(isFull ? [] : ['test/**/*.long.test.ts'])], isolate: false, maxWorkers: '100%', globalSetup: ['test/package/built.ts'] } },
+        { test: { ...common, name: 'tests', include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut], isolate: false, maxWorkers: '100%', globalSetup: ['test/package/built.ts'] } },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),
       ],
     },

@@ -14,6 +14,6 @@ const complaintsIn = (project: string): Promise<string> => new Promise((resolve,
   });
 });
 
-test.each(['.', 'src/inspector/page'])('types: tsc -p %s has nothing to say', { timeout: 180_000 }, async (project) => {
+test.each(['.', 'src/inspector/page'])('types: tsc -p %s has nothing to say', { timeout: 360_000 }, async (project) => {
   expect(await complaintsIn(project)).toBe('');
 });

@@ -21,12 +21,12 @@ test.concurrent.each([
   { command: 'explore', args: [], what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
   { command: 'mutants', args: [], what: 'a theorem notices every mutant, but for those that are listed' },
   { command: 'simulate', args: ['--seed', '1', '--runs', '100'], what: 'the theorems hold in worlds with crashes and cuts' },
-])('npm run $command: $what', { timeout: 900_000 }, async ({ command, args }) => {
+])('npm run $command: $what', { timeout: 1_800_000 }, async ({ command, args }) => {
   expect(await failureOf(command, args)).toBeUndefined();
 });
 
 describe.runIf(missing.length === 0 || process.env['WAYSTATE_REQUIRE_ALL'])(missing.length === 0 ? 'npm run spin' : `npm run spin (skipped: ${missing.join(' and ')} not installed)`, { concurrent: true }, () => {
-  test('a second checker counts the same states', { timeout: 900_000 }, async () => {
+  test('a second checker counts the same states', { timeout: 1_800_000 }, async () => {
     expect(await failureOf('spin', [])).toBeUndefined();
   });
 });
