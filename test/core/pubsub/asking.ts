@@ -4,8 +4,11 @@ import type { Element } from 'ltx';
 import { verificationOf } from '../../../src/core/caps/hash.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { all } from '../../world/all.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
+
+export { all };
 
 /** Juliet and Romeo are connected; the nurse has an account. */
 export async function meet(pubsub: NonNullable<CoreConfig['pubsub']> = {}): Promise<{ readonly world: InProcess; readonly juliet: Client; readonly romeo: Client }> {
@@ -24,15 +27,6 @@ export async function approve({ world, juliet, romeo }: Awaited<ReturnType<typeo
 
 /** What a client says of itself when it is asked. */
 export const infoOf = (...nodes: string[]): string => `<query xmlns="${NS.discoInfo}"><identity category="client" type="pc" name="Test"/>${nodes.map((node) => `<feature var="${node}+notify"/>`).join('')}</query>`;
-
-export async function all(client: Client): Promise<Element[]> {
-  const heard: Element[] = [];
-  for (;;) {
-    const next = await client.next().catch(() => undefined);
-    if (next === undefined || next === 'closed') return heard;
-    heard.push(next);
-  }
-}
 
 /** Comes online, and answers what the server asks: it wants to hear of some nodes.
  *  @returns what it has heard but for that question */
