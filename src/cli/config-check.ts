@@ -55,7 +55,8 @@ const valueAt = (value: unknown, path: KeyPath): unknown =>
 function shownAt(path: KeyPath, { value }: ConfigSource): string {
   const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
   const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
-  return mayBeSecret || mayBeUrl ? 'wrong' : shown(valueAt(value, path));
+  const mayBeEither = path[0] === 'nodes' && !['name', 'shards', 'leaseMs'].includes(String(path[1]));
+  return mayBeSecret || mayBeUrl || mayBeEither ? 'wrong' : shown(valueAt(value, path));
 }
 
 /** A value as the operator wrote it, no longer than a line. */

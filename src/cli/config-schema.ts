@@ -105,6 +105,8 @@ const formats: Readonly<Record<string, string>> = {
   origin: 'an origin such as https://example.org',
   path: 'a path (in JSON, write each backslash twice)',
   postgres: urlText,
+  nats: 'a URL such as nats://127.0.0.1:4222 or tls://nats.example.org',
+  node: 'a name of up to 63 letters, digits, hyphens and underscores',
   website: 'an address such as https://example.org/files',
   uri: 'a URI such as mailto:admin@example.org or xmpp:admin@example.org',
   websocket: 'an address such as wss://example.org/xmpp-websocket',
@@ -124,8 +126,10 @@ export function allowedText(node: SchemaNode, none = 'false'): string {
   if (entry) return `an object with, for each ${node.propertyNames?.format === 'domainpart' ? 'domain' : 'name'}, ${allowedText(entry)}`;
   if (node.required && node.properties) return `an object with ${Object.keys(node.properties).join(', ')}`;
   if (node.type === 'object') return 'an object';
-  return formats[node.format ?? ''] ?? 'a non-empty text';
+  return formats[node.format ?? ''] ?? lengthOf(node);
 }
+
+const lengthOf = ({ minLength = 1 }: SchemaNode): string => (minLength > 1 ? `a text of at least ${minLength} characters` : 'a non-empty text');
 
 const shapeOf = ({ minItems, uniqueItems }: SchemaNode): string =>
   `a ${minItems ? 'non-empty ' : ''}list${uniqueItems ? ' without duplicates' : ''}`;

@@ -13,6 +13,7 @@ import { addressesOf } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
+import { nodesOf, type NodesSettings, type WrittenNodes } from './config-nodes.ts';
 import { configKeys } from './config-schema.ts';
 import { fileSource, optionSource, wholeFile, type ConfigSource, type JsonObject } from './config-source.ts';
 import { checkStoreKeys, storeIn } from './config-store.ts';
@@ -44,6 +45,10 @@ export interface Config extends OtherDomains {
   readonly memory: boolean;
   /** With `url` it is in PostgreSQL, unless `memory` is set; `passwordFile` is an absolute path. */
   readonly store: { readonly synchronous: 'full' | 'normal'; readonly url?: string; readonly passwordFile?: string; readonly patienceMs?: number };
+  /** How many processes serve clients; one unless given. */
+  readonly workers?: number | 'auto';
+  /** Only where the server is one node of a cluster. */
+  readonly nodes?: NodesSettings;
   /** Both files or neither; absolute paths. */
   readonly tls: {
     readonly keyFile?: string;
@@ -90,6 +95,8 @@ export interface Config extends OtherDomains {
   readonly record: { readonly directory?: string; readonly bodies: boolean; readonly maxBytes: number };
   /** `port` is false when it is off; 0 is any free one. */
   readonly inspector: { readonly host: string; readonly port: Port; readonly bodies: boolean };
+  /** Health, readiness and metrics over HTTP; off unless given. */
+  readonly health?: { readonly host: string; readonly port: Port };
   /** Whether the theorems are held against the server while it runs; as the inspector unless given. */
   readonly monitors?: boolean;
   readonly logLevel: LogLevel;
@@ -141,7 +148,7 @@ function combine(sources: readonly ConfigSource[]): Config {
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map(withAbsolutePaths).reduce(merge);
-  const { $schema, ...settings } = merge(defaults(), given);
+  const { $schema, nodes, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
@@ -149,6 +156,7 @@ function combine(sources: readonly ConfigSource[]): Config {
   const complete: Config = {
     ...config,
     ...others,
+    ...nodesOf(nodes as WrittenNodes, config, sources),
     domain,
     ports: others.s2s.enabled ? config.ports : { ...config.ports, s2s: false, s2sTls: false },
     host,
@@ -249,13 +257,14 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     const paths = keys.filter((key) => key in object).map((key) => [key, resolve(directory, String(object[key]))] as const);
     return { ...object, ...Object.fromEntries(paths) };
   };
-  const { tls, record, s2s, components, calls } = value;
+  const { tls, record, s2s, components, calls, nodes } = value;
   return {
     ...absolute(value, 'data'),
     ...(typeof value['groups'] === 'string' && absolute(value, 'groups')),
     store: absolute(storeIn(value), 'passwordFile'),
     ...(isObject(tls) && { tls: absolute(tls, 'keyFile', 'certFile') }),
     ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
+    ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
     ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
     ...(isObject(record) && { record: absolute(record, 'directory') }),

@@ -14,7 +14,8 @@ interface ConfigOption {
   readonly read?: (text: string, previous: unknown) => unknown;
 }
 
-const port = (text: string): unknown => (text === 'off' ? false : /^\d+$/.test(text) ? Number(text) : text);
+const count = (text: string): unknown => (/^\d+$/.test(text) ? Number(text) : text);
+const port = (text: string): unknown => (text === 'off' ? false : count(text));
 const domain = (text: string): unknown => (text === 'off' ? false : text);
 const oneMore = (text: string, previous: unknown): unknown => [...(Array.isArray(previous) ? (previous as unknown[]) : []), text];
 
@@ -34,6 +35,7 @@ export const configOptions: readonly ConfigOption[] = [
   { flags: '--store <url>', key: 'store.url' },
   { flags: '--store-password-file <file>', key: 'store.passwordFile' },
   { flags: '--memory', key: 'memory' },
+  { flags: '--workers <number>', key: 'workers', read: count },
   { flags: '--open-registration', key: 'openRegistration' },
   { flags: '--insecure-plain', key: 'insecurePlain' },
   { flags: '--record <directory>', key: 'record.directory' },

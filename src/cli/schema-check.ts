@@ -27,6 +27,8 @@ export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   websocket: (text) => /^wss?:$/.test(URL.parse(text)?.protocol ?? ''),
   website: (text) => /^https?:$/.test(URL.parse(text)?.protocol ?? '') && !/[?#]/.test(text),
   postgres: (text) => readUrl(text) !== undefined,
+  nats: (text) => /^(nats|tls):\/\/[^/?#\s]+\/?$/.test(text) && URL.canParse(text),
+  node: (text) => /^[\w-]{1,63}$/.test(text),
   uri: (text) => /^[a-z][a-z0-9+.-]*:[^\s<>"]+$/i.test(text),
   path: (text) => !/\p{Cc}|^$/u.test(text),
   domainpart: (text) => prepareDomainpart(text) !== undefined,

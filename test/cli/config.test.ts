@@ -58,6 +58,8 @@ const byDefault: Config = {
   calls: { ports: { plain: 3478, tls: false } },
   record: { bodies: false, maxBytes: 67_108_864 },
   inspector: { host: '127.0.0.1', port: 0, bodies: false },
+  workers: 1,
+  health: { host: '127.0.0.1', port: false },
   logLevel: 'info',
 };
 
@@ -97,9 +99,11 @@ describe('configuration: what holds', () => {
     for (const [key, node] of configKeys) {
       const values = [node.default, ...(node.examples ?? [])].filter((value) => value !== undefined);
       for (const value of values) {
-        const text = JSON.stringify(nested(key, value));
+        const isOfNode = key.startsWith('nodes.');
+        const nodes = { nats: 'nats://localhost', name: 'one', secretFile: 'secret', [key.slice('nodes.'.length)]: value };
+        const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : nested(key, value));
         // The file of a key alone is refused for the lack of the other, not for its value.
-        if ((key.endsWith('File') && key !== 'store.passwordFile') || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
+        if ((key.endsWith('File') && key !== 'store.passwordFile' && !isOfNode) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
         else expect(() => parseConfig(text, 'x'), key).not.toThrow();
       }
       expect(node.description, key).toMatch(/\.$/);
