@@ -18,10 +18,11 @@ export class Usage {
   readonly #store: Store;
   readonly #allowance: Allowance;
   readonly #clock: () => number;
-  readonly #changes = new AccountQueue();
+  readonly #changes: AccountQueue;
 
   constructor(store: Store, allowance: Allowance, clock: () => number) {
     this.#store = store;
+    this.#changes = new AccountQueue(store);
     this.#allowance = allowance;
     this.#clock = clock;
   }

@@ -55,10 +55,11 @@ export class Tokens {
   readonly #options: TokenOptions;
   readonly #key: KeyObject;
   /** The last change that was asked for, by account: two clients that come at once must not undo each other's. */
-  readonly #changes = new AccountQueue();
+  readonly #changes: AccountQueue;
 
   constructor(options: TokenOptions) {
     this.#options = options;
+    this.#changes = new AccountQueue(options.store);
     this.#key = createSecretKey(Buffer.from(options.secret));
   }
 
