@@ -33,6 +33,9 @@ export interface SaslOptions {
   /** The iteration count with which passwords are hashed here; an account that does not exist pretends to
    *  have it, so it should be the one given to `deriveCredentials`. */
   readonly iterations?: number;
+  /** What the salt of such an account is made with; random unless given. Processes that serve one domain need the same, or a salt that changes from
+   *  connection to connection shows that there is no such account. */
+  readonly decoySecret?: string;
   /** Makes unpredictable bytes; the system's own source unless given. */
   readonly entropy?: (bytes: number) => Uint8Array;
   /** Shows to clients that use SCRAM what they were offered, so that they notice when somebody has changed it on the way (XEP-0474); on unless it is false. */
@@ -59,8 +62,8 @@ export interface SaslOptions {
  *  const outcome = await exchange?.respond(btoa('n,,n=juliet,r=fyko+d2lbbFgONRv9qkxdawL'));
  *  outcome?.type; // 'challenge' */
 export function saslAuthenticator(options: SaslOptions): Authenticator {
-  const { store, iterations = usualIterations, entropy = freshBytes } = options;
-  const verifierOf = verifiersOf(store, entropy(32), iterations);
+  const { store, decoySecret, iterations = usualIterations, entropy = freshBytes } = options;
+  const verifierOf = verifiersOf(store, decoySecret === undefined ? entropy(32) : Buffer.from(`decoys ${decoySecret}`), iterations);
   const tokens = tokensOf(options, entropy);
   const tokenMechanisms = (channel: SaslChannel): readonly string[] => (tokens === undefined ? [] : hashedTokenMechanisms(channel));
   const nonce = (): string => Buffer.from(entropy(18)).toString('base64');
