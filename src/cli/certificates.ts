@@ -16,11 +16,14 @@ const lookMs = 60_000;
 export class Certificates {
   readonly #config: Config;
   readonly #log: Log;
+  readonly #own: (() => Promise<KeyAndCertificate>) | undefined;
   #inUse: KeyAndCertificate | undefined;
   /** What was said last, which needn't be said at each look. */
   #said: string | undefined;
 
-  constructor(config: Config, log: Log) {
+  /** @param own gives the server's own, where another process makes it */
+  constructor(config: Config, log: Log, own?: () => Promise<KeyAndCertificate>) {
+    this.#own = own;
     this.#config = config;
     this.#log = log;
   }
@@ -63,6 +66,7 @@ export class Certificates {
   async #find(): Promise<LoadedCertificate> {
     const { data, domain, memory, tls: { keyFile, certFile } } = this.#config;
     if (keyFile !== undefined && certFile !== undefined) return loadCertificate({ keyFile, certFile, domains: domainsOf(this.#config) });
+    if (this.#own !== undefined) return this.#own();
     if (!memory) return selfSignedCertificate({ domain, directory: join(data, 'tls') });
     if (this.#inUse !== undefined && isTimely(this.#inUse)) return this.#inUse;
     return (await import('../runtime/self-signed.ts')).signCertificate(domain);

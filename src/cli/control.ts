@@ -60,7 +60,7 @@ async function emptied(folder: string): Promise<string> {
 
 async function listening(server: Server, path: string): Promise<string> {
   server.on('error', () => {});
-  server.listen(path);
+  server.listen({ path, exclusive: true });
   await once(server, 'listening');
   return path;
 }

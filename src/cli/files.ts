@@ -8,6 +8,7 @@ import { isLoopback } from '../runtime/address.ts';
 import { diskFiles } from '../runtime/files/disk.ts';
 import type { FilesOptions } from '../runtime/files/door.ts';
 import { memoryFiles } from '../runtime/files/memory.ts';
+import type { FileStorage } from '../runtime/files/storage.ts';
 import type { ListenerAddress } from '../runtime/listener.ts';
 import type { Log } from '../runtime/log.ts';
 import type { FilesSettings } from './config-federation.ts';
@@ -17,6 +18,9 @@ const path = '/files';
 const folderIn = (data: string): string => join(data, 'files');
 /** What a server without a data directory keeps. */
 const memoryBytes = 268_435_456;
+
+/** Where a server keeps its files. */
+export const storageOf = ({ memory, data }: Config): FileStorage => (memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(data) }));
 
 /** The files of one server. */
 export class Files {
@@ -45,9 +49,9 @@ export class Files {
   }
 
   /** For the runtime. */
-  options(secret: string): FilesOptions {
+  options(secret: string, storage = storageOf(this.#config)): FilesOptions {
     const { maxBytes, accountBytes, time } = this.core as Required<FilesConfig>;
-    return { maxBytes, accountBytes, time, secret, path, storage: this.#config.memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(this.#config.data) }) };
+    return { maxBytes, accountBytes, time, secret, path, storage };
   }
 
   /** Notes where clients come in. */

@@ -37,7 +37,8 @@ export async function openPort({ host = '127.0.0.1', port = 0 }: { readonly host
   if (!isLoopback(host)) throw new Error(`The inspector is for this machine only, but ${host} is not a loopback address.`);
   const server = createServer({ maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 });
   server.maxConnections = 64;
-  server.listen(port, host);
+  // In a worker of node:cluster, port 0 would otherwise be shared with the first such port of the other workers.
+  server.listen({ port, host, exclusive: true });
   await once(server, 'listening');
   const bound = (server.address() as AddressInfo).port;
   const inspector = make();
