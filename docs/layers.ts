@@ -23,16 +23,17 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/core', 'machines'],
   ['src/stores', 'src/core', 'machines'],
   ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
+  ['src/cluster', 'src/core', 'machines'],
   ['src/monitors', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/cli', 'src', 'machines', 'properties'],
-  ['properties', 'machines', 'src/core', 'src/export'],
+  ['properties', 'machines', 'src/core', 'src/cluster', 'src/export'],
 ];
 
 /** The folders of the core, each of which builds only on those before it. */
-export const partsOfCore = ['xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing', 'watching', 'streams', 'features', 'rooms', 'federation', 'traces'];
+export const partsOfCore = ['xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing', 'watching', 'streams', 'features', 'rooms', 'federation', 'homes', 'traces'];
 
 /** The files beside them say what all parts share (inputs, effects, what there is), and build on nothing but these. */
 export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/operations.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/whispers.ts', 'src/core/pubsub/operations.ts', 'src/core/pubsub/nodes.ts'];

@@ -148,6 +148,8 @@ export interface CoreConfig extends AccountLimits {
   /** The secrets have been left out, as in the trace of a recorded session: what is made from them is left out too, and so is
    *  what others make (traces/session-trace.ts). For replay only; a server that runs like this believes everybody. */
   readonly isRedacted?: boolean;
+  /** Set by `waystate serve` for a core that is one home of a cluster: of which shard, among how many, in which epoch. */
+  readonly home?: { readonly shards: number; readonly shard: number; readonly epoch: number };
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
   /** Without it, nobody outside this server can be reached. */

@@ -4,23 +4,26 @@
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
 import type { FederationConfig } from './config.ts';
+import type { Home } from './home.ts';
 import { domainOf, parseJid } from './stanzas/jid.ts';
 import type { Jid } from './stanzas/jid.ts';
 import type { Kernel } from './kernel.ts';
 import { StanzaError, bounceOf } from './stanzas/error.ts';
 import type { Task } from './task.ts';
+import { pack } from './xml/packed.ts';
 
 /** An address, or its domain where the rest of it can't be prepared: an error comes from such an address, or goes to one. */
 const nearest = (text = ''): Jid | undefined => parseJid(text) ?? domainOf(text);
 
 /** Whether an address belongs to the accounts of this server, or is the server itself. */
-export function isLocal(kernel: Kernel, { domain }: Jid): boolean {
-  return domain === kernel.config.domain;
-}
+export const isOfDomain = (kernel: Kernel, { domain }: Jid): boolean => domain === kernel.config.domain;
+
+/** The same, and this core has it. In a cluster an account of another home is spoken with as one of another server is. */
+export const isLocal = (kernel: Kernel, jid: Jid): boolean => isOfDomain(kernel, jid) && kernel.home?.has(jid) !== false;
 
 /** Whether there is anybody to ask for an address: this server, or another that it may speak with (DESIGN D3). */
 export function canReach(kernel: Kernel, to: Jid): boolean {
-  return isLocal(kernel, to) || kernel.services.has(to.domain) || mayFederate(kernel.config.federation, to.domain);
+  return isOfDomain(kernel, to) || kernel.services.has(to.domain) || mayFederate(kernel.config.federation, to.domain);
 }
 
 /** Whether this server speaks with the server of a domain. */
@@ -35,12 +38,19 @@ export function mayFederate(federation: FederationConfig | undefined, domain: st
  *  @param to what its `to` says */
 export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefined {
   if (isLocal(kernel, to)) return kernel.wiring.arrive(stanza, to);
+  if (kernel.home?.has(to) === false) return handOver(kernel.home, stanza, to);
   const service = kernel.services.get(to.domain);
   const from = nearest(stanza.attrs.from);
   if (from === undefined) return undefined;
   if (service === undefined) kernel.wiring.transmit(stanza, from, to);
   else service.receive(stanza, from, to);
   return undefined;
+}
+
+/** Has the home of an address take a stanza, and waits until it answers for it.
+ *  @param doubtedSince when it may have got it before, in milliseconds since the epoch */
+export function* handOver(home: Home, stanza: Element, to: Jid, doubtedSince?: number): Task {
+  yield* home.ask(home.shardOf(to), { type: 'stanza.route', stanza: pack(stanza), to: to.full ?? to.bare, ...(doubtedSince !== undefined && { doubtedSince }) });
 }
 
 /** Sends a stanza for which nobody waits. */

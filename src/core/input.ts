@@ -109,9 +109,11 @@ export type Order =
   /** It has another password: whoever got in with the old one is out. */
   | { readonly type: 'password.changed'; readonly account: BareJid }
   /** Other accounts are to see each other without asking; without `groups` there are other accounts than before. */
-  | { readonly type: 'groups.changed'; readonly groups?: Groups };
+  | { readonly type: 'groups.changed'; readonly groups?: Groups }
+  /** Only for a core that is one home of a cluster: another home, or its node, asks something of it. */
+  | { readonly type: 'errand.arrived'; readonly id: number; readonly errand: { readonly type: string } };
 
-const orders: ReadonlySet<string> = new Set<Order['type']>(['stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed', 'groups.changed']);
+const orders: ReadonlySet<string> = new Set<Order['type']>(['stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed', 'groups.changed', 'errand.arrived']);
 
 /** Whether what a core is told is no input. */
 export const isOrder = (told: { readonly type: string }): told is Order => orders.has(told.type);

@@ -17,6 +17,7 @@ import { Departures } from './departures.ts';
 import type { Decision, Fate, Removal, Transition } from './observer.ts';
 import type { Effect } from './effect.ts';
 import { SharedGroups } from './groups.ts';
+import { Home } from './home.ts';
 import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
 import type { AllOperations } from './pubsub/operations.ts';
@@ -45,6 +46,12 @@ interface Work<R> {
   readonly since: number;
   readonly done: (result: R) => void;
   readonly failed: () => void;
+}
+
+/** What a task yields to wait for others. */
+interface Together {
+  readonly op: 'tasks.run';
+  readonly tasks: readonly Task<unknown>[];
 }
 
 /** Whom a change of the filter can concern. */
@@ -93,6 +100,8 @@ export class Kernel implements Host {
   /** Those that are asked about stanzas. */
   readonly interceptors: readonly Feature[];
   readonly extensions: Extensions;
+  /** Absent where this core is the whole server. */
+  readonly home: Home | undefined;
   /** What the server has asked, by whom it has asked and the request's `id`. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element) => void>();
   readonly streams = new Map<StreamId, Stream>();
@@ -156,6 +165,7 @@ export class Kernel implements Host {
 
   constructor(config: CoreConfig, features: readonly Feature[], wiring: (kernel: Kernel) => Wiring) {
     this.config = config;
+    this.home = config.home && new Home(this, config.home);
     this.startedAt = config.startedAt;
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.wiring = wiring(this);
@@ -259,6 +269,12 @@ export class Kernel implements Host {
     this.#resume({ task, since: this.#lastRequest, done, failed }, () => task.next());
   }
 
+  /** Runs tasks side by side, inside a task, until all have ended.
+   *  @throws StoreFailure when one has failed */
+  *all<R>(tasks: readonly Task<R>[]): Task<readonly R[]> {
+    return tasks.length === 0 ? [] : ((yield ({ op: 'tasks.run', tasks } satisfies Together as unknown as StoreRequest)) as unknown as R[]);
+  }
+
   /** Goes on where a reply was awaited. */
   settle(request: number, reply: StoreReply | Credentials): void {
     this.#take(request)?.replied(reply);
@@ -286,9 +302,9 @@ export class Kernel implements Host {
     fired?.();
   }
 
-  #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation, R>): void {
+  #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation | Together, R>): void {
     const { task, done, failed } = work;
-    let next: IteratorResult<StoreRequest | Derivation, R>;
+    let next: IteratorResult<StoreRequest | Derivation | Together, R>;
     try {
       next = advance();
     } catch (error) {
@@ -301,8 +317,24 @@ export class Kernel implements Host {
     const replied = (reply: StoreReply | Credentials): void => this.#resume(work, () => task.next(reply));
     const refused = (): void => this.#resume(work, () => task.throw(new StoreFailure()));
     if (next.value.op === 'credentials.derive') this.#derive(next.value.password, replied, refused);
+    else if (next.value.op === 'tasks.run') this.#runAll(next.value, (results) => replied(results as StoreReply), refused);
     else if (this.departures.isOutdated(next.value, work.since)) refused();
     else this.ask(next.value, replied, refused);
+  }
+
+  #runAll({ tasks }: Together, done: (results: readonly unknown[]) => void, failed: () => void): void {
+    const results: unknown[] = [];
+    let [left, hasFailed] = [tasks.length, false];
+    const end = (isDone: boolean): void => {
+      hasFailed ||= !isDone;
+      if ((left -= 1) > 0) return;
+      if (hasFailed) failed();
+      else done(results);
+    };
+    tasks.forEach((task, index) => this.run(task, (result) => {
+      results[index] = result;
+      end(true);
+    }, () => end(false)));
   }
 
   #derive(password: string, replied: (credentials: Credentials) => void, failed: () => void): void {

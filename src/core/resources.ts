@@ -91,6 +91,8 @@ export class Stream {
   resumeRequest: Element | undefined;
   /** What was handled of the session that it has asked for and does not get, where it is known. */
   handledBefore: number | undefined;
+  /** In a cluster, until when the client may be sending again what it had sent in that session; in milliseconds since the epoch. */
+  repeatsUntil = 0;
   /** The client was asked for a sign of life, and has sent nothing since. */
   isSilent = false;
   queue: Queued[] = [];

@@ -40,6 +40,7 @@ import type { Sight } from './watching/sight.ts';
 import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
 import type { Standing } from './watching/standing.ts';
 import { Federation } from './federation/federation.ts';
+import { Desk } from './homes/desk.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -122,6 +123,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     const service = feature.service?.(kernel);
     if (service !== undefined) addService(kernel, feature.name, service);
   }
+  const desk = kernel.home && new Desk(kernel, kernel.home);
   const take = (told: Input | Order, at: number): readonly Effect[] => {
     kernel.at = at;
     kernel.startedAt ??= at;
@@ -129,7 +131,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
       if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
-      dispatch(kernel, federation, told);
+      if (desk?.take(told) !== true) dispatch(kernel, federation, told);
       if (told.type === 'stream.lost') kernel.reading.forget(told.stream);
       // Other servers have the last word to say to clients that leave (DESIGN D5).
       if (kernel.isStopping && kernel.streams.size === 0) {
@@ -139,6 +141,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     } catch (error) {
       contain(kernel, error);
     }
+    kernel.home?.conclude();
     return kernel.effects;
   };
   return {
@@ -246,6 +249,8 @@ function dispatch(kernel: Kernel, federation: Federation, input: Input | Order):
       return endSessions(kernel, input.account, outdated);
     case 'groups.changed':
       return regroupLater(kernel, input.groups);
+    case 'errand.arrived': // only a home has a desk
+      return;
     case 'server.stopping':
       for (const service of kernel.services.values()) service.stop?.();
       // After what a stream has sent before, like everything else that ends one (RFC 6120 §4.4).

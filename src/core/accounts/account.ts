@@ -43,6 +43,13 @@ function* loadPrivacy(account: Account): Task {
   if (account.exists === undefined) account.privacy = readPrivacy(xml);
 }
 
+/** Whether there is such an account, which is not being removed. */
+export function* exists(kernel: Kernel, jid: BareJid): Task<boolean> {
+  const account = yield* acquire(kernel, jid);
+  release(kernel, account);
+  return account.exists === true && !account.isLeaving;
+}
+
 /** Gives back what {@link acquire} gave. */
 export function release(kernel: Kernel, account: Account): void {
   account.users -= 1;

@@ -35,6 +35,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   const limits = filesOf(config);
   const tokens = new SlotTokens(secret);
   const domain = config.domain ?? `upload.${kernel.config.domain}`;
+  kernel.home?.everywhere.add(domain);
   let slots = 0;
 
   function answer(payload: Element, id: string, from: Jid): IqAnswer | Task<IqAnswer> {

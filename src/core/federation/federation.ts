@@ -102,7 +102,8 @@ export class Federation {
 
   #nextStream(): StreamId {
     this.#lastStream += 1;
-    return `s2s-${this.#lastStream.toString(36)}`;
+    const { home } = this.#kernel.config;
+    return `s2s-${home === undefined ? '' : `${home.epoch.toString(36)}-`}${this.#lastStream.toString(36)}`;
   }
 
   #isHosted(domain: string): boolean {

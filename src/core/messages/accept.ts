@@ -21,6 +21,7 @@ import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { bounce, deliverArchived, deliverMessage, forwardMessage, hasBeenStored, isForArchive, reachOf, refuse, refuseUnknown, wait } from './deliver.ts';
 import { behindOf, isAwaited, noteArrival, sendersOf } from './held.ts';
+import { watchOver } from './unreceived.ts';
 
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
@@ -125,6 +126,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
   const turn = recipient?.accepted;
   const kept = theirs?.offline === undefined ? undefined : (kernel.kept += 1);
+  const watched = kernel.home && theirs && kept === undefined ? watchOver(kernel, kernel.home, theirs) : undefined;
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     outcomes = yield* ask({ op: 'archive.append', entries: [own, theirs].filter((entry) => entry !== undefined) });
@@ -136,6 +138,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   const ownId = own === undefined ? (author?.account === to.bare ? first : undefined) : first;
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
   const outcome = theirs && (own === undefined ? first : second);
+  watched?.(outcome);
   if (whisper !== undefined && typeof outcome === 'object') whisper.number = outcome.id;
   try {
     // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).

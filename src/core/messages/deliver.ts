@@ -23,7 +23,7 @@ import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { messageTypeOf, readdressed } from '../stanzas/stanza.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { deliver, isLocal, route } from '../destination.ts';
 import type { Task } from '../task.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { serialize } from '../xml/writer.ts';
@@ -85,10 +85,10 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
 }
 
 /** Hands a message over to whoever answers for another domain. One that goes to another server has its fate when it
- *  goes out (federation/). */
-export function forwardMessage(kernel: Kernel, message: Element, to: Jid): undefined {
+ *  goes out (federation/), and one for an account of another home has it there. */
+export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task | undefined {
   if (kernel.services.has(to.domain)) settle(kernel, message, to, { fate: 'routed' });
-  deliver(kernel, message, to);
+  return route(kernel, message, to);
 }
 
 /** Whether a message reaches a local address as things stand. */
@@ -146,6 +146,8 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
   const to = parseJid(element.attrs.to);
   if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
   if (isForArchive(kernel, element)) return true;
+  // Another home keeps the order as the store does; but what the archive takes first would be overtaken on the way there.
+  if (kernel.home?.has(to) === false) return kernel.config.archive === undefined || kernel.config.archive.accounts === false;
   if (to.local === undefined || !isLocal(kernel, to)) return false;
   // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
   const account = kernel.accounts.get(to.bare);

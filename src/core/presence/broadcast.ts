@@ -17,7 +17,7 @@ import { fanOut, serialize } from '../xml/writer.ts';
 import { deliverPresence, unavailableFrom } from './deliver.ts';
 import { advanceAllDirected } from './directed.ts';
 import { countSeers, isSharedWith, noteSeen, probe, show } from './subscribers.ts';
-import { isWithdrawn } from './told.ts';
+import { isWithdrawn, noteShown } from './told.ts';
 
 /** Advances a resource's presence by one event and carries out what follows.
  *  @param stanza the presence that the client has sent, `from` stamped, without `to` */
@@ -57,6 +57,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
         break;
     }
   }
+  noteShown(kernel, resource);
   const from = !kernel.extensions.hearOfPresence || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from !== undefined) kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
 }

@@ -107,7 +107,7 @@ export function speakForRooms(kernel: Kernel, resource: Resource): void {
 }
 
 /** XEP-0045 §7.14: the occupant itself (110) is removed because of a technical problem (333). */
-function goodbye(room: BareJid, nick: string, to: FullJid): Element {
+export function goodbye(room: BareJid, nick: string, to: FullJid): Element {
   const presence = new Element('presence', { from: `${room}/${nick}`, to, type: 'unavailable' });
   const x = presence.c('x', { xmlns: NS.mucUser });
   x.c('item', { affiliation: 'none', role: 'none' });

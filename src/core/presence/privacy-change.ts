@@ -11,7 +11,7 @@ import type { Concerned, Kernel } from '../kernel.ts';
 import { dropDenied, put } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';
-import { hasToldResource } from './told.ts';
+import { hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../resources.ts';
 import { isLocal } from '../destination.ts';
 import { presence } from '../stanzas/stanza.ts';
@@ -41,6 +41,7 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
     dropDenied(kernel, view.resource);
     tellOthers(kernel, view, after);
     tellUser(kernel, view, after);
+    noteShown(kernel, view.resource);
   }
   const isSeen = countSeers(kernel, account) > 0;
   if (isSeen || seers > 0) noteSeen(kernel, account, isSeen, seers, subscribers);

@@ -21,7 +21,13 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
   const isForgotten = state.value === 'untold' || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
+  kernel.home?.owe(resource, resource.account.jid, peer, state.value === 'told' ? { type: 'directed', from: resource.jid, to: peer } : undefined);
   return effects.length > 0;
+}
+
+/** In a cluster, notes whether subscribers have been told of a resource. */
+export function noteShown({ home }: Kernel, resource: Resource): void {
+  home?.owe(resource, resource.account.jid, '', resource.isShown ? { type: 'shown', from: resource.jid, list: resource.activeList } : undefined);
 }
 
 /** Whether an address has been told that the resource is there, and has not parted since. */

@@ -12,7 +12,7 @@ import { denialBy, isBlock, subscriptionOf, unknownContact } from './list.ts';
 import type { PrivacyItem, PrivacyKind, PrivacyList } from './list.ts';
 
 /** For whom the filter is asked: a session, or the account as a whole (XEP-0016 §2.2: the default list). */
-export type Asked = Resource | Account;
+export type Asked = Pick<Resource, 'account' | 'activeList'> | Account;
 
 const accountOf = (asked: Asked): Account => ('account' in asked ? asked.account : asked);
 

@@ -96,6 +96,7 @@ class Rooms implements Service {
       const room = this.#rooms.get(bare);
       if (room === undefined) continue;
       const sent = forgetUser(room, account);
+      this.#noteOccupants(room);
       endIfEmpty(room);
       this.#settle(room);
       this.#send(sent);
@@ -106,6 +107,7 @@ class Rooms implements Service {
   stop(): void {
     for (const room of [...this.#rooms.values()]) {
       const sent = [...room.occupants.values()].flatMap((occupant) => advanceOccupant(room, occupant, { type: 'service.stopped' }, {}));
+      this.#noteOccupants(room);
       endIfEmpty(room);
       this.#settle(room);
       this.#send(sent);
@@ -156,6 +158,7 @@ class Rooms implements Service {
     const later = answerLater(room, received);
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.say(room, answers, received.at), () => this.#send(refuse(received, 'internal-server-error')));
     const sent = receive(room, received);
+    if (received.stanza.attrs.type !== 'groupchat') this.#noteOccupants(room);
     const isKept = this.#settle(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
@@ -178,6 +181,17 @@ class Rooms implements Service {
       this.#kernel.ask({ op: 'room.remove', room: bare }, () => done(true), () => done(false));
     }
     return true;
+  }
+
+  /** In a cluster, whom the next home must tell that they are out, should this one die. */
+  #noteOccupants(room: Room): void {
+    const { home } = this.#kernel;
+    if (home === undefined) return;
+    const gone = new Set(home.owedBy(room));
+    for (const { nick, sessions } of room.occupants.values()) {
+      for (const to of sessions.keys()) if (!gone.delete(`${to}\n${nick}`)) home.owe(room, room.jid.bare, `${to}\n${nick}`, { type: 'occupant', nick, to });
+    }
+    for (const name of gone) home.owe(room, room.jid.bare, name, undefined);
   }
 
   /** Writes a room down. While one write is under way, all that changes meanwhile waits for one more, so that who

@@ -6,7 +6,7 @@ import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { deliver, isLocal, isOfDomain } from '../destination.ts';
 
 /** Sends one on its way, as if somebody at `from` had.
  *  @param stanza with `to`; `from` is the domain unless given
@@ -19,7 +19,7 @@ export function submit(kernel: Kernel, stanza: Element): void {
   invariant(name === 'message' || name === 'presence' || name === 'iq', `<${name}/> is not a stanza`);
   invariant(attrs.xmlns === undefined, `<${name}/> is of ${attrs.xmlns}, not of ${NS.client}`);
   invariant(to !== undefined, `'${attrs.to ?? ''}' is no address to send to`);
-  invariant(from !== undefined && (isLocal(kernel, from) || kernel.services.has(from.domain)), `'${attrs.from}' is not an address of this server`);
+  invariant(from !== undefined && (isOfDomain(kernel, from) || kernel.services.has(from.domain)), `'${attrs.from}' is not an address of this server`);
   attrs.from = from.full ?? from.bare;
   attrs.to = to.full ?? to.bare;
   if (name !== 'message' || (isLocal(kernel, to) && to.local === undefined)) return deliver(kernel, stanza, to);

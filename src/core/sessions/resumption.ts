@@ -16,6 +16,9 @@ import { endedAt, remember } from './ended.ts';
 /** So many unacknowledged stanzas, and the client is asked at once. */
 const window = 10;
 
+/** A client sends again what was not acknowledged as soon as it has its new session. */
+const repeatingMs = 60_000;
+
 /** Begins to count what a client gets, and gives it the name for its return if it wants one.
  *  @param wanted its `<enable/>`
  *  @returns the answer; the counts begin behind it (XEP-0198 §4) */
@@ -76,6 +79,7 @@ export function proceed(kernel: Kernel, resource: Resource): void {
   stream.claims = undefined;
   stream.resource = resource;
   resource.stream = stream;
+  stream.repeatsUntil = old.repeatsUntil;
   outbox.returnedWith = h;
   kernel.wiring.stream(stream, { type: 'resume.succeeded' });
   kernel.wiring.session(resource, { type: 'session.resumed' });
@@ -126,6 +130,7 @@ function explain(kernel: Kernel, stream: Stream, id: string): void {
   stream.isBusy = true;
   const answer = (handled: number | undefined): void => {
     stream.handledBefore = handled;
+    if (kernel.home !== undefined) stream.repeatsUntil = kernel.at + repeatingMs;
     refuse(kernel, stream, 'item-not-found');
   };
   kernel.run(endedAt(kernel, account, id), answer, () => answer(undefined));

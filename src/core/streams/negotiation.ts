@@ -88,7 +88,7 @@ export function receiveSuccess(kernel: Kernel, stream: Stream, { account, data, 
 }
 
 /** Why somebody who has proved to have this account does not get it, if there is a reason. */
-function successFault(kernel: Kernel, stream: Stream, account: BareJid): StreamEvent | undefined {
+export function successFault(kernel: Kernel, stream: Stream, account: BareJid): StreamEvent | undefined {
   if (stream.channel.secure && !isFrom(stream, account)) {
     return stream.login === undefined ? { type: 'stream.failed', condition: 'invalid-from' } : { type: 'sasl.failed', condition: 'invalid-authzid' }; // RFC 6120 §6.4.6, XEP-0388 §2.3
   }

@@ -3,13 +3,14 @@
  *  to (messages/deliver.ts, presence/broadcast.ts, presence/subscriptions.ts, routing/iq.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
-import { acquire, release, rosterOf } from '../accounts/account.ts';
+import { exists, release, rosterOf } from '../accounts/account.ts';
 import { bindRequestOf } from '../sessions/binding.ts';
 import { suspend } from '../sessions/end.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
 import { bounce, isForStore } from '../messages/deliver.ts';
+import { acceptAgain, isRepeating } from '../messages/repeated.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -27,7 +28,7 @@ import { sendDirected } from '../presence/directed.ts';
 import { answerProbe } from '../presence/probe.ts';
 import { refusalOf } from '../privacy/filter.ts';
 import type { Queued, Resource, Stream } from '../resources.ts';
-import { canReach, deliver, isLocal } from '../destination.ts';
+import { canReach, deliver, isLocal, isOfDomain } from '../destination.ts';
 import { beyond, bounceOf, StanzaError } from '../stanzas/error.ts';
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, sendSubscription } from '../presence/subscriptions.ts';
@@ -90,7 +91,7 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
   }
   const task = receiveStanza(kernel, stream, resource, element);
   if (task === undefined) return countHandled(kernel, resource, stream.tasks);
-  const isStoring = isForStore(kernel, element) || isWrite(kernel, resource, element);
+  const isStoring = !isRepeating(kernel, resource) && (isForStore(kernel, element) || isWrite(kernel, resource, element));
   stream.isBusy = true;
   stream.isStoring = isStoring;
   stream.isShowing = isShowing(element);
@@ -166,6 +167,7 @@ function receiveMessage(kernel: Kernel, resource: Resource, message: Element, to
   const recipient = to ?? parseJid(resource.account.jid);
   if (recipient === undefined) return undefined;
   if (isLocal(kernel, recipient) && recipient.local === undefined) return bounce(kernel, message, recipient); // RFC 6120 §10.5.1: the server reads no messages
+  if (isRepeating(kernel, resource)) return acceptAgain(kernel, message, recipient, resource);
   return accept(kernel, message, recipient, { account: resource.account.jid, resource });
 }
 
@@ -226,14 +228,15 @@ function receiveSubscriptionStanza(kernel: Kernel, resource: Resource, stanza: E
   if (to === undefined || contact === undefined || contact === resource.account.jid) return refuse(kernel, resource, stanza, new StanzaError('bad-request'));
   if (type === 'subscribe' && !canReach(kernel, to)) return refuse(kernel, resource, stanza, new StanzaError('remote-server-not-found')); // RFC 6121 §3.1.2
   return (function* (): Task {
-    if (type === 'subscribe' && isLocal(kernel, to) && !(yield* accountExists(kernel, to))) return refuse(kernel, resource, stanza, new StanzaError('item-not-found')); // RFC 6121 §3.1.2
+    if (type === 'subscribe' && isOfDomain(kernel, to) && !(yield* accountExists(kernel, to))) return refuse(kernel, resource, stanza, new StanzaError('item-not-found')); // RFC 6121 §3.1.2
     const isKept = yield* sendSubscription(kernel, resource.account, contact, type, stanza);
     if (!isKept) refuse(kernel, resource, stanza, beyond(kernel.config.rosterLimit, 'contacts'));
+    // Answered behind the stanza: it counts as handled once both rosters have it.
+    else if (isOfDomain(kernel, to) && !isLocal(kernel, to)) yield* accountExists(kernel, to);
   })();
 }
 
-function* accountExists(kernel: Kernel, jid: Jid): Task<boolean> {
-  const account = yield* acquire(kernel, jid.bare);
-  release(kernel, account);
-  return account.exists === true && !account.isLeaving;
+function accountExists(kernel: Kernel, jid: Jid): Task<boolean> {
+  const { home } = kernel;
+  return home?.has(jid) === false ? home.ask(home.shardOf(jid), { type: 'account.exists', to: jid.bare }) : exists(kernel, jid.bare);
 }

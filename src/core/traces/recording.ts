@@ -128,6 +128,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'store.failed': ({ request }) => `the store fails at request ${request}`,
   'stanza.submitted': ({ element }) => `the program sends ${sentBy(element)}`,
   'account.removing': ({ account }) => `the operator removes ${account}`,
+  'errand.arrived': ({ errand }) => `an errand arrives: ${errand.type}`,
   'groups.changed': ({ groups }) => (groups === undefined ? 'accounts are looked up for the groups' : `the groups are ${Object.keys(groups).join(', ') || 'none'}`),
   'password.changed': ({ account }) => `the operator gives ${account} another password`,
   'server.stopping': () => 'the server is stopping',

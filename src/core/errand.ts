@@ -1,0 +1,60 @@
+/** What a home is asked by other homes and by its node, and what it asks of its node: data only, and JSON. An errand is kept until it is answered, and goes to the
+ *  shard's next home if it is not; so each kind bears being done twice. A release may add kinds and fields, and changes none. Not here: how one is
+ *  asked (home.ts), how it is carried out (homes/errands.ts). @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Channel, Input, StreamId } from './input.ts';
+import type { NoteOperations } from './shards.ts';
+import type { Packed } from './xml/packed.ts';
+
+/** A stream at the moment when SASL has found out whose it is. */
+export interface Newcomer {
+  readonly channel: Channel;
+  readonly origin: string;
+  readonly entropy: string;
+  readonly lang: string | undefined;
+  readonly peer: string | undefined;
+  readonly version: string | undefined;
+  /** What it has asked for with its log-in, without its proof (XEP-0388 §2.3). */
+  readonly login: Packed | undefined;
+  readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
+}
+
+/** Every errand, and the reply that belongs to it. */
+export interface Errands {
+  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
+  'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
+  /** Sends a stanza of the program's own, in the name of an address of the shard. */
+  'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
+  /** Answered behind the stanzas for the account that came before. */
+  'account.exists': { request: { readonly to: BareJid }; reply: boolean };
+  'account.remove': { request: { readonly account: BareJid }; reply: boolean };
+  /** Ends the sessions of an account that has another password; at a door, the log-ins that may have seen the old one. */
+  'account.bar': { request: { readonly account: BareJid }; reply: null };
+  /** From its node, before all else: settles what the former home has left. */
+  'home.open': { request: object; reply: null };
+  /** From its node, after all else. */
+  'home.close': { request: object; reply: null };
+  'stream.admit': { request: { readonly stream: StreamId; readonly newcomer: Newcomer }; reply: null };
+  /** The process with the socket stops, and the home goes on. */
+  'stream.evict': { request: { readonly stream: StreamId }; reply: null };
+}
+
+/** An errand: its kind beside its parameters. `doubtedSince`: it may have been done already, and not before this time, in milliseconds since the epoch. */
+export type Errand<K extends keyof Errands = keyof Errands> = { [T in K]: { readonly type: T; readonly doubtedSince?: number } & Errands[T]['request'] }[K];
+
+/** What a home tells its node. It travels as a request to the store that has no reply, since programs know a closed list of effects. */
+export type Word =
+  /** Without `reply` the errand has failed. */
+  | { readonly op: 'home.answer'; readonly errand: number; readonly reply?: unknown }
+  /** A door has let go of a stream. `queue`: what the client has sent meanwhile. */
+  | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: Newcomer; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
+  /** Every door is to get `account.bar`. */
+  | { readonly op: 'home.bar'; readonly account: BareJid };
+
+/** What a home asks and waits for, beside what every core does. */
+export interface HomeOperations extends NoteOperations {
+  'home.ask': { request: { readonly shard: number; readonly errand: Errand }; reply: unknown };
+}
+
+/** A request: its operation's name beside its parameters. */
+export type HomeRequest<O extends keyof HomeOperations = keyof HomeOperations> = { [T in O]: { readonly op: T } & HomeOperations[T]['request'] }[O];

@@ -1,0 +1,40 @@
+/** What a home does for each kind of errand. Not here: what they mean (../errand.ts), their order (desk.ts). @module */
+import { exists } from '../accounts/account.ts';
+import { route } from '../destination.ts';
+import type { Errand, Errands } from '../errand.ts';
+import type { Home } from '../home.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { routeAgain } from '../messages/repeated.ts';
+import { noteReceived } from '../messages/unreceived.ts';
+import { submit } from '../routing/submit.ts';
+import { endSessions, outdated } from '../sessions/expel.ts';
+import { removeAccount } from '../sessions/removal.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Task } from '../task.ts';
+import { unpack } from '../xml/packed.ts';
+import { admitNewcomer, evict } from './newcomers.ts';
+import { succeed } from './succession.ts';
+
+type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
+
+/** One with a `to` must not wait for another with a `to`: two homes would wait for each other. */
+export const errands: { readonly [K in keyof Errands]: (kernel: Kernel, errand: Errand<K>, home: Home) => Result<Errands[K]['reply']> } = {
+  'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
+    const to = parseJid(address);
+    invariant(to !== undefined && home.has(to), 'homes agree on who has an address');
+    return doubtedSince === undefined ? route(kernel, unpack(stanza), to) : routeAgain(kernel, unpack(stanza), to, doubtedSince);
+  },
+  'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
+  'account.exists': (kernel, { to }) => exists(kernel, to),
+  *'account.remove'(kernel, { account }) {
+    const isRemoved = yield* removeAccount(kernel, account);
+    if (isRemoved) kernel.expel(account);
+    return isRemoved;
+  },
+  'account.bar': (kernel, { account }) => endSessions(kernel, account, outdated),
+  'home.open': (kernel, _, home) => succeed(kernel, home),
+  'home.close': (kernel, _, home) => noteReceived(kernel, home),
+  'stream.admit': (kernel, { stream, newcomer }) => admitNewcomer(kernel, stream, newcomer),
+  'stream.evict': (kernel, { stream }) => evict(kernel, stream),
+};

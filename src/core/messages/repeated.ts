@@ -1,0 +1,72 @@
+/** When a home has died, other homes and clients send again what it had not acknowledged. The archive tells whether such a message was accepted the first time: by
+ *  its sender, its `id` and its text. One without an `id` is taken for new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { ArchivePage } from '../archive/operations.ts';
+import { pageLengthOf } from '../config.ts';
+import { handOver, isLocal, route } from '../destination.ts';
+import type { Kernel } from '../kernel.ts';
+import type { Resource } from '../resources.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { ask } from '../task.ts';
+import type { Task } from '../task.ts';
+import { accept } from './accept.ts';
+import { isForArchive } from './deliver.ts';
+
+/** How far back one conversation is searched. */
+const PAGES = [20, 100, 400, 1_500];
+/** Milliseconds by which the clocks of two homes may differ. */
+const SKEW = 60_000;
+
+const isKnowable = (kernel: Kernel, stanza: Element): boolean => stanza.name === 'message' && stanza.attrs.id !== undefined && isForArchive(kernel, stanza);
+
+/** A client has another resourcepart when it sends a message again, and may add a time. */
+const essenceOf = (message: Element): string => JSON.stringify([parseJid(message.attrs.from ?? '')?.bare, message.attrs.id, message.getChild('body')?.getText()]);
+
+/** When an archive has taken the same message, if it has. */
+function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly owner: BareJid; readonly with: string; readonly start?: number }): Task<number | undefined> {
+  const essence = essenceOf(message);
+  // Most need not be parsed: this much of the `id` is written as it is.
+  const [hint = ''] = /[\w-]*$/.exec(message.attrs.id?.slice(-32) ?? '') ?? [];
+  let before: number | undefined;
+  for (const limit of PAGES) {
+    const page: ArchivePage | null = yield* ask({ op: 'archive.read', ...conversation, ...(before !== undefined && { before }), isLast: true, limit, maxLength: pageLengthOf(kernel.config) });
+    const same = page?.messages.findLast(({ xml }) => xml.includes(hint) && essenceOf(parse(xml)) === essence);
+    if (same !== undefined || page?.more !== true) return same?.at;
+    before = page.messages[0]?.id;
+  }
+  return undefined;
+}
+
+/** Sends a stanza on its way, unless its recipient has it already.
+ *  @param since when it was sent for the first time, in milliseconds since the epoch */
+export function* routeAgain(kernel: Kernel, stanza: Element, to: Jid, since: number): Task {
+  const { home } = kernel;
+  if (home?.has(to) === false) return yield* handOver(home, stanza, to, since);
+  const from = isLocal(kernel, to) && isKnowable(kernel, stanza) ? parseJid(stanza.attrs.from ?? '') : undefined;
+  if (from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start: Math.max(0, since - SKEW) })) !== undefined) return;
+  const task = route(kernel, stanza, to);
+  if (task !== undefined) yield* task;
+}
+
+/** Whether a client may be sending again what it has sent in a session that it could not resume. */
+export const isRepeating = (kernel: Kernel, { stream }: Resource): boolean => kernel.at < stream.repeatsUntil;
+
+/** Takes a message of such a client. It repeats in order, so behind the first new message all are new. */
+export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource: Resource): Task {
+  const account = resource.account.jid;
+  if (isKnowable(kernel, message)) {
+    const began = kernel.at;
+    const at = yield* archivedAt(kernel, message, { owner: account, with: to.bare });
+    if (at !== undefined) {
+      yield* routeAgain(kernel, message, to, at);
+      resource.stream.repeatsUntil += kernel.at - began;
+      return;
+    }
+    resource.stream.repeatsUntil = 0;
+  }
+  const task = accept(kernel, message, to, { account, resource });
+  if (task !== undefined) yield* task;
+}
