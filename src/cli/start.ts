@@ -1,6 +1,8 @@
 /** Makes a server of a configuration: the core with its extensions, the store, SASL, the certificate
  *  and the ports. Not here: signals and messages (serve.ts). @module */
 import { isIPv6 } from 'node:net';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { RunningMember } from '../cluster/member.ts';
 import { defaultConfig } from '../core/config.ts';
 import type { CallsConfig, ComponentConfig, CoreConfig, FederationConfig, PubsubConfig, ResumptionLimits } from '../core/config.ts';
 import { standardFeatures } from '../core/features/all.ts';
@@ -17,6 +19,7 @@ import type { Gate } from '../inspector/gate.ts';
 import type { Inspector, SharedInspector } from '../inspector/port.ts';
 import type { Monitors } from '../monitors/monitors.ts';
 import type { ListenerAddress, ListenerKind } from '../runtime/listener.ts';
+import type { DriverOptions } from '../runtime/driver.ts';
 import type { Log } from '../runtime/log.ts';
 import type { Authenticator } from '../runtime/authenticator.ts';
 import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
@@ -46,6 +49,10 @@ export interface Surroundings {
   readonly observer?: Observer;
   /** The store of the configuration, where it is being opened already. */
   readonly store?: Promise<OpenedStore>;
+  /** Where this process is one of several that are the server together. */
+  readonly cluster?: Cluster;
+  /** False where another process of this machine is there for the operator: it has the control socket and the inspector. */
+  readonly isAttended?: boolean;
 }
 
 /** Starts the server that a configuration describes.
@@ -53,14 +60,21 @@ export interface Surroundings {
  *  @example
  *  const server = await startServer(parseConfig('{ "memory": true }', 'config.json'), { log });
  *  await server.stop(); */
-export async function startServer(config: Config, { log, observer, store: opening = openStore(config, log) }: Surroundings): Promise<RunningServer> {
+export async function startServer(config: Config, { log, observer, cluster, isAttended = true, store: opening = openStore(config, log) }: Surroundings): Promise<RunningServer> {
   const store = await opening;
   let record: RecordFile | undefined;
   let inspector: Inspector | undefined;
   try {
     const files = Files.of(config, log);
-    const coreConfig: CoreConfig = { ...(await coreConfigOf(config)), ...(files && { files: files.core }) };
+    const coreConfig: CoreConfig = { ...(await coreConfigOf(config, cluster)), ...(files && { files: files.core }) };
     if (!config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
+    if (cluster !== undefined) {
+      const { RunningMember } = await import('../cluster/member.ts');
+      const member = new RunningMember(cluster, (home) => createCore({ ...coreConfig, home }, featuresOf(config)), config.drainTimeoutMs + stopGraceMs);
+      if (observer !== undefined) member.observe(observer);
+      const server = await listen(config, { core: member, store, log, secret: coreConfig.secret, files, isAttended, membership: { cluster, member } });
+      return { ...server, ...(store.failure && { failure: store.failure }) };
+    }
     record = openRecordOf(config, coreConfig, log);
     const core = createCore(coreConfig, featuresOf(config));
     const watched = record === undefined ? core : recorded(core, record.write, { keepBodies: config.record.bodies });
@@ -68,7 +82,7 @@ export async function startServer(config: Config, { log, observer, store: openin
     const monitors = config.monitors ?? config.inspector.port !== false ? await monitored(watched, log) : undefined;
     const looked = await inspected(config, monitors?.core ?? watched, monitors);
     inspector = looked.inspector;
-    const server = await listen(config, { core: looked.core, store, log, secret: coreConfig.secret, files });
+    const server = await listen(config, { core: looked.core, store, log, secret: coreConfig.secret, files, isAttended });
     const stop = (): Promise<void> => endAll(() => server.stop(), () => inspector?.stop(), () => record?.close());
     return { ...server, stop, ...(inspector && { inspector: inspector.address }), ...(store.failure && { failure: store.failure }) };
   } catch (error) {
@@ -107,14 +121,16 @@ function openRecordOf(config: Config, coreConfig: CoreConfig, log: Log): RecordF
 
 /** What a server has when it begins to listen. */
 interface Made {
-  readonly core: Core;
+  readonly core: DriverOptions['core'];
+  readonly membership?: { readonly cluster: Cluster; readonly member: RunningMember };
+  readonly isAttended: boolean;
   readonly store: Store;
   readonly log: Log;
   readonly secret: string | undefined;
   readonly files: Files | undefined;
 }
 
-async function listen(config: Config, { core, store, log, secret, files }: Made): Promise<RunningServer> {
+async function listen(config: Config, { core, store, log, secret, files, isAttended, membership }: Made): Promise<RunningServer> {
   const { auth, domain, limits } = config;
   const certificates = new Certificates(config, log);
   const server = await startRuntime({
@@ -131,26 +147,28 @@ async function listen(config: Config, { core, store, log, secret, files }: Made)
     insecurePlain: config.insecurePlain,
     webSocket: config.webSocket,
     s2s: { targets: config.s2s.targets, ...(await authoritiesOf(config)) },
+    ...(membership && { onDriver: (driver) => void (membership.member.feed = (input) => driver.feed(input)) }),
     stopTimeoutMs: config.drainTimeoutMs + stopGraceMs,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret) }),
   });
   files?.listen(server.addresses);
   const unkeep = certificates.keep((pair) => server.renew(pair));
   const groups = new GroupsKeeper(config, log, (members) => server.setGroups(members));
-  await groups.read().catch(async (error: unknown) => {
+  await groups.read().then(() => membership?.cluster.begin(membership.member)).catch(async (error: unknown) => {
     await server.stop();
     throw error;
   });
+  const stop = (): Promise<void> => endAll(() => membership?.cluster.leave(), () => server.stop(), () => membership?.cluster.end());
   const ungroup = groups.keep();
   collectAfterStart(() => server.streams === 0);
   const addresses = addressesOf(server.addresses);
-  const leave = config.memory ? async () => {} : await attend(config, server, store, addresses.c2s ?? Object.values(addresses)[0], log).catch(async (error: unknown) => {
-    await server.stop();
+  const leave = config.memory || !isAttended ? async () => {} : await attend(config, server, store, addresses.c2s ?? Object.values(addresses)[0], log).catch(async (error: unknown) => {
+    await stop();
     throw error;
   });
   return {
     addresses,
-    stop: () => endAll(unkeep, ungroup, leave, () => server.stop(), () => store.close()),
+    stop: () => endAll(unkeep, ungroup, leave, stop, () => store.close()),
     async renewCertificates() {
       server.renew(await certificates.read(), (await authoritiesOf(config)).authorities);
     },
@@ -168,7 +186,7 @@ function authenticatorOf({ auth }: Config, store: Store, secret: string | undefi
   });
 }
 
-async function coreConfigOf(config: Config): Promise<CoreConfig> {
+async function coreConfigOf(config: Config, cluster: Cluster | undefined): Promise<CoreConfig> {
   const { domain, limits, drainTimeoutMs, unauthenticatedTimeoutMs, offline, archive, pubsub, push, memory, data, rooms, s2s, privacy, resumption, streamManagement = true, strangersMayAsk = false, calls, contacts, admins = [] } = config;
   const forCalls = calls && await callsOf(calls);
   const { registrationsPerHour: _, ...accounts } = config.accounts;
@@ -190,7 +208,7 @@ async function coreConfigOf(config: Config): Promise<CoreConfig> {
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
-    secret: memory ? makeSecret() : await keptSecret(data),
+    secret: cluster?.secret ?? (memory ? makeSecret() : await keptSecret(data)),
     components: await Promise.all(config.components.map(componentOf)),
     ...(forCalls && { calls: forCalls }),
     ...(contacts && { contacts }),

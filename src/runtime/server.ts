@@ -34,6 +34,8 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   readonly files?: FilesOptions;
   /** How long a stop waits for streams to end in order. */
   readonly stopTimeoutMs?: number;
+  /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
+  readonly onDriver?: (driver: Driver) => void;
 }
 
 /** A server that runs.
@@ -127,6 +129,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
   const driver: Driver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
+  options.onDriver?.(driver);
   const outgoing = new Outgoing({ ...s2s, driver, authenticator, log, limits, domain, identity });
   const fileDoor = options.files && new FileDoor(options.files, options);
   const unwatch = fileDoor && options.core.observe?.({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && fileDoor.forget(account)) });

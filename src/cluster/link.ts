@@ -1,0 +1,112 @@
+/** Makes of frames that may be lost, late, doubled or out of order a line on which each parcel arrives once and in order, as long as both nodes live. Frames are
+ *  numbered and kept until acknowledged; after a gap all behind it are sent again. A frame is `version number acknowledged text`: the text is a list of
+ *  parcels in JSON, behind `.`, or a part of one that goes on, behind `+`. Number 0 only acknowledges. Not here: who may send frames (the carrier). @module */
+import { frameVersion } from './cluster.ts';
+import type { Parcel } from './parcel.ts';
+
+/** In UTF-16 code units: one frame; what may be under way; what may wait before senders are slowed down. */
+const frameLength = 90_000;
+const windowLength = 2_000_000;
+const congestedLength = 1_000_000;
+/** Ticks without an acknowledgement before frames are sent again: at first, and at most. */
+const patience = { least: 3, most: 12 };
+
+export class Link {
+  readonly #parcels: Parcel[] = [];
+  /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under way. */
+  readonly #texts: string[] = [];
+  #acknowledged = 0;
+  #sent = 0;
+  #length = 0;
+  #sentLength = 0;
+  #silence = 0;
+  #patience = patience.least;
+  #received = 0;
+  #partial = '';
+  /** Of the frames that have come since the last was sent. */
+  #owedLength = 0;
+
+  get isCongested(): boolean {
+    return this.#length > congestedLength;
+  }
+
+  /** @returns tells whether the other node has all that was sent until this call */
+  sentSoFar(): () => boolean {
+    this.#cut();
+    const last = this.#acknowledged + this.#texts.length;
+    return () => this.#acknowledged >= last;
+  }
+
+  /** Whether it needs no ticks. */
+  get isIdle(): boolean {
+    return this.#parcels.length + this.#texts.length + this.#owedLength === 0;
+  }
+
+  /** @param parcel is not changed afterwards */
+  send(parcel: Parcel): void {
+    this.#parcels.push(parcel);
+  }
+
+  /** The frames to be carried now. */
+  flush(): readonly string[] {
+    this.#cut();
+    const frames: string[] = [];
+    for (let text = this.#texts[this.#sent]; text !== undefined && this.#sentLength < windowLength; text = this.#texts[this.#sent]) {
+      this.#sent += 1;
+      this.#sentLength += text.length;
+      frames.push(this.#frame(this.#acknowledged + this.#sent, text));
+    }
+    return this.#owedLength >= frameLength ? [this.#frame(0, '.')] : frames;
+  }
+
+  /** Time passes: an acknowledgement waits no longer for a frame to travel in. */
+  tick(): void {
+    if (this.#owedLength > 0) this.#owedLength = Infinity;
+    if (this.#sent === 0 || (this.#silence += 1) < this.#patience) return;
+    this.#patience = Math.min(2 * this.#patience, patience.most);
+    this.#silence = this.#sent = this.#sentLength = 0;
+  }
+
+  /** @returns the parcels that are complete with this frame
+   *  @throws Error when it is no frame, or one of a release that is too old */
+  receive(frame: string): readonly Parcel[] {
+    const [head, version, number, acknowledged, mark] = /^(\d+) (\d+) (\d+) ([.+])/.exec(frame) ?? [];
+    if (head === undefined || Number(version) < frameVersion.oldestRead) throw new Error('a node has sent a frame that this release can\'t read');
+    this.#forget(Number(acknowledged) - this.#acknowledged);
+    if (number !== '0') this.#owedLength += frame.length;
+    if (Number(number) !== this.#received + 1) return [];
+    this.#received += 1;
+    const text = this.#partial + frame.slice(head.length);
+    this.#partial = mark === '+' ? text : '';
+    return mark === '+' ? [] : JSON.parse(text) as Parcel[];
+  }
+
+  #frame(number: number, text: string): string {
+    this.#owedLength = 0;
+    return `${frameVersion.written} ${number} ${this.#received} ${text}`;
+  }
+
+  /** Makes texts of the parcels that have gathered. */
+  #cut(): void {
+    const whole = this.#parcels.length === 0 ? '' : JSON.stringify(this.#parcels.splice(0));
+    for (let from = 0; from < whole.length;) {
+      const isAmidPair = (whole.codePointAt(from + frameLength - 1) ?? 0) > 0xffff;
+      const to = from + frameLength + (isAmidPair ? 1 : 0);
+      const text = (to < whole.length ? '+' : '.') + whole.slice(from, to);
+      this.#texts.push(text);
+      this.#length += text.length;
+      from = to;
+    }
+  }
+
+  #forget(count: number): void {
+    if (count <= 0 || count > this.#texts.length) return;
+    const length = this.#texts.splice(0, count).reduce((sum, text) => sum + text.length, 0);
+    this.#acknowledged += count;
+    this.#length -= length;
+    this.#sent = Math.max(0, this.#sent - count);
+    this.#sentLength = Math.max(0, this.#sentLength - length);
+    this.#silence = 0;
+    this.#patience = patience.least;
+  }
+}
