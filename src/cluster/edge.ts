@@ -4,6 +4,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Word } from '../core/errand.ts';
 import type { StreamId } from '../core/input.ts';
 import { DOOR, FIRST_SHARD, shardOf } from '../core/shards.ts';
+import { NS } from '../core/xml/namespaces.ts';
 import { pack } from '../core/xml/packed.ts';
 import type { Address, FromEdge, Post, StreamInput, ToEdge } from './parcel.ts';
 
@@ -20,6 +21,8 @@ interface Line {
   waiting: FromEdge[] | undefined;
   /** Its home has asked for a connection, and there is none yet. */
   isDialling: boolean;
+  /** Another server has asked for TLS, and does not have it yet. */
+  isSecuring?: boolean;
   readonly pausedBy: Set<'home' | 'link' | 'waiting'>;
 }
 
@@ -41,6 +44,12 @@ export class Edge {
     const line = this.#lines.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? DOOR : FIRST_SHARD) : undefined);
     if (line === undefined) return;
     line.isDialling = false;
+    if (type === 'tls.established') line.isSecuring = false;
+    else if (type === 'stream.element' && line.shard !== DOOR && line.account === undefined) {
+      // The connection hears too late of the handshake to see what has been put behind the request for it (RFC 6120 §5.4.3.3).
+      if (line.isSecuring === true) return this.#end(line);
+      line.isSecuring = input.element.attrs.xmlns === NS.tls;
+    }
     this.#forward(line, { type: 'input', stream, input });
     if (type === 'stream.lost' || type === 'connect.failed') this.#forget(line);
   }

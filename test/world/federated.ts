@@ -4,6 +4,7 @@ import type { Channel, StreamId } from '../../src/core/input.ts';
 import { defaultFederation } from '../../src/core/config.ts';
 import type { CoreConfig, FederationConfig } from '../../src/core/config.ts';
 import type { Core } from '../../src/core/server.ts';
+import { Clustered } from './clustered.ts';
 import { InProcess } from './in-process.ts';
 
 /** How one server deals with the others. */
@@ -15,6 +16,8 @@ export interface SiteOptions {
   readonly certified?: readonly string[];
   /** It begins without TLS, and never offers it. */
   readonly isPlain?: boolean;
+  /** It is three nodes, and its sockets are at one that does not have the links to other servers. */
+  readonly isCluster?: boolean;
   /** What is around its core. */
   readonly around?: (core: Core) => Core;
 }
@@ -35,7 +38,8 @@ export class Federated {
   /** Starts a server. */
   add(options: SiteOptions): InProcess {
     const { domain, config, federation, around } = options;
-    const world = new InProcess({ config: { domain, secret: `the secret of ${domain}`.padEnd(32, '.'), federation: { ...defaultFederation, ...federation }, ...config }, ...(around !== undefined && { around }) });
+    const world = new (options.isCluster === true ? Clustered : InProcess)({ config: { domain, secret: `the secret of ${domain}`.padEnd(32, '.'), federation: { ...defaultFederation, ...federation }, ...config }, ...(around !== undefined && { around }) });
+    if (world instanceof Clustered) world.edge = 'n1';
     const site = { ...options, world };
     this.#sites.set(domain, site);
     for (const other of [config?.rooms?.domain, ...(config?.components ?? []).map((component) => component.domain)]) if (other !== undefined) this.#sites.set(other, site);

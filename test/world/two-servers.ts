@@ -12,8 +12,8 @@ export class TwoServers implements World {
   readonly #net = new Federated();
   readonly #servers: Readonly<Record<Place, InProcess>>;
 
-  constructor() {
-    this.#servers = { here: this.#net.add(siteOf(this.domains.here)), there: this.#net.add(siteOf(this.domains.there)) };
+  constructor(isCluster = false) {
+    this.#servers = { here: this.#net.add({ ...siteOf(this.domains.here), isCluster }), there: this.#net.add({ ...siteOf(this.domains.there), isCluster }) };
   }
 
   account(name: string, place: Place): Promise<void> {

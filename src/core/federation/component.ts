@@ -7,7 +7,6 @@ import { stepComponent } from '../../../machines/component.ts';
 import type { ComponentEvent } from '../../../machines/component.ts';
 import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
 import type { ComponentConfig } from '../config.ts';
-import { isForStore } from '../messages/deliver.ts';
 import type { Input, StreamHeader, StreamId } from '../input.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';
 import { domainOf, parseJid } from '../stanzas/jid.ts';
@@ -22,7 +21,7 @@ import { streamErrorXml } from '../streams/error.ts';
 import { pingXml } from '../streams/silence.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
-import { Inbox } from './inbox.ts';
+import { Inbox, keepsItsOrder } from './inbox.ts';
 import { Lanes } from './lanes.ts';
 
 /** The domain of a component, whether that is connected or not. */
@@ -122,7 +121,7 @@ export class ComponentStream implements PeerStream {
 
   #receive(element: Element): void {
     this.#inbox.take({
-      isForStore: () => isForStore(this.#kernel, element),
+      isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#process(element),
       failed: () => returnError(this.#kernel, element, 'internal-server-error'),
     });

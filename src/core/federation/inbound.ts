@@ -6,7 +6,6 @@ import { stepPeer } from '../../../machines/peer.ts';
 import type { PeerEvent } from '../../../machines/peer.ts';
 import type { EffectOf, TimerEvent } from '../../../machines/step.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
-import { isForStore } from '../messages/deliver.ts';
 import type { Input, StreamId } from '../input.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';
 import { domainOf } from '../stanzas/jid.ts';
@@ -24,7 +23,7 @@ import { InboundManagement } from './inbound-management.ts';
 import type { Senders } from './inbound-management.ts';
 import { InboundStream } from './inbound-stream.ts';
 import type { InboundStreamHost, Opening } from './inbound-stream.ts';
-import { Inbox } from './inbox.ts';
+import { Inbox, keepsItsOrder } from './inbox.ts';
 import type { Lanes } from './lanes.ts';
 import type { Party, Resumable } from './resumptions.ts';
 import type { Verification } from './verifications.ts';
@@ -158,7 +157,7 @@ export class Inbound implements PeerStream, Resumable {
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
     this.#inbox.take({
       domain: this.#stream.proofs.maySpeak({ from, to }) ? from : undefined,
-      isForStore: () => isForStore(this.#kernel, element),
+      isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#receiveStanza(element),
       failed: () => returnError(this.#kernel, element, 'internal-server-error'),
       handled: this.#management.receive(),

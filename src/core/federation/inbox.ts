@@ -1,10 +1,19 @@
 /** The order of a stream whose other end is no client: what comes over it is processed one by one, and what a stanza needs
  *  of the store holds up the next ones. Messages on their way to the store may follow each other, since the store
  *  keeps their order. Spec: RFC 6120 §10.1. Not here: the order of what a domain sends over several streams (lanes.ts). @module */
+import type { Element } from 'ltx';
 import type { Kernel } from '../kernel.ts';
 import type { StreamId } from '../input.ts';
+import { isForStore } from '../messages/deliver.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import type { Lanes } from './lanes.ts';
+
+/** Whether a stanza goes straight to the store, or to another home: both keep the order of what they are given. */
+export function keepsItsOrder(kernel: Kernel, stanza: Element): boolean {
+  const to = kernel.home !== undefined && kernel.interceptors.length === 0 ? parseJid(stanza.attrs.to ?? '') : undefined;
+  return (to !== undefined && kernel.home?.has(to) === false) || isForStore(kernel, stanza);
+}
 
 /** Something to be processed in its turn. */
 export interface Turn {

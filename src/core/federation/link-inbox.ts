@@ -5,12 +5,11 @@ import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { returnError } from '../destination.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
-import { isForStore } from '../messages/deliver.ts';
 import { addressesOf, admit } from '../routing/intercept.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import { markLanguage } from '../stanzas/language.ts';
 import type { Answers } from './answers.ts';
-import { Inbox } from './inbox.ts';
+import { Inbox, keepsItsOrder } from './inbox.ts';
 import type { Lanes } from './lanes.ts';
 
 /** What is served here, and the order of what comes. */
@@ -51,7 +50,7 @@ export class LinkInbox {
     markLanguage(stanza, lang);
     this.#inbox.take({
       domain: from.domain,
-      isForStore: () => isForStore(this.#kernel, stanza),
+      isForStore: () => keepsItsOrder(this.#kernel, stanza),
       begin: () => {
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
         return addresses && admit(this.#kernel, stanza, addresses.from, addresses.to);
