@@ -1,0 +1,53 @@
+/** A server that is one process: one core, inside what records it, monitors it and shows it. Not here: one process of several (start-member.ts). @module */
+import type { CoreConfig } from '../core/config.ts';
+import { createCore } from '../core/server.ts';
+import type { Core } from '../core/server.ts';
+import { recorded } from '../core/traces/recording.ts';
+import { sessionHeader } from '../core/traces/session-trace.ts';
+import type { Gate } from '../inspector/gate.ts';
+import type { Inspector, SharedInspector } from '../inspector/port.ts';
+import type { Monitors } from '../monitors/monitors.ts';
+import type { Log } from '../runtime/log.ts';
+import type { Config } from './config.ts';
+import type { Engine, EngineParts } from './engine.ts';
+import { openRecord, type RecordFile } from './record.ts';
+import { featuresOf, registrationOf } from './start-core.ts';
+
+export async function startAlone(config: Config, { coreConfig, log, atStop }: EngineParts): Promise<Engine> {
+  const record = openRecordOf(config, coreConfig, log);
+  atStop(() => record?.close());
+  const inner = createCore(coreConfig, featuresOf(config));
+  const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
+  const monitors = config.monitors ?? config.inspector.port !== false ? await monitored(watched, log) : undefined;
+  const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors);
+  atStop(() => inspector?.stop());
+  return { driven: { core }, inspector: inspector?.address };
+}
+
+/** Holds the theorems against a core; a broken one is a line of the log. */
+async function monitored(core: Core, log: Log): Promise<Monitors> {
+  const monitors = await import('../monitors/monitors.ts');
+  return new monitors.Monitors(core, { onViolation: ({ theorem, sentence, steps }) => log.error({ theorem, steps }, `a theorem is broken: ${sentence}`) });
+}
+
+/** The core, and the inspector that looks at it where there is one. */
+async function inspected({ inspector: { host, port, bodies } }: Config, core: Core, monitors: Monitors | undefined): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
+  if (port === false) return { core };
+  // Loaded only here: a server that nobody can look at needs none of it, and the rest is for whoever comes to look.
+  const [{ Recorder }, { loadedLater, openPort }] = await Promise.all([import('../inspector/recorder.ts'), import('../inspector/port.ts')]);
+  const recorder = new Recorder(core, { keepBodies: bodies });
+  const load = async (gate: Gate): Promise<SharedInspector> => {
+    const [{ inspectorBehind }, { counterexamples }] = await Promise.all([import('../inspector/server.ts'), import('./counterexamples.ts')]);
+    return inspectorBehind(gate, { recorder, path: '/', traces: { ...counterexamples() }, ...(monitors && { monitors }) });
+  };
+  return { core: recorder.core, inspector: await openPort({ host, port }, () => loadedLater(load)) };
+}
+
+/** The file that sessions are recorded into, if they are. */
+function openRecordOf(config: Config, coreConfig: CoreConfig, log: Log): RecordFile | undefined {
+  const { directory, bodies, maxBytes } = config.record;
+  if (directory === undefined) return undefined;
+  const registration = registrationOf(config);
+  const header = sessionHeader({ config: coreConfig, features: featuresOf(config), keepBodies: bodies, ...(registration && { registration }) });
+  return openRecord({ directory, maxBytes, header, log });
+}

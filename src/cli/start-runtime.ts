@@ -1,0 +1,59 @@
+/** What a configuration says of the runtime around the core: ports, limits and SASL. @module */
+import { isIPv6 } from 'node:net';
+import type { Store } from '../core/store.ts';
+import type { Authenticator } from '../runtime/authenticator.ts';
+import type { ListenerAddress, ListenerKind } from '../runtime/listener.ts';
+import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
+import { deriveCredentials } from '../runtime/sasl/credentials.ts';
+import type { ServerOptions } from '../runtime/server.ts';
+import { authoritiesOf } from './certificates.ts';
+import type { Config } from './config.ts';
+import type { Addresses } from './serve.ts';
+
+/** What is left of a stop after the drain: closing tags, and the store's last answers. */
+const stopGraceMs = 5_000;
+
+/** How long clients may take to leave. */
+export const stopTimeoutOf = ({ drainTimeoutMs }: Config): number => drainTimeoutMs + stopGraceMs;
+
+export async function runtimeOptionsOf(config: Config, store: Store, secret: string | undefined): Promise<Omit<ServerOptions, 'core' | 'log'>> {
+  const { auth, domain, limits, insecurePlain, webSocket } = config;
+  return {
+    store, domain, limits, insecurePlain, webSocket,
+    authenticator: authenticatorOf(config, store, secret),
+    deriveCredentials: (password) => deriveCredentials(password, auth.iterations),
+    listeners: listenersOf(config),
+    requireTls: config.tls.required,
+    s2s: { targets: config.s2s.targets, ...(await authoritiesOf(config)) },
+    stopTimeoutMs: stopTimeoutOf(config),
+  };
+}
+
+function authenticatorOf({ auth }: Config, store: Store, secret: string | undefined): Authenticator {
+  const { anonymous, mechanisms, iterations, downgradeProtection = true, tokenDays = 21, tokenLimit = 50 } = auth;
+  return saslAuthenticator({
+    store, anonymous, iterations, downgradeProtection, tokenLimit,
+    mechanisms: anonymous ? [...mechanisms, 'ANONYMOUS'] : mechanisms,
+    tokenLifetimeMs: tokenDays * 86_400_000,
+    ...(secret !== undefined && { decoySecret: secret }),
+    ...(secret !== undefined && tokenDays > 0 && { secret }),
+  });
+}
+
+const kinds: readonly ListenerKind[] = ['c2s', 'c2sTls', 'http', 'https', 's2s', 's2sTls', 'component'];
+
+function listenersOf({ host, componentHost, ports }: Config): readonly ListenerAddress[] {
+  return kinds.flatMap((kind) => {
+    const port = ports[kind];
+    return port === false ? [] : (kind === 'component' ? componentHost : host).map((address) => ({ kind, host: address, port }));
+  });
+}
+
+/** The first address of each kind. */
+export function addressesOf(listening: readonly ListenerAddress[]): Addresses {
+  const first = (kind: ListenerKind): Partial<Record<ListenerKind, string>> => {
+    const found = listening.find((address) => address.kind === kind);
+    return found === undefined ? {} : { [kind]: `${isIPv6(found.host) ? `[${found.host}]` : found.host}:${found.port}` };
+  };
+  return Object.assign({}, ...kinds.map(first)) as Addresses;
+}
