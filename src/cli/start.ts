@@ -42,12 +42,10 @@ export interface Surroundings {
  *  const server = await startServer(parseConfig('{ "memory": true }', 'config.json'), { log });
  *  await server.stop(); */
 export async function startServer(config: Config, surroundings: Surroundings): Promise<RunningServer> {
-  const { log } = surroundings;
-  const store = await (surroundings.store ?? openStore(config, log));
+  const store = await (surroundings.store ?? openStore(config, surroundings.log));
   const endings: (() => unknown)[] = [() => store.close()];
   const stop = (): Promise<void> => endAll(...endings);
   try {
-    if (!config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
     const server = await startParts(config, surroundings, store, (end) => endings.unshift(end));
     return { ...server, stop, ...(store.failure && { failure: store.failure }) };
   } catch (error) {
@@ -60,6 +58,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const { log, observer, cluster, isAttended = true, fileStorage, ownCertificate } = surroundings;
   const files = Files.of(config, log);
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
+  if (isAttended && !config.memory && config.nodes === undefined && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
   const engine = await startEngine(config, cluster, { coreConfig, log, isAttended, atStop });
   if (observer !== undefined) engine.driven.core.observe?.(observer);
 
