@@ -15,12 +15,13 @@ import type { FilesSettings } from './config-federation.ts';
 import type { Config } from './config.ts';
 
 const path = '/files';
-const folderIn = (data: string): string => join(data, 'files');
+/** The folder of a data directory that has the files. */
+export const folderIn = (data: string): string => join(data, 'files');
 /** What a server without a data directory keeps. */
 const memoryBytes = 268_435_456;
 
 /** Where a server keeps its files. */
-export const storageOf = ({ memory, data }: Config): FileStorage => (memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(data) }));
+export const storageOf = ({ memory, data, nodes }: Config): FileStorage => (memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(data), ...(nodes && { writer: nodes.name }) }));
 
 /** The files of one server. */
 export class Files {

@@ -1,6 +1,6 @@
 /** Files on a disk: a folder for each day, in it each file as it was sent, and a list of whose they are. A file is written beside, and gets its name when it is
  *  whole. Not here: when files are removed (door.ts). @module */
-import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs, unlink } from 'node:fs/promises';
+import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { FileStorage, KeptFile, NewFile } from './storage.ts';
@@ -11,6 +11,8 @@ export interface DiskFilesOptions {
   readonly directory: string;
   /** Bytes that stay free. A twentieth of the disk unless given, and no more than 1 GiB: the store may be on it, too. */
   readonly reserveBytes?: number;
+  /** Where several processes of one server share the directory: the name of this one, in letters, digits, `-` and `_`, the same from start to start. */
+  readonly writer?: string;
 }
 
 const mostReserved = 1_073_741_824;
@@ -35,10 +37,12 @@ export function diskFiles(options: DiskFilesOptions): FileStorage {
 class DiskFiles implements FileStorage {
   readonly #directory: string;
   readonly #reserveBytes: number | undefined;
+  readonly #unfinished: string;
   #ready: Promise<void> | undefined;
   #attempts = 0;
 
-  constructor({ directory, reserveBytes }: DiskFilesOptions) {
+  constructor({ directory, reserveBytes, writer = '' }: DiskFilesOptions) {
+    this.#unfinished = join(directory, unfinished, writer);
     this.#directory = directory;
     this.#reserveBytes = reserveBytes;
   }
@@ -46,7 +50,7 @@ class DiskFiles implements FileStorage {
   async write({ id, day, account }: NewFile, content: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#prepare();
     this.#attempts += 1;
-    const beside = join(this.#directory, unfinished, `${id}-${this.#attempts}`);
+    const beside = join(this.#unfinished, `${id}-${this.#attempts}`);
     const folder = this.#folderOf(day);
     try {
       await fill(beside, content);
@@ -88,8 +92,13 @@ class DiskFiles implements FileStorage {
   async tidy(day: number): Promise<void> {
     for (const old of (await this.#days()).filter((each) => each <= day)) {
       const folder = this.#folderOf(old);
-      for await (const { name } of await opendir(folder)) await unlink(join(folder, name));
-      await rmdir(folder);
+      try {
+        for await (const { name } of await opendir(folder)) await rm(join(folder, name), { force: true });
+        await rmdir(folder);
+      } catch (error) {
+        // Another process that shares the directory was quicker.
+        if (!isMissing(error)) throw error;
+      }
     }
   }
 
@@ -102,7 +111,7 @@ class DiskFiles implements FileStorage {
   /** What a process has left that was killed is nobody's. */
   #prepare(): Promise<void> {
     this.#ready ??= (async () => {
-      const folder = join(this.#directory, unfinished);
+      const folder = this.#unfinished;
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { recursive: true, mode: 0o700 });
     })();
