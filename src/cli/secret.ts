@@ -10,7 +10,8 @@ import { makeDirectory } from '../stores/directory.ts';
 /** Unpredictable characters enough for an HMAC with SHA-256 (RFC 2104 §3). */
 export const makeSecret = (): string => randomBytes(48).toString('base64url');
 
-const leastCharacters = 32;
+/** Of the server's secret. */
+export const leastCharacters = 32;
 
 /** The server's secret, the same from start to start: keys of dialback that are under way stay good, and the
  *  occupants of rooms keep their identifiers.
@@ -38,7 +39,9 @@ export async function readSecret(file: string): Promise<string> {
 
 /** Whether others on this machine can read the server's secret, and so everything beside it: not every file system has permissions. */
 export async function isExposed(directory: string): Promise<boolean> {
-  return process.platform !== 'win32' && ((await stat(join(directory, 'secret'))).mode & 0o077) !== 0;
+  // A node of a cluster has its secret elsewhere.
+  const { mode } = await stat(join(directory, 'secret')).catch(() => ({ mode: 0 }));
+  return process.platform !== 'win32' && (mode & 0o077) !== 0;
 }
 
 /** Of two processes that start together one makes the secret: a link is made whole, and only where there is
