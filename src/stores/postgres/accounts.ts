@@ -40,11 +40,16 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
   },
   'account.create': {
     send: ({ credentials }) => ({ credentials: JSON.stringify(credentials) }),
-    sql: found(`
-      WITH made AS (
-        INSERT INTO account (jid, roster_version, offline_sequence) SELECT r->>'account', roster_version, offline_sequence FROM retired
-        ON CONFLICT (jid) DO NOTHING RETURNING id)
-      INSERT INTO credentials (account, keys) SELECT id, r->>'credentials' FROM made`),
+    sql: `
+      DECLARE _account bigint;
+      BEGIN
+        INSERT INTO account (jid, roster_version, offline_sequence) VALUES (r->>'account', 0, 0) ON CONFLICT (jid) DO NOTHING RETURNING id INTO _account;
+        IF NOT FOUND THEN RETURN 'false'; END IF;
+        -- Only now: the insert may have waited for another node that has removed an account of this name.
+        UPDATE account SET roster_version = retired.roster_version, offline_sequence = retired.offline_sequence FROM retired WHERE id = _account;
+        INSERT INTO credentials (account, keys) VALUES (_account, r->>'credentials');
+        RETURN 'true';
+      END`,
   },
   'account.remove': {
     sql: `

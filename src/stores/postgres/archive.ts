@@ -3,10 +3,13 @@ import type { ArchivedMessage } from '../../core/archive/operations.ts';
 import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
 import { removalBite } from '../sqlite-archive.ts';
+import { lockKeys } from './ownership.ts';
 import { define, found, pagingBy, texts } from './procedure.ts';
-import type { ProceduresOf } from './procedure.ts';
+import type { ProceduresOf, Use } from './procedure.ts';
 
 const lastNumber = 'greatest(archive_id, (SELECT max(id) FROM archive))';
+
+const unusedPeers = 'FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL';
 
 const message = "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml";
 
@@ -19,8 +22,24 @@ function reading(condition: string, ...order: readonly string[]): string {
     IF r ? 'countTo' THEN SELECT count(*) INTO _count FROM (SELECT ${range} ORDER BY ${order.join()} LIMIT (r->'countTo')::bigint + 1) AS counted; END IF;`;
 }
 
+/** What only has to be done where others write too. */
+const ifShared = (use: Use, sql: string): string => (use === 'shared' ? sql : '');
+
+/** Keeps others from removing a row that this transaction is about to refer to. */
+const held = (use: Use): string => ifShared(use, 'FOR KEY SHARE');
+
+/** Raises `_id` above the numbers that others have not committed yet. A sequence can't jump and count in one step, so that takes a lock; the block is undone to
+ *  let go of it at once, which leaves the sequence and the variable as they are. */
+const drawNumber = `
+  BEGIN
+    PERFORM pg_advisory_xact_lock(${lockKeys.number});
+    _id := setval('archive_number', greatest(_id, (SELECT last_value + 1 FROM archive_number)));
+    RAISE SQLSTATE 'WS002';
+  EXCEPTION WHEN SQLSTATE 'WS002' THEN NULL;
+  END;`;
+
 /** @internal */
-export const archiveFunctions = [
+export const archiveFunctions = (use: Use): readonly string[] => [
   define('is_archived(_jid text, _id bigint) RETURNS boolean', `
     BEGIN RETURN coalesce((SELECT owner FROM archive WHERE id = _id) = (SELECT id FROM owner WHERE jid = _jid), false); END`),
   // Removes messages, and the peers of whom nothing is left; what waits for an account gets its text.
@@ -29,9 +48,12 @@ export const archiveFunctions = [
     BEGIN
       IF cardinality(_ids) = 0 THEN RETURN 0; END IF;
       UPDATE retired SET archive_id = ${lastNumber};
+      ${ifShared(use, 'PERFORM FROM archive WHERE id = ANY (_ids) FOR UPDATE;')}
       UPDATE offline SET xml = (SELECT archive.xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ANY (_ids) AND archived IS NOT NULL;
       WITH gone AS (DELETE FROM archive WHERE id = ANY (_ids) RETURNING peer) SELECT array_agg(DISTINCT peer) INTO _peers FROM gone;
-      DELETE FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL;
+      -- A peer that another transaction holds is getting a message. One that has just got it is seen by the next statement.
+      ${ifShared(use, `_peers := ARRAY(SELECT id ${unusedPeers} FOR UPDATE SKIP LOCKED);`)}
+      DELETE ${unusedPeers};
       RETURN cardinality(_ids);
     END`),
   // Removes messages of those who are gone.
@@ -55,15 +77,17 @@ export const archiveFunctions = [
   define('append_entry(r jsonb) RETURNS jsonb', `
     DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _queued text;
     BEGIN
-      SELECT (SELECT id FROM owner WHERE jid = _jid), (SELECT id FROM peer WHERE jid = r->'peer'->>0), greatest(${lastNumber} + 1, (r->'least')::bigint)
+      SELECT (SELECT id FROM owner WHERE jid = _jid ${held(use)}), (SELECT id FROM peer WHERE jid = r->'peer'->>0 ${held(use)}), greatest(${lastNumber} + 1, (r->'least')::bigint)
       INTO _owner, _peer, _id FROM retired;
       IF _owner IS NULL THEN
-        INSERT INTO owner (jid) SELECT _jid WHERE EXISTS (SELECT FROM account WHERE jid = _jid) OR EXISTS (SELECT FROM room WHERE jid = _jid) RETURNING id INTO _owner;
+        INSERT INTO owner (jid) SELECT _jid WHERE EXISTS (SELECT FROM account WHERE jid = _jid ${held(use)}) OR EXISTS (SELECT FROM room WHERE jid = _jid ${held(use)})
+        ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _owner;
         IF NOT FOUND THEN RETURN '"no-owner"'; END IF;
       END IF;
+      ${ifShared(use, drawNumber)}
       IF r ? 'offline' THEN _queued := enqueue(_jid, (r->'at')::bigint, '', _id, r->'offline'); END IF;
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
-      IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) RETURNING id INTO _peer; END IF;
+      IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
       INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml');
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
     END`),
@@ -102,8 +126,12 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
   'archive.expire': {
     send: ({ before }) => ({ before: firstAt(before) }),
     sql: `
-      DECLARE _limit bigint := (r->'limit')::bigint; _count bigint := clear_archives(_limit);
+      DECLARE _limit bigint := (r->'limit')::bigint; _count bigint;
       BEGIN
+        -- Whoever removes messages has this row. Another node that is at it goes on until none is left, or else the next expiry does.
+        PERFORM FROM retired FOR UPDATE SKIP LOCKED;
+        IF NOT FOUND THEN RETURN '0'; END IF;
+        _count := clear_archives(_limit);
         _count := _count + clear_nodes(_limit - _count);
         RETURN to_jsonb(_count + remove_messages(ARRAY(SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count)));
       END`,

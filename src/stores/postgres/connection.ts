@@ -29,8 +29,10 @@ export class Connection {
   /** Settles, with the reason, when the connection has broken. */
   readonly lost: Promise<Error>;
   readonly #client: pg.Client;
+  readonly #silenceMs: number;
 
-  private constructor(client: pg.Client) {
+  private constructor(client: pg.Client, longestSilenceMs: number) {
+    this.#silenceMs = longestSilenceMs;
     this.#client = client;
     this.lost = new Promise((resolve) => client.on('error', resolve));
     // No number of a store is above 2^53.
@@ -38,8 +40,8 @@ export class Connection {
   }
 
   /** @param name under which `pg_stat_activity` shows it */
-  static async open(options: PostgresStoreOptions, name: string): Promise<Connection> {
-    const connection = new Connection(new pg.Client({ ...configOf(options), application_name: name }));
+  static async open(options: PostgresStoreOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
+    const connection = new Connection(new pg.Client({ ...configOf(options), application_name: name }), longestSilenceMs);
     try {
       await connection.soon(connection.#client.connect().then(() => connection.run(settings)));
       return connection;
@@ -67,7 +69,7 @@ export class Connection {
   /** Waits for work on this connection, which is cut when that takes too long.
    *  @param extraMs how long the work may rightly wait for somebody else */
   soon<T>(work: Promise<T>, extraMs = 0): Promise<T> {
-    const timer = setTimeout(() => this.cut(new Error(`no answer in ${(silenceMs + extraMs) / 1000} s`)), silenceMs + extraMs);
+    const timer = setTimeout(() => this.cut(new Error(`no answer in ${(this.#silenceMs + extraMs) / 1000} s`)), this.#silenceMs + extraMs);
     return work.finally(() => clearTimeout(timer));
   }
 

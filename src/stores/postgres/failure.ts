@@ -25,6 +25,10 @@ export const stateOf = (error: unknown): string | undefined => (error instanceof
  *  @internal */
 export const isRefusal = (error: unknown): boolean => !/^(08|25|40|57)/.test(stateOf(error) ?? '08');
 
+/** Whether an error is a deadlock, or a lock that was not to be had in time: the same may well succeed later.
+ *  @internal */
+export const isContention = (error: unknown): boolean => /^(40P01|55P03)$/.test(stateOf(error) ?? '');
+
 /** Puts an error of the driver, of the network or of PostgreSQL into words.
  *  @internal */
 export function failureOf(url: string, error: unknown): DatabaseFailure {

@@ -16,23 +16,29 @@ const look = `
     EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('waystate')) AS "hasTables", to_regclass('waystate.waystate_version') IS NOT NULL AS "isOurs"`;
 
 /** Does so within the transaction of whoever has the database, so that a process that dies half-way leaves the old schema whole.
- *  @param functions the script that makes them. They hold no data, so they need no migration: they are replaced when they differ
  *  @param mustExist a database without a store is a mistake
  *  @throws (rejects) DatabaseFailure when the database is not in UTF-8, of a newer schema or of another program
  *  @internal */
-export async function migrate(connection: Connection, url: string, functions: string, mustExist: boolean): Promise<void> {
+export async function migrate(connection: Connection, url: string, mustExist: boolean): Promise<void> {
   const { encoding, hasSchema, hasTables, isOurs } = await connection.row<Found>(look);
   if (encoding !== 'UTF8') throw new DatabaseFailure(url, `has the encoding ${encoding}, and must have UTF8`, 'address');
   if (hasTables && !isOurs) throw new DatabaseFailure(url, 'has tables of another program in the schema waystate', 'address');
   if (mustExist && !isOurs) throw new DatabaseFailure(url, 'has no store', 'address');
   // IF NOT EXISTS would ask for the right to make a schema of a user who was given one.
   if (!hasSchema) await connection.run('CREATE SCHEMA waystate');
-  const had = isOurs ? await connection.row<{ migrations: number; functions: string }>('SELECT * FROM waystate_version') : { migrations: 0, functions: '' };
+  const had = isOurs ? await connection.row<{ migrations: number }>('SELECT * FROM waystate_version') : { migrations: 0 };
   if (had.migrations > migrations.length) {
     throw new DatabaseFailure(url, `was written by a newer release of Waystate (schema ${had.migrations}; this release supports up to ${migrations.length})`, 'address');
   }
-  const digest = hash('sha256', functions);
-  if (had.migrations === migrations.length && had.functions === digest) return;
-  for (const script of [...migrations.slice(had.migrations), functions]) await connection.run(script);
-  await connection.rows('UPDATE waystate_version SET migrations = $1, functions = $2', migrations.length, digest);
+  if (had.migrations === migrations.length) return;
+  for (const script of migrations.slice(had.migrations)) await connection.run(script);
+  await connection.rows("UPDATE waystate_version SET migrations = $1, functions = ''", migrations.length);
+}
+
+/** Functions hold no data, so they need no migration: they are replaced when they differ.
+ *  @param functions the script that makes them
+ *  @internal */
+export async function replaceFunctions(connection: Connection, functions: string): Promise<void> {
+  const changed = await connection.rows('UPDATE waystate_version SET functions = $1 WHERE functions <> $1 RETURNING 1', hash('sha256', functions));
+  if (changed.length > 0) await connection.run(functions);
 }

@@ -48,6 +48,8 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
   'offline.append': {
     sql: `
       BEGIN
+        -- Or an expiry on another node could take the text away, unaware of this message.
+        IF r ? 'archived' THEN PERFORM FROM archive WHERE id = (r->'archived')::bigint FOR KEY SHARE; END IF;
         IF r ? 'archived' AND NOT is_archived(r->>'account', (r->'archived')::bigint) THEN RETURN NULL; END IF;
         RETURN to_jsonb(enqueue(r->>'account', (r->'at')::bigint, r->>'xml', (r->'archived')::bigint, r));
       END`,

@@ -17,6 +17,10 @@ export interface Procedure<O extends Operation> {
  *  @internal */
 export type ProceduresOf<Noun extends string> = { readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O> };
 
+/** Whether a process has the database to itself, or others write at the same time.
+ *  @internal */
+export type Use = 'alone' | 'shared';
+
 /** The statement that makes a function.
  *  @internal */
 export const define = (head: string, block: string): string => `CREATE OR REPLACE FUNCTION ${head} LANGUAGE plpgsql AS $$ ${block} $$;\n`;

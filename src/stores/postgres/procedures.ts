@@ -7,7 +7,7 @@ import { archiveFunctions, archiveProcedures } from './archive.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one } from './procedure.ts';
-import type { Procedure } from './procedure.ts';
+import type { Procedure, Use } from './procedure.ts';
 import { roomProcedures } from './rooms.ts';
 
 /** The most frequent come first: they are looked for in this order. */
@@ -27,15 +27,17 @@ const inquiries = {
  *  @internal */
 export type Inquiry = keyof typeof inquiries;
 
-const blocks = Object.entries({ ...procedures, ...inquiries });
-
 /** The script that makes all functions. One whose parameters or result change has to be dropped by a migration.
+ *  @param more operations beside those of every store
  *  @internal */
-export const functions = [
-  ...offlineFunctions, ...archiveFunctions, ...nodeFunctions,
-  ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
-  define('carry_out(r jsonb) RETURNS jsonb', `BEGIN CASE r->>'op' ${blocks.map(([op]) => `WHEN '${op}' THEN RETURN "${op}"(r);`).join('\n')} END CASE; END`),
-].join('');
+export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
+  const blocks = Object.entries({ ...more, ...procedures, ...inquiries });
+  return [
+    ...offlineFunctions, ...archiveFunctions(use), ...nodeFunctions,
+    ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
+    define('carry_out(r jsonb) RETURNS jsonb', `BEGIN CASE r->>'op' ${blocks.map(([op]) => `WHEN '${op}' THEN RETURN "${op}"(r);`).join('\n')} END CASE; END`),
+  ].join('');
+}
 
 type Request<O extends Operation> = { readonly op: O } & AllOperations[O]['request'];
 
@@ -46,8 +48,9 @@ export function textOf<O extends Operation>(request: Request<O>): string {
   return JSON.stringify({ ...request, ...send?.(request) }, representable);
 }
 
-/** JSON has no Infinity, and UTF-8 no half of a surrogate pair. */
-function representable(_key: string, value: unknown): unknown {
+/** JSON has no Infinity, and UTF-8 no half of a surrogate pair.
+ *  @internal */
+export function representable(_key: string, value: unknown): unknown {
   if (typeof value === 'number') return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));
   return typeof value === 'string' ? value.toWellFormed() : value;
 }

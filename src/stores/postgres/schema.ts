@@ -104,4 +104,32 @@ export const migrations: readonly string[] = [
   );
   CREATE UNIQUE INDEX item_name ON item (hashed(id), node);
   `,
+  `
+  -- What only a cluster has (cluster/). A life lasts from a node's joining until its row is deleted; all lives of one process have the same run.
+  CREATE TABLE life (
+    id text COLLATE "C" PRIMARY KEY,
+    node text COLLATE "C" NOT NULL UNIQUE,
+    run text NOT NULL,
+    holder text NOT NULL,
+    terms jsonb NOT NULL,
+    functions text NOT NULL,
+    state text NOT NULL DEFAULT 'starting',
+    reach integer NOT NULL DEFAULT 0,
+    born bigint NOT NULL,
+    renewed bigint NOT NULL,
+    lease integer NOT NULL
+  );
+
+  -- A row of its own, so that no renewal waits for a transaction of the store.
+  CREATE TABLE fence (life text COLLATE "C" PRIMARY KEY REFERENCES life ON DELETE CASCADE, commits bigint NOT NULL);
+  CREATE TABLE home (shard integer PRIMARY KEY, epoch bigint NOT NULL, life text COLLATE "C" REFERENCES life ON DELETE SET NULL);
+  CREATE TABLE note (shard integer, owner text COLLATE "C", key text COLLATE "C", text text NOT NULL, PRIMARY KEY (shard, owner, key));
+  CREATE TABLE account_lock (account text COLLATE "C" PRIMARY KEY, life text COLLATE "C" NOT NULL REFERENCES life ON DELETE CASCADE);
+  CREATE SEQUENCE archive_number;
+  `,
 ];
+
+/** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them what they need raises `oldestBeside`: then a
+ *  cluster has to stop for the upgrade.
+ *  @internal */
+export const schemaVersion = { written: migrations.length, oldestBeside: 2 } as const;

@@ -1,5 +1,5 @@
 /** Carries requests to the database, a group at a time: while one is under way the next one gathers, so that groups grow with the load. Comes back after a
- *  lost connection. Not here: the transaction of a group (claim.ts), what a request does (procedures.ts). @module */
+ *  lost connection. Not here: the transaction of a group (fence.ts), what a request does (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { AllOperations, FullStore } from '../../core/pubsub/operations.ts';
 import type { KeptDomain } from '../domains.ts';
@@ -8,6 +8,7 @@ import type { Operation, Reply } from '../operations.ts';
 import { removalBite } from '../sqlite-archive.ts';
 import { Claim } from './claim.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
+import type { Fence } from './fence.ts';
 import type { PostgresStoreOptions } from './options.ts';
 import { replyOf, textOf } from './procedures.ts';
 import type { Inquiry } from './procedures.ts';
@@ -31,7 +32,7 @@ export class GroupedStore implements FullStore {
   readonly keepsNodes = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;
-  readonly #claim: Claim;
+  readonly #fence: Fence;
   readonly #options: PostgresStoreOptions;
   readonly #queue = new Queue();
   readonly #ended: Promise<void>;
@@ -40,8 +41,8 @@ export class GroupedStore implements FullStore {
   #refusal: Error | undefined;
   #clearing: NodeJS.Timeout | undefined;
 
-  private constructor(claim: Claim, options: PostgresStoreOptions) {
-    this.#claim = claim;
+  constructor(fence: Fence, options: PostgresStoreOptions) {
+    this.#fence = fence;
     this.#options = options;
     this.#ended = this.#work();
     this.#inquire('leftovers').then((hasAny) => hasAny === true && this.#clearSoon(), () => {});
@@ -53,7 +54,7 @@ export class GroupedStore implements FullStore {
   }
 
   async perform<O extends Operation>(request: { readonly op: O } & AllOperations[O]['request']): Promise<Reply<O>> {
-    const answer = await this.#ask(textOf<O>(request), isWrite[request.op]);
+    const answer = await this.ask(textOf<O>(request), isWrite[request.op]);
     if (request.op === 'account.remove' || request.op === 'room.remove') this.#clearSoon();
     return replyOf<O>(request, answer);
   }
@@ -69,11 +70,19 @@ export class GroupedStore implements FullStore {
     return this.#ended;
   }
 
-  #inquire(op: Inquiry): Promise<unknown> {
-    return this.#ask(JSON.stringify({ op }), false);
+  /** Refuses all that has no answer yet, and all that is asked from now on. A commit that is under way may still be made. */
+  abandon(reason: Error): void {
+    this.#fail(reason);
+    this.#fence.connection.cut();
+    this.#wake();
   }
 
-  #ask(text: string, writes: boolean): Promise<unknown> {
+  #inquire(op: Inquiry): Promise<unknown> {
+    return this.ask(JSON.stringify({ op }), false);
+  }
+
+  /** Asks for any function that the fence knows, in one order with all other requests. */
+  ask(text: string, writes: boolean): Promise<unknown> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     this.#wake();
     return new Promise((resolve, reject) => this.#queue.add({ text, writes, at: performance.now(), resolve, reject }));
@@ -81,6 +90,11 @@ export class GroupedStore implements FullStore {
 
   get #isOver(): boolean {
     return this.#refusal !== undefined && this.#queue.isEmpty;
+  }
+
+  /** What was asked up to this time has waited long enough. */
+  get #overdue(): number {
+    return performance.now() - (this.#options.patienceMs ?? 30_000);
   }
 
   async #work(): Promise<void> {
@@ -91,36 +105,38 @@ export class GroupedStore implements FullStore {
       // The callbacks of this turn may well ask for more.
       await nextTurn();
       const outage = this.#isOver ? undefined : await this.#carry(this.#queue.group());
-      if (outage !== undefined) await this.#comeBack(outage);
+      if (outage !== undefined && !this.#isOver) await this.#comeBack(outage);
     }
     clearInterval(pulse);
     clearTimeout(this.#clearing);
-    await this.#claim.connection.close();
+    await this.#fence.connection.close();
   }
 
   /** The lock has gone with the connection, so the store comes back at once, also when it has nothing to do. */
   #watch(): void {
-    void this.#claim.connection.lost.then(() => this.#wake());
+    void this.#fence.connection.lost.then(() => this.#wake());
   }
 
-  /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a savepoint. */
+  /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a savepoint. One that has met
+   *  the locks of another writer is halved too, since a smaller one holds fewer; a single request is tried again. */
   async #carry(group: readonly Pending[]): Promise<Outage | undefined> {
-    const attempt = await this.#claim.attempt(group.map(({ text }) => text), group.some(({ writes }) => writes));
+    const attempt = await this.#fence.attempt(group.map(({ text }) => text), group.some(({ writes }) => writes));
     if (attempt.type === 'lost') return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
     if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
+    if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue)) return this.#carry(group);
     if (group.length <= 1) return void this.#queue.refuse(attempt.failure, group.length);
     const half = group.length >> 1;
     return await this.#carry(group.slice(0, half)) ?? this.#carry(group.slice(half));
   }
 
   async #comeBack({ since, failure: first, doubted }: Outage): Promise<void> {
-    const { url, log, patienceMs = 30_000 } = this.#options;
+    const { url, log } = this.#options;
     let failure = first;
     log?.warn({ reason: failure.message }, 'the connection to the database is lost; requests wait');
     for (let pauseMs = 20; !this.#isOver; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
       await sleep(pauseMs);
-      const outcome = await this.#claim.resume().catch((error: unknown) => failureOf(url, error));
-      const overdue = performance.now() - patienceMs;
+      const outcome = await this.#fence.resume().catch((error: unknown) => failureOf(url, error));
+      const overdue = this.#overdue;
       if (typeof outcome === 'boolean') {
         if (outcome && doubted === undefined) return this.#fail(new DatabaseFailure(url, 'has a commit that this process has not asked for', 'content'));
         if (outcome) this.#queue.answer(doubted ?? []);

@@ -30,7 +30,7 @@ export async function postgresTables(options: PostgresStoreOptions, wanted: { re
       for (let rows = await next(); rows.length > 0; rows = await next()) yield rows;
       await run('CLOSE pages');
     },
-    clear: () => run(`TRUNCATE ${tables.join()}`),
+    clear: () => run(`TRUNCATE note, ${tables.join()}`),
     async write(table, rows) {
       // By name, so that a column which is missing here is an error and not a loss.
       const columns = Object.keys(rows[0] ?? {}).join();

@@ -4,7 +4,6 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
 import { password } from './cluster.ts';
-import type { Cluster } from './cluster.ts';
 
 export class Line {
   url = '';
@@ -14,7 +13,7 @@ export class Line {
   #trap: { readonly word: string; readonly loses: 'question' | 'answer'; readonly sprung: (near: Socket) => void } | undefined;
 
   /** It ends with the test. */
-  static async to({ host, port }: Cluster): Promise<Line> {
+  static async to({ host, port }: { readonly host: string; readonly port: number }): Promise<Line> {
     const line = new Line();
     const server = createServer({ noDelay: true }, (near) => (line.isDown ? near.destroy() : line.#join(near, connect({ host, port, noDelay: true }))));
     await once(server.listen(0, '127.0.0.1'), 'listening');

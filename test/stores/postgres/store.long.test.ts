@@ -69,7 +69,7 @@ withPostgres('postgres', (cluster, open) => {
     const theirs = sqlite.prepare("SELECT t.name || '.' || c.name AS name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c ORDER BY 1").all();
     expect(await cluster.sql(`
       SELECT table_name || '.' || column_name AS name FROM information_schema.columns
-      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version') ORDER BY 1`)).toEqual(theirs);
+      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version', 'life', 'fence', 'home', 'note', 'account_lock') ORDER BY 1`)).toEqual(theirs);
   });
 
   test('the functions of another release are replaced', async () => {

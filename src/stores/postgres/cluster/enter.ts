@@ -1,0 +1,100 @@
+/** Begins a life of a node, in one transaction: a node that is not let in has changed nothing. Nodes enter one after the other. Not here: who may live beside
+ *  whom (src/nodes/terms.ts). @module */
+import { shardOf } from '../../../core/shards.ts';
+import type { Connection } from '../connection.ts';
+import { isContention } from '../failure.ts';
+import { connected } from '../fence.ts';
+import { migrate } from '../migrate.ts';
+import type { PostgresStoreOptions } from '../options.ts';
+import { connectionName, endLives, hasLapsed, lock, lockKeys, now, raiseEpoch, thisProcess } from '../ownership.ts';
+import { GroupedStore } from '../store.ts';
+import { digest, installFunctions } from './functions.ts';
+import { LifeFence, timeouts } from './life-fence.ts';
+
+/** A life of another process.
+ *  @internal */
+export interface Resident<Terms> {
+  readonly id: string;
+  readonly node: string;
+  readonly holder: string;
+  readonly terms: Terms;
+  readonly renewed: number;
+  readonly hasLapsed: boolean;
+}
+
+/** @internal */
+export interface Applicant<Terms> {
+  readonly life: string;
+  readonly node: string;
+  /** The same for all lives of a process: a new one ends those before it. */
+  readonly run: string;
+  readonly shards: number;
+  readonly leaseMs: number;
+  /** JSON, for those who come later. */
+  readonly terms: Terms;
+  /** Whether it can enter now. Those whose leases have lapsed are ended if it does.
+   *  @param aheadMs by how much this machine's clock is ahead of the database's at least; below 0, behind */
+  accepts(residents: readonly Resident<Terms>[], aheadMs: number): boolean;
+}
+
+/** A migration may rightly take long. */
+const migrationMs = 600_000;
+
+/** @returns the store of the new life; undefined where it has not entered, and may try again
+ *  @throws (rejects) DatabaseFailure
+ *  @internal */
+export function enter<Terms>(options: PostgresStoreOptions, applicant: Applicant<Terms>): Promise<GroupedStore | undefined> {
+  const { life, leaseMs } = applicant;
+  return connected(options, connectionName(life, 'store'), async (connection) => {
+    try {
+      await connection.soon(connection.run(`${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`));
+      await lock(connection, options, 'xact_lock_shared');
+      await connection.soon(connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`));
+      await connection.soon(migrate(connection, options.url, false), migrationMs);
+      if (await connection.soon(enrol(connection, applicant))) return new GroupedStore(new LifeFence(options, life, leaseMs, connection), options);
+    } catch (error) {
+      if (!isContention(error)) throw error;
+    }
+    return void await connection.close();
+  });
+}
+
+async function enrol<Terms>(connection: Connection, applicant: Applicant<Terms>): Promise<boolean> {
+  const { life, node, run, shards, leaseMs, terms } = applicant;
+  const others = (): Promise<Resident<Terms>[]> => connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
+  const aheadMs = await clockAhead(connection);
+  if (!applicant.accepts(await others(), aheadMs)) return false;
+  await endLives(connection, `run = $1 OR ${hasLapsed}`, run);
+  // One may have renewed its lease at the last moment.
+  const living = (await others()).map((resident) => ({ ...resident, hasLapsed: false }));
+  if (!applicant.accepts(living, aheadMs)) return false;
+  if (living.length === 0) await found(connection, shards);
+  await installFunctions(connection);
+  await connection.rows(`
+    WITH made AS (INSERT INTO life (id, node, run, holder, terms, functions, lease, born, renewed) VALUES ($1, $2, $3, $4, $5, $6, $7, ${now}, ${now}) RETURNING id)
+    INSERT INTO fence (life, commits) SELECT id, 0 FROM made`, life, node, run, thisProcess(), JSON.stringify(terms), digest, leaseMs);
+  await connection.run('COMMIT');
+  return true;
+}
+
+async function clockAhead(connection: Connection): Promise<number> {
+  const before = Date.now();
+  const { time } = await connection.row<{ time: number }>(`SELECT ${now} AS time`);
+  return Math.max(0, before - time) + Math.min(0, Date.now() - time);
+}
+
+/** The first node takes the database, and says how many shards there are. */
+async function found(connection: Connection, shards: number): Promise<void> {
+  await raiseEpoch(connection, 'the nodes of a cluster');
+  // It only keeps apart the numbers of transactions that are under way, and the archive may be another by now.
+  await connection.run("SELECT setval('archive_number', 1)");
+  const had = await connection.row<{ shards: number; epoch: number }>('SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home');
+  if (had.shards === shards) return;
+  await connection.run('DELETE FROM home');
+  await connection.rows('INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2', shards, had.epoch);
+  const owners = (await connection.rows<{ owner: string }>('SELECT DISTINCT owner FROM note')).map(({ owner }) => [owner, shardOf(owner, shards)]);
+  await connection.rows(`
+    WITH old AS (DELETE FROM note RETURNING *)
+    INSERT INTO note (shard, owner, key, text) SELECT DISTINCT ON (owner, key) ($1::jsonb->owner)::integer, owner, key, text FROM old ORDER BY owner, key`,
+  JSON.stringify(Object.fromEntries(owners)));
+}
