@@ -1,0 +1,16 @@
+/** Locks of accounts, for what any node reads and then writes: tokens, and the count of uploaded bytes. A lock is a row that goes with its life, so it outlasts a
+ *  lost connection but not a dead node. @module */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { LifeRequest } from '../stores/postgres/cluster/functions.ts';
+
+/** @param life that asks; it rejects when it is over
+ *  @internal */
+export async function withLock<T>(life: { insist(request: LifeRequest): Promise<unknown> }, account: BareJid, change: () => Promise<T>): Promise<T> {
+  for (let pauseMs = 5; await life.insist({ op: 'lock.take', account }) !== true; pauseMs = Math.min(2 * pauseMs, 200)) await sleep(pauseMs);
+  try {
+    return await change();
+  } finally {
+    life.insist({ op: 'lock.release', account }).catch(() => {});
+  }
+}

@@ -1,0 +1,98 @@
+/** A cluster of nodes, as one of them sees it: PostgreSQL has the truth, NATS carries frames. The node has one life after the other until it leaves.
+ *  Not here: what a life does (life.ts). @module */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Cluster, Member } from '../cluster/cluster.ts';
+import { admit, Refusal } from './admission.ts';
+import type { Admitted } from './admission.ts';
+import { Carrier } from './carrier.ts';
+import { DatabaseClock } from './clock.ts';
+import { Life } from './life.ts';
+import type { Lasting } from './life.ts';
+import type { NodeOptions } from './options.ts';
+import { nodeStore } from './store.ts';
+import type { NodeStore } from './store.ts';
+
+const pauseMs = 200;
+
+/** @internal */
+export class Membership implements Cluster {
+  readonly shards: number;
+  readonly secret: string;
+  /** Can be asked before `begin`. To close it ends the membership. */
+  readonly store: NodeStore;
+  readonly #lasting: Lasting;
+  readonly #leaving: AbortController;
+  readonly #joined = Promise.withResolvers<undefined>();
+  readonly #failed = Promise.withResolvers<Error>();
+  #life: Life;
+  #left: Promise<void> | undefined;
+  #ended: Promise<void> | undefined;
+
+  private constructor(options: NodeOptions, carrier: Carrier, run: string, leaving: AbortController, first: Admitted) {
+    this.shards = options.shards;
+    this.secret = options.secret;
+    this.#leaving = leaving;
+    this.#lasting = { options, carrier, clock: new DatabaseClock(options.log), epochs: [], joined: () => this.#joined.resolve(undefined) };
+    this.#life = new Life(first, this.#lasting);
+    this.store = nodeStore(() => this.#life, this.#lasting.clock, { failure: this.#failed.promise, close: () => this.end() });
+    void this.#liveOn(run);
+  }
+
+  /** Connects to NATS and the database, and is let in. The others give it nothing before `begin`.
+   *  @throws (rejects) Error of one sentence; then nothing is left open */
+  static async open(options: NodeOptions): Promise<Membership> {
+    const [carrier, run, leaving] = [await Carrier.open(options), randomUUID(), new AbortController()];
+    try {
+      return new Membership(options, carrier, run, leaving, await admit(options, run, true, leaving.signal));
+    } catch (error) {
+      await carrier.close();
+      throw error;
+    }
+  }
+
+  hasLease(): boolean {
+    return this.#life.hasLease();
+  }
+
+  send(to: string, frame: string): void {
+    this.#life.send(to, frame);
+  }
+
+  async begin(member: Member): Promise<void> {
+    this.#lasting.member = member;
+    this.#life.wake();
+    // By then a member that is to blame has given way.
+    const waitMs = 2 * this.#lasting.options.leaseMs + 5_000;
+    const overdue = sleep(waitMs, undefined, { ref: false }).then(() => new Error(
+      `This node could not join the others in ${Math.round(waitMs / 1000)} s: all must reach the database, and nodes.nats must name servers of one NATS cluster that allow the subjects waystate.*.`));
+    const failure = await Promise.race([this.#joined.promise, this.#failed.promise, overdue]);
+    if (failure !== undefined) throw failure;
+  }
+
+  leave(): Promise<void> {
+    this.#leaving.abort();
+    return (this.#left ??= this.#life.leave());
+  }
+
+  end(): Promise<void> {
+    this.#leaving.abort();
+    return (this.#ended ??= this.#life.end().finally(() => this.#lasting.carrier.close()));
+  }
+
+  async #liveOn(run: string): Promise<void> {
+    const [{ options }, { signal }] = [this.#lasting, this.#leaving];
+    for (let told: string | undefined; ;) {
+      await this.#life.ended;
+      if (signal.aborted) return;
+      const outcome = await admit(options, run, false, signal).catch((error: unknown) => error as Error);
+      if (signal.aborted) return outcome instanceof Error ? undefined : new Life(outcome, this.#lasting).end();
+      if (outcome instanceof Refusal) return this.#failed.resolve(outcome);
+      if (outcome instanceof Error) {
+        if (outcome.message !== told) options.log.warn({ reason: outcome.message }, 'this node can\'t join the cluster yet');
+        told = outcome.message;
+        await sleep(pauseMs);
+      } else [this.#life, told] = [new Life(outcome, this.#lasting), undefined];
+    }
+  }
+}

@@ -1,0 +1,45 @@
+/** The store of a node. A request belongs to the life in which it is made, and is refused when that is over. @module */
+import type { AllOperations, FullStore } from '../core/pubsub/operations.ts';
+import type { NoteOperations } from '../core/shards.ts';
+import type { AccountLocks } from '../runtime/account-queue.ts';
+import type { KeptDomain } from '../stores/domains.ts';
+import { isForNotes } from '../stores/memory-notes.ts';
+import { representable } from '../stores/postgres/procedures.ts';
+import type { DatabaseClock } from './clock.ts';
+import type { Life } from './life.ts';
+import { withLock } from './locks.ts';
+
+interface Operations extends AllOperations, NoteOperations {}
+type Request = { [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'] }[keyof AllOperations];
+
+/** @internal */
+export interface NodeStore extends FullStore, AccountLocks {
+  perform<O extends keyof Operations>(request: { readonly op: O } & Operations[O]['request']): Promise<Operations[O]['reply']>;
+  domains(): Promise<readonly KeptDomain[]>;
+  /** Settles, with the reason, when the node has lost its place and is refused a new one. */
+  readonly failure: Promise<Error>;
+}
+
+/** @param present the latest life
+ *  @internal */
+export function nodeStore(present: () => Life, clock: DatabaseClock, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
+  const perform = (request: { readonly op: string }): Promise<unknown> =>
+    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(timely(request as Request, clock)));
+  return {
+    ...ending,
+    keepsArchives: true,
+    keepsNodes: true,
+    perform: perform as NodeStore['perform'],
+    domains: () => present().store.domains(),
+    withLock: (account, change) => withLock(present(), account, change),
+  };
+}
+
+/** Where the clocks differ nobody knows which is right. The earlier time does no lasting harm. */
+function timely(request: Request, clock: DatabaseClock): Request {
+  if (request.op !== 'archive.append' && request.op !== 'archive.expire') return request;
+  const { aheadMs } = clock;
+  if (aheadMs <= 0) return request;
+  if (request.op === 'archive.expire') return { ...request, before: request.before - aheadMs };
+  return { ...request, entries: request.entries.map((entry) => ({ ...entry, at: Math.min(entry.at, Date.now() - aheadMs) })) };
+}

@@ -1,0 +1,47 @@
+/** A NATS server of one's own, from Debian's package. @module */
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+const program = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'].map((folder) => join(folder, 'nats-server')).find((path) => existsSync(path));
+export const isInstalled = program !== undefined;
+
+export class Nats {
+  /** An address of its own, so that nobody takes its port during a restart. */
+  readonly host: string;
+  /** Any free one, until it has started. */
+  port = -1;
+  #process: ChildProcess | undefined;
+  readonly #abort = (): void => void this.#process?.kill('SIGKILL');
+
+  constructor(host = `127.${randomInt(200, 250)}.${randomInt(256)}.${randomInt(1, 255)}`) {
+    this.host = host;
+  }
+
+  get url(): string {
+    return `nats://${this.host}:${this.port}`;
+  }
+
+  async start(...options: readonly string[]): Promise<void> {
+    if (program === undefined) throw new Error('NATS is not installed: apt-get install nats-server');
+    const child = spawn(program, ['--addr', this.host, '--port', String(this.port), ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#process = child;
+    process.on('exit', this.#abort);
+    let log = '';
+    await new Promise<void>((resolve, reject) => {
+      child.stderr.setEncoding('utf8').on('data', (text: string) => (log = log.slice(-2000) + text).includes('Server is ready') && resolve());
+      child.on('error', reject).on('close', () => reject(new Error(`NATS has not started: ${log}`)));
+    });
+    this.port = Number(/client connections on \S+:(\d+)/.exec(log)?.[1]);
+  }
+
+  async stop(): Promise<void> {
+    const child = this.#process;
+    this.#process = undefined;
+    process.off('exit', this.#abort);
+    if (child?.kill('SIGKILL')) await once(child, 'close');
+  }
+}
