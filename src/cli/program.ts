@@ -11,11 +11,12 @@ import type { ExportOptions } from './export.ts';
 import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, verifyText } from './help.ts';
 import { answerFrom } from './keys.ts';
 import type { moveAccounts } from './move.ts';
+import { LogFile } from './log-file.ts';
 import { createLog } from './log.ts';
 import { addConfigOptions, configArguments } from './options.ts';
 import { failed, misused, type Outcome } from './outcome.ts';
+import { isWorker, startProcesses } from './processes.ts';
 import { serve, type Addresses } from './serve.ts';
-import { openStore } from './store.ts';
 import type { VerifyOptions } from './verify.ts';
 import { version } from '../version.ts';
 
@@ -154,15 +155,10 @@ function contextOf(command: Command): AccountContext {
 async function runServer(args: ConfigArguments): Promise<Outcome> {
   const config = loadConfig(args);
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
+  const logFile = new LogFile(2);
   return serve(config, {
-    async startServer(given, surroundings) {
-      const store = openStore(given, surroundings.log);
-      // Whoever starts the server hears of it.
-      store.catch(() => {});
-      // Loaded only here, when signals are heard already: the other commands need no server.
-      return (await import('./start.ts')).startServer(given, { ...surroundings, store });
-    },
-    log: createLog({ level: config.logLevel, plain: process.stderr.isTTY }),
+    startServer: (given, { log }) => startProcesses(given, { log, logFile, showInspector: (address) => print(process.stdout, `  Inspector  ${address}`) }),
+    log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile }),
     announce: (addresses: Addresses, inspector) => print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
     signals: process,
     exit: (code) => process.exit(code),
@@ -229,6 +225,7 @@ function print(stream: NodeJS.WritableStream, text: string): void {
 
 /** Does what the arguments of this process say. */
 export async function run(): Promise<void> {
+  if (isWorker) return (await import('./worker.ts')).runWorker();
   try {
     await program.parseAsync();
   } catch (error) {

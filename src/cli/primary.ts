@@ -1,0 +1,130 @@
+/** The primary of a server with workers. It serves no client, and has what there is only one of: the store, uploaded files, the secret, the self-signed
+ *  certificate and the log. Not here: a worker (worker.ts), how workers are kept alive (src/workers/supervisor.ts). @module */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { FIRST_SHARD } from '../core/shards.ts';
+import type { KeyAndCertificate } from '../runtime/certificate.ts';
+import type { Log } from '../runtime/log.ts';
+import { version } from '../version.ts';
+import { Channel, type Call } from '../workers/channel.ts';
+import { forkWorker } from '../workers/child.ts';
+import type { MemberCalls, Seat } from '../workers/membership.ts';
+import { makeMeshDirectory } from '../workers/mesh.ts';
+import { SharedFiles } from '../workers/shared-files.ts';
+import { SharedStore } from '../workers/shared-store.ts';
+import { Supervisor, type Worker } from '../workers/supervisor.ts';
+import { Certificates } from './certificates.ts';
+import type { Config } from './config.ts';
+import { endAll } from './endings.ts';
+import { storageOf } from './files.ts';
+import { keptSecret, makeSecret } from './secret.ts';
+import type { RunningServer } from './serve.ts';
+import { domainsOf, openStore, type OpenedStore } from './store.ts';
+import type { PrimaryCalls, Reach, WorkerCalls } from './worker.ts';
+
+/** What a primary is started with, beside its configuration. */
+export interface PrimaryOptions {
+  readonly workers: number;
+  /** By which a process knows that it is a worker. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly log: Log;
+  /** Where the lines of that log go. */
+  readonly logFile: { write(line: string): void };
+  /** Shows the address of the inspector: each worker that serves it has a token of its own. */
+  readonly showInspector: (address: string) => void;
+}
+
+/** What all workers are served with. */
+interface Shared extends PrimaryOptions {
+  readonly config: Config;
+  readonly secret: string;
+  readonly store: SharedStore;
+  readonly files: SharedFiles;
+  readonly ownCertificate: () => Promise<KeyAndCertificate>;
+  readonly reached: (reach: Reach) => void;
+}
+
+/** Beside the drain. Each step of a worker's stop has a deadline of its own, so this is for a worker that doesn't keep them. */
+const stopGraceMs = 60_000;
+
+/** Starts the workers.
+ *  @throws (rejects) as `startServer` does; then no worker is left */
+export async function startPrimary(config: Config, options: PrimaryOptions): Promise<RunningServer> {
+  const store = await openStore(config, options.log);
+  try {
+    const server = await supervise(config, store, options);
+    return { ...server, stop: () => endAll(() => server.stop(), () => store.close()), ...(store.failure && { failure: store.failure }) };
+  } catch (error) {
+    await store.close().catch(() => {});
+    throw error;
+  }
+}
+
+async function supervise(config: Config, store: OpenedStore, options: PrimaryOptions): Promise<RunningServer> {
+  const { workers: shards, log, showInspector } = options;
+  let reach: Reach | undefined;
+  const shared: Shared = {
+    ...options, config,
+    secret: config.memory ? makeSecret() : await keptSecret(config.data),
+    store: new SharedStore(store, () => domainsOf(store, config.data)),
+    files: new SharedFiles(storageOf(config)),
+    ownCertificate: await certificateMaker(config, log),
+    reached(latest) {
+      if (reach !== undefined && latest.inspector !== undefined) showInspector(latest.inspector);
+      reach = latest;
+    },
+  };
+  const directory = await makeMeshDirectory();
+  const supervisor = new Supervisor({ shards, directory, log, start: (seat, calls) => startWorker(seat, calls, shared) });
+  const leaveNothing = (): void => {
+    process.off('exit', leaveNothing);
+    supervisor.kill();
+    rmSync(directory, { recursive: true, force: true });
+  };
+  process.on('exit', leaveNothing);
+  const stop = (): Promise<void> => endAll(() => supervisor.stop(2 * config.drainTimeoutMs + stopGraceMs), leaveNothing);
+  await supervisor.start().catch(async (error: unknown) => {
+    await stop();
+    throw error;
+  });
+  return {
+    addresses: {}, ...reach, stop,
+    renewCertificates: async () => void await Promise.all(supervisor.workers.map(({ call }) => call('renewCertificates'))),
+    readGroups: async () => void await Promise.allSettled(supervisor.workers.map(({ call }) => call('readGroups'))),
+  };
+}
+
+/** Workers that ask at the same time get the same certificate: clients remember the one that their users have accepted. */
+async function certificateMaker(config: Config, log: Log): Promise<() => Promise<KeyAndCertificate>> {
+  const certificates = new Certificates(config, log);
+  // Here an error is still whole, and can be explained.
+  if (config.tls.certFile === undefined) await certificates.read();
+  let reading: Promise<KeyAndCertificate> | undefined;
+  return () => (reading ??= certificates.read().finally(() => (reading = undefined)));
+}
+
+function startWorker(seat: Seat, calls: MemberCalls, shared: Shared): Worker & { readonly call: Call<WorkerCalls> } {
+  const { config, secret, log, logFile, ownCertificate } = shared;
+  const { pid, port, ended, admit, kill } = forkWorker(shared.env);
+  const store = shared.store.serve();
+  const call: Call<WorkerCalls> = (name, ...args) => channel.call(name, ...args);
+  const channel = new Channel<PrimaryCalls, WorkerCalls>(port, { ...calls, ...store.calls, ...shared.files.serve(call), ownCertificate, log: (line) => logFile.write(line) });
+  void ended.then((reason) => channel.close(new Error(`A worker has ended unexpectedly (${reason}).`)));
+  return {
+    pid, ended, kill, call,
+    started: call('start', { version, config, seat, secret }).then((reach) => {
+      admit();
+      if (seat.shard === FIRST_SHARD) shared.reached(reach);
+    }),
+    meet: (names) => call('meet', names),
+    ping: () => call('ping'),
+    async stop() {
+      await call('stop').catch((error: unknown) => log.error({ err: error, worker: seat.shard }, 'a worker has not stopped in order'));
+      await call('exit');
+    },
+    async release() {
+      rmSync(join(seat.directory, seat.name), { force: true });
+      await store.release();
+    },
+  };
+}

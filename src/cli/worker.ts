@@ -1,0 +1,87 @@
+/** One worker of a server: a process that the primary has started, and tells what to do. It reads no configuration, so that a replacement has that of the
+ *  others. Not here: the primary (primary.ts). @module */
+import { rmSync } from 'node:fs';
+import { FIRST_SHARD } from '../core/shards.ts';
+import type { KeyAndCertificate } from '../runtime/certificate.ts';
+import type { Log, LogLine } from '../runtime/log.ts';
+import { version } from '../version.ts';
+import { Channel, type Call, type Port } from '../workers/channel.ts';
+import { Membership, type MemberCalls, type Seat } from '../workers/membership.ts';
+import { remoteFiles, type FileCalls, type UploadCalls } from '../workers/shared-files.ts';
+import { RemoteStore, type StoreCalls } from '../workers/shared-store.ts';
+import type { Config } from './config.ts';
+import { createLog } from './log.ts';
+import type { RunningServer } from './serve.ts';
+import { explainError } from './server-error.ts';
+
+/** What a worker is started with. */
+interface Assignment {
+  readonly version: string;
+  readonly config: Config;
+  readonly seat: Seat;
+  readonly secret: string;
+}
+
+/** Where a worker can be reached. */
+export type Reach = Pick<RunningServer, 'addresses' | 'inspector'>;
+
+/** What the primary asks of a worker. */
+export interface WorkerCalls extends UploadCalls {
+  /** @throws (rejects) the sentence for the operator */
+  start(assignment: Assignment): Promise<Reach>;
+  meet(names: readonly string[]): void;
+  ping(): void;
+  renewCertificates(): Promise<void>;
+  readGroups(): Promise<void>;
+  stop(): Promise<void>;
+  exit(): void;
+}
+
+/** What a worker asks of the primary. */
+export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls {
+  ownCertificate(): Promise<KeyAndCertificate>;
+  /** Lines that several processes write to one pipe may get mixed up. */
+  log(line: string): void;
+}
+
+/** Makes this process a worker. Node ends it when the primary is gone. */
+export function runWorker(): void {
+  // A terminal or a service manager signals every process of the server; the primary sees to the order.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
+  let cluster: Membership | undefined;
+  let server: Promise<RunningServer> | undefined;
+  const channel: Channel<WorkerCalls, PrimaryCalls> = new Channel<WorkerCalls, PrimaryCalls>(process as Port, {
+    async start({ config, seat, secret, version: running }) {
+      if (running !== version) throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
+      // A primary that was killed has left it there.
+      process.prependOnceListener('disconnect', () => rmSync(seat.directory, { recursive: true, force: true }));
+      const store = new RemoteStore(call);
+      const log = logOf(config, seat, call);
+      cluster = new Membership(seat, secret, call);
+      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), isAttended: seat.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
+      server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
+      return reachOf(await server.catch((error: unknown) => {
+        log.debug({ err: error }, 'stopped by an error');
+        throw new Error(explainError(error, config));
+      }));
+    },
+    meet: (names) => cluster?.meet(names),
+    ping: () => {},
+    nextPiece: (upload) => fileStorage.nextPiece(upload),
+    renewCertificates: async () => (await server)?.renewCertificates(),
+    readGroups: async () => (await server)?.readGroups?.(),
+    stop: async () => (await server)?.stop(),
+    exit: () => process.exit(0),
+  });
+  const { call } = channel;
+  const fileStorage = remoteFiles(call);
+}
+
+const reachOf = ({ addresses, inspector }: RunningServer): Reach => ({ addresses, ...(inspector !== undefined && { inspector }) });
+
+/** Each line names the worker. Standard error is that of the primary. */
+function logOf({ logLevel: level }: Config, { shard }: Seat, call: Call<PrimaryCalls>): Log {
+  const log = createLog({ level, plain: process.stderr.isTTY, destination: { write: (line) => void call('log', line) } });
+  const named = (line: LogLine): LogLine => (facts, sentence) => line({ worker: shard, ...facts }, sentence);
+  return { debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
+}

@@ -1,0 +1,80 @@
+/** Calls between the primary and a worker, in both directions, over the channel that Node gives a child. They begin in the order in which they were made.
+ *  @module */
+
+/** What one side offers. Arguments and results are what `structuredClone` keeps. */
+export type Offer<T> = { readonly [Name in keyof T]: (...args: never[]) => unknown };
+
+/** Calls the other side. */
+export type Call<T extends Offer<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => Promise<Awaited<ReturnType<T[Name]>>>;
+
+/** What is left of an error in another process. A cloned one would have no `code`. */
+export interface Failure {
+  readonly message: string;
+  readonly code: string | undefined;
+}
+
+export const failureOf = (error: unknown): Failure => (error instanceof Error ? { message: error.message, code: (error as NodeJS.ErrnoException).code } : { message: String(error), code: undefined });
+export const errorOf = ({ message, code }: Failure): Error => Object.assign(new Error(message), { code });
+
+type Message = { readonly id: number } & ({ readonly name: PropertyKey; readonly args: unknown[] } | { readonly result: unknown } | { readonly failure: Failure });
+
+/** A child as its parent has it, or a child's own `process`. */
+export interface Port {
+  send(message: object, sent: () => void): unknown;
+  on(event: 'message', listener: (message: unknown) => void): unknown;
+}
+
+/** A message that can't be sent means that the other process is gone, which is heard elsewhere. */
+const sent = (): void => {};
+
+/** One end. */
+export class Channel<Ours extends Offer<Ours>, Theirs extends Offer<Theirs>> {
+  readonly #port: Port;
+  readonly #ours: Ours;
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
+  #calls = 0;
+  #end: Error | undefined;
+
+  constructor(port: Port, ours: Ours) {
+    this.#port = port;
+    this.#ours = ours;
+    port.on('message', (message) => this.#hear(message as Message));
+  }
+
+  readonly call = (async (name: PropertyKey, ...args: unknown[]) => {
+    if (this.#end !== undefined) throw this.#end;
+    const pending = Promise.withResolvers<unknown>();
+    this.#calls += 1;
+    this.#send({ id: this.#calls, name, args });
+    this.#pending.set(this.#calls, pending);
+    return pending.promise;
+  }) as Call<Theirs>;
+
+  /** The other side is gone: no call of it begins any more, and ours fail with the reason. */
+  close(reason: Error): void {
+    this.#end ??= reason;
+    for (const { reject } of this.#pending.values()) reject(reason);
+    this.#pending.clear();
+  }
+
+  #hear(message: Message): void {
+    if (this.#end !== undefined) return;
+    if ('name' in message) return void this.#answer(message.id, message.name as keyof Ours, message.args as never[]);
+    const pending = this.#pending.get(message.id);
+    this.#pending.delete(message.id);
+    if ('failure' in message) pending?.reject(errorOf(message.failure));
+    else pending?.resolve(message.result);
+  }
+
+  async #answer(id: number, name: keyof Ours, args: never[]): Promise<void> {
+    try {
+      this.#send({ id, result: await this.#ours[name](...args) });
+    } catch (error) {
+      this.#send({ id, failure: failureOf(error) });
+    }
+  }
+
+  #send(message: Message): void {
+    this.#port.send(message, sent);
+  }
+}

@@ -1,0 +1,86 @@
+/** The cluster as a worker sees it: it has one shard for all its life, and the primary says who else is there. Not here: the primary's side (supervisor.ts).
+ *  @module */
+import type { Cluster, Member } from '../cluster/cluster.ts';
+import type { Call } from './channel.ts';
+import { Mesh } from './mesh.ts';
+
+/** Which worker a process is. */
+export interface Seat {
+  readonly name: string;
+  readonly shards: number;
+  readonly shard: number;
+  readonly epoch: number;
+  /** Where the sockets of all workers are. */
+  readonly directory: string;
+}
+
+/** What a worker asks of its supervisor. */
+export interface MemberCalls {
+  /** The worker takes frames. It is told who is there before it has the answer. */
+  join(): void;
+  /** The worker has done one more step of a stop. Settles when all others have, too. */
+  awaitOthers(): Promise<void>;
+}
+
+export class Membership implements Cluster {
+  readonly shards: number;
+  readonly secret: string;
+  readonly #seat: Seat;
+  readonly #call: Call<MemberCalls>;
+  readonly #mesh: Mesh;
+  /** All that were ever there. */
+  readonly #met = new Set<string>();
+  /** Frames that have overtaken the news of their sender. */
+  readonly #early: (readonly [from: string, frame: string])[] = [];
+  #member: Member | undefined;
+
+  constructor(seat: Seat, secret: string, call: Call<MemberCalls>) {
+    this.shards = seat.shards;
+    this.secret = secret;
+    this.#seat = seat;
+    this.#call = call;
+    this.#mesh = new Mesh(seat.directory, seat.name, (from, frame) => this.#receive(from, frame));
+  }
+
+  /** A shard gets another home only when this process has ended. */
+  hasLease(): boolean {
+    return true;
+  }
+
+  send(to: string, frame: string): void {
+    this.#mesh.send(to, frame);
+  }
+
+  async begin(member: Member): Promise<void> {
+    const { name, shard, epoch } = this.#seat;
+    this.#member = member;
+    member.join(name);
+    await this.#mesh.open();
+    await this.#call('join');
+    member.take(shard, epoch);
+  }
+
+  /** The primary says who is there. */
+  meet(names: readonly string[]): void {
+    for (const name of names) this.#met.add(name);
+    this.#member?.meet(names);
+    for (const [from, frame] of this.#early.splice(0)) this.#receive(from, frame);
+  }
+
+  async leave(): Promise<void> {
+    await this.#member?.drain(this.#seat.shard, false);
+    // What the clients of other homes have sent last may be for this one.
+    await this.#call('awaitOthers');
+    await this.#member?.close(this.#seat.shard);
+  }
+
+  async end(): Promise<void> {
+    await this.#call('awaitOthers');
+    this.#mesh.close();
+  }
+
+  #receive(from: string, frame: string): void {
+    if (this.#met.has(from)) this.#member?.receive(from, frame);
+    else this.#early.push([from, frame]);
+  }
+}

@@ -1,0 +1,186 @@
+/** Keeps one worker alive for each shard: starts them, tells each who is there, replaces one that dies or hangs, and stops them in step. Not here: processes
+ *  (child.ts), what a worker serves and is served with (src/cli/primary.ts). @module */
+import type { Log } from '../runtime/log.ts';
+import type { MemberCalls, Seat } from './membership.ts';
+
+/** A worker that has been started. What it is asked fails when it ends. */
+export interface Worker {
+  readonly pid: number | undefined;
+  /** Settles when it serves. */
+  readonly started: Promise<void>;
+  /** Settles, with the signal or the exit code, when the process is gone. */
+  readonly ended: Promise<string>;
+  /** After its end: settles when the store has carried out all that it has asked. */
+  release(): Promise<void>;
+  meet(names: readonly string[]): Promise<void>;
+  ping(): Promise<void>;
+  /** Has it stop in order, and end. */
+  stop(): Promise<void>;
+  kill(): void;
+}
+
+export interface SupervisorOptions<W> extends Pick<Seat, 'shards' | 'directory'> {
+  readonly log: Log;
+  readonly start: (seat: Seat, calls: MemberCalls) => W;
+}
+
+interface Life<W> {
+  readonly seat: Seat;
+  readonly worker: W;
+  state: 'starting' | 'joined' | 'serving';
+  /** Pings that were due since it last answered one. */
+  silence: number;
+  /** Lets it go on with its stop, where it waits for the others. */
+  proceed?: (() => void) | undefined;
+}
+
+const pingMs = 1_000;
+/** After so many pings a worker hangs. They are counted, not timed: a machine that was suspended has not asked, either. */
+const patience = { starting: 120, joined: 120, serving: 20 } as const;
+/** Before a replacement, by how many workers of the shard have ended in a row. */
+const pausesMs = [0, 250, 500, 1_000, 2_000, 5_000];
+const longestPauseMs = 10_000;
+/** A worker that has lived so long begins a new row. */
+const steadyMs = 30_000;
+/** These are for the primary, also when they go to the whole process group. A worker can't ignore them in its first moments. */
+const signalsOfGroup = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+
+/** The end of a worker is heard in one place, not by everybody who has asked it something. */
+const ignore = (): void => {};
+
+export class Supervisor<W extends Worker> {
+  readonly #options: SupervisorOptions<W>;
+  readonly #lives = new Set<Life<W>>();
+  readonly #keepers: Promise<void>[] = [];
+  /** Each ends a pause before a replacement. */
+  readonly #pauses = new Set<() => void>();
+  readonly #timer = setInterval(() => this.#ping(), pingMs).unref();
+  #state: 'running' | 'waiting to stop' | 'stopping' = 'running';
+
+  constructor(options: SupervisorOptions<W>) {
+    this.#options = options;
+  }
+
+  /** Those that are alive, also if they are starting. */
+  get workers(): readonly W[] {
+    return [...this.#lives].map(({ worker }) => worker);
+  }
+
+  /** Settles when each shard is served.
+   *  @throws (rejects) why the first worker could not start; the others are yet to be stopped */
+  async start(): Promise<void> {
+    await Promise.all(Array.from({ length: this.#options.shards }, (_, shard) => new Promise<void>((resolve, reject) => {
+      this.#keepers.push(this.#keep(shard, resolve).catch(reject));
+    })));
+  }
+
+  /** Settles when no worker is left.
+   *  @param deadlineMs after which those are killed that have not ended */
+  async stop(deadlineMs: number): Promise<void> {
+    this.#state = 'waiting to stop';
+    for (const end of this.#pauses) end();
+    // A replacement that is on its way has yet to do what the notes of its shard say.
+    await Promise.allSettled(this.workers.map(({ started }) => started));
+    this.#state = 'stopping';
+    const deadline = setTimeout(() => this.kill(), deadlineMs);
+    for (const worker of this.workers) worker.stop().catch(ignore);
+    await Promise.all(this.#keepers);
+    clearTimeout(deadline);
+    clearInterval(this.#timer);
+  }
+
+  kill(): void {
+    for (const worker of this.workers) worker.kill();
+  }
+
+  /** One worker after the other, until the stop.
+   *  @throws (rejects) when the first can't start */
+  async #keep(shard: number, served: () => void): Promise<void> {
+    const { shards, directory, log } = this.#options;
+    let hasServed = false;
+    const serving = (pid: number | undefined): void => {
+      log.info({ worker: shard, pid }, hasServed ? 'a worker has been replaced' : 'a worker has started');
+      hasServed = true;
+      served();
+    };
+    for (let epoch = 0, inRow = 0; this.#state === 'running'; inRow += 1) {
+      const since = performance.now();
+      // From the clock, so that what a client has kept from before a restart names no home of today.
+      epoch = Math.max(epoch + 1, Date.now());
+      await this.#live({ name: `w${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
+        if (!hasServed) throw error;
+        log.error({ worker: shard }, `a worker could not be replaced, which is tried again: ${error.message}`);
+      });
+      if (performance.now() - since > steadyMs) inRow = 0;
+      await this.#pause(pausesMs[inRow] ?? longestPauseMs);
+    }
+  }
+
+  /** One worker, until nothing of it can reach the store any more.
+   *  @throws (rejects) when it could not start */
+  async #live(seat: Seat, serving: (pid: number | undefined) => void): Promise<void> {
+    const worker = this.#options.start(seat, { join: () => this.#join(life), awaitOthers: () => this.#awaitOthers(life) });
+    const life: Life<W> = { seat, worker, state: 'starting', silence: 0 };
+    this.#lives.add(life);
+    worker.started.then(() => {
+      life.state = 'serving';
+      serving(worker.pid);
+    }, () => worker.kill());
+    const reason = await worker.ended;
+    this.#lives.delete(life);
+    this.#introduce();
+    this.#proceed();
+    const isExpected = this.#state === 'stopping' && reason === 'exit code 0';
+    if (life.state === 'serving' && !isExpected) this.#options.log.error({ worker: seat.shard, pid: worker.pid, reason }, 'a worker has died');
+    await worker.release();
+    if (!signalsOfGroup.includes(reason)) await worker.started;
+  }
+
+  async #pause(ms: number): Promise<void> {
+    if (this.#state !== 'running' || ms === 0) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(resolve, ms);
+    this.#pauses.add(resolve);
+    await promise;
+    this.#pauses.delete(resolve);
+    clearTimeout(timer);
+  }
+
+  #join(life: Life<W>): void {
+    life.state = 'joined';
+    this.#introduce();
+  }
+
+  #introduce(): void {
+    const members = [...this.#lives].filter(({ state }) => state !== 'starting');
+    for (const { worker } of members) worker.meet(members.map(({ seat }) => seat.name)).catch(ignore);
+  }
+
+  async #awaitOthers(life: Life<W>): Promise<void> {
+    // A worker whose start has failed stops alone.
+    if (this.#state !== 'stopping') return;
+    await new Promise<void>((resolve) => {
+      life.proceed = resolve;
+      this.#proceed();
+    });
+  }
+
+  #proceed(): void {
+    if ([...this.#lives].some(({ proceed }) => proceed === undefined)) return;
+    for (const life of this.#lives) {
+      life.proceed?.();
+      life.proceed = undefined;
+    }
+  }
+
+  #ping(): void {
+    for (const life of this.#lives) {
+      const { worker, seat, state, silence } = life;
+      life.silence += 1;
+      if (silence === 0) worker.ping().then(() => (life.silence = 0), ignore);
+      if (silence !== patience[state]) continue;
+      this.#options.log.error({ worker: seat.shard, pid: worker.pid }, `a worker has not answered for ${silence * pingMs / 1_000} seconds, and is killed`);
+      worker.kill();
+    }
+  }
+}
