@@ -42,6 +42,7 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
   const service = kernel.services.get(to.domain);
   const from = nearest(stanza.attrs.from);
   if (from === undefined) return undefined;
+  if (kernel.home?.rooms !== undefined && to.domain === kernel.config.rooms?.domain) return kernel.home.rooms.accept(stanza, from, to);
   if (service === undefined) kernel.wiring.transmit(stanza, from, to);
   else service.receive(stanza, from, to);
   return undefined;

@@ -5,6 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Channel, Input, StreamId } from './input.ts';
 import type { NoteOperations } from './shards.ts';
 import type { Packed } from './xml/packed.ts';
+import type { RoomListing } from './store.ts';
 
 /** A stream at the moment when SASL has found out whose it is. */
 export interface Newcomer {
@@ -19,12 +20,44 @@ export interface Newcomer {
   readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
 }
 
+/** How presence is delivered. `shared`: by a subscription. `directed`: a resource that is about to be available gets it then. `parting`: the end of directed
+ *  presence, which a resource may have heard as a subscriber already. */
+export type Manner = 'shared' | 'directed' | 'parting';
+
+/** The rooms of some shards. */
+export interface Survey {
+  readonly rooms: number;
+  /** Of these, the ones of the creator who was named. */
+  readonly created: number;
+  /** Where none was named, those that anybody may know of. */
+  readonly listings: readonly RoomListing[];
+}
+
+/** One stanza for several addresses of the shard. */
+interface Copies {
+  readonly stanza: Packed;
+  readonly recipients: readonly string[];
+}
+
 /** Every errand, and the reply that belongs to it. */
 export interface Errands {
   /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
   'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
   'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
+  /** What a room or a service says to many. */
+  'stanza.copy': { request: Copies; reply: null };
+  /** What a resource says of itself. */
+  'presence.copy': { request: Copies & { readonly manner: Manner }; reply: null };
+  /** A resource wants to be shown what it may see of these accounts or resources. */
+  'presence.probe': { request: { readonly from: string; readonly contacts: readonly string[] }; reply: null };
+  /** What comes of that. It is no reply, which could overtake presence that is older. */
+  'presence.show': { request: { readonly to: string; readonly stanzas: readonly Packed[] }; reply: null };
+  /** Whether a resource has yet to hear that `from` is unavailable. */
+  'presence.believed': { request: { readonly to: string; readonly from: string }; reply: boolean };
+  /** Which of these users were there and are not any more. */
+  'presence.gone': { request: { readonly addresses: readonly string[] }; reply: readonly string[] };
+  'rooms.survey': { request: { readonly creator: BareJid | undefined }; reply: Survey };
   /** Answered behind the stanzas for the account that came before. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };

@@ -1,9 +1,10 @@
 /** A core as one home among others: whose home it is, the errands that it has asked for, and the goodbyes that the next home must say if this one dies. Not here:
  *  errands that come in, and what a former home has left (homes/). @module */
+import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { CoreConfig } from './config.ts';
 import type { Effect } from './effect.ts';
-import type { Errand, Errands, HomeOperations, HomeRequest, Word } from './errand.ts';
+import type { Errand, Errands, HomeOperations, HomeRequest, Survey, Word } from './errand.ts';
 import { FIRST_SHARD, shardOf } from './shards.ts';
 import type { HomeConfig, Note } from './shards.ts';
 import type { Jid } from './stanzas/jid.ts';
@@ -35,11 +36,19 @@ export interface Unreceived {
 
 type NoteName = Omit<Note, 'text'>;
 
+/** The rooms of one shard. */
+export interface RoomsAtHome {
+  /** Takes a stanza at once. @returns ends when the room has dealt with it, and its archive has what was said until then */
+  accept(stanza: Element, from: Jid, to: Jid): Task | undefined;
+  survey(creator: BareJid | undefined): Task<Survey>;
+}
+
 interface Surroundings {
   readonly config: CoreConfig;
   readonly effects: Effect[];
   readonly services: ReadonlyMap<string, unknown>;
   run(task: Task<unknown>): void;
+  all<R>(tasks: readonly Task<R>[]): Task<readonly R[]>;
 }
 
 /** Asks the node or the store, inside a task. */
@@ -52,6 +61,7 @@ export class Home {
   readonly unreceived = new Map<BareJid, Unreceived>();
   /** Domains of services that each home has for its own users. */
   readonly everywhere = new Set<string>();
+  rooms: RoomsAtHome | undefined;
   readonly #kernel: Surroundings;
   /** The numbers of the errands without an answer, the oldest first. */
   readonly #open = new Set<number>();
@@ -76,6 +86,53 @@ export class Home {
 
   has(jid: Jid): boolean {
     return this.shardOf(jid) === this.config.shard;
+  }
+
+  /** Whether an account or a room is of this shard. */
+  owns(bare: BareJid): boolean {
+    return shardOf(bare, this.config.shards) === this.config.shard;
+  }
+
+  /** Whether an address is of an account that another home has. */
+  isNeighbour(jid: Jid): boolean {
+    return jid.domain === this.#kernel.config.domain && !this.has(jid);
+  }
+
+  /** Whether stanzas for an address may follow each other without waiting: another home keeps their order, and so does a room. */
+  keepsOrderFor(jid: Jid): boolean {
+    return jid.domain === this.#kernel.config.rooms?.domain || !this.has(jid);
+  }
+
+  /** The addresses that other homes have, by shard. */
+  byShard(jids: readonly Jid[]): ReadonlyMap<number, readonly string[]> {
+    const groups = new Map<number, string[]>();
+    for (const jid of jids) {
+      const shard = this.shardOf(jid);
+      if (shard === this.config.shard) continue;
+      const group = groups.get(shard) ?? [];
+      if (group.push(jid.full ?? jid.bare) === 1) groups.set(shard, group);
+    }
+    return groups;
+  }
+
+  /** Asks, and waits for nothing. */
+  send(shard: number, errand: Errand): void {
+    this.#kernel.run(this.ask<keyof Errands>(shard, errand));
+  }
+
+  /** Asks the home of an account. */
+  askAt<K extends keyof Errands>(account: BareJid, errand: { readonly type: K } & Errand<K>): Task<Errands[K]['reply']> {
+    return this.ask<K>(shardOf(account, this.config.shards), errand);
+  }
+
+  /** Asks all other homes, side by side. */
+  askOthers<K extends keyof Errands>(errand: { readonly type: K } & Errand<K>): Task<readonly Errands[K]['reply'][]> {
+    const others = [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
+    return this.#kernel.all(others.map((shard) => this.ask<K>(shard, errand)));
+  }
+
+  sendToOthers(errand: Errand): void {
+    this.#kernel.run(this.askOthers<keyof Errands>(errand));
   }
 
   /** Asks the home of a shard, however long it takes until there is one.

@@ -48,10 +48,10 @@ interface Work<R> {
   readonly failed: () => void;
 }
 
-/** What a task yields to wait for others. */
-interface Together {
-  readonly op: 'tasks.run';
-  readonly tasks: readonly Task<unknown>[];
+/** What a task yields to wait for something else than the store. */
+interface Wait<R = unknown> {
+  readonly op: 'task.wait';
+  readonly begin: (done: (result: R) => void, failed: () => void) => void;
 }
 
 /** Whom a change of the filter can concern. */
@@ -272,7 +272,12 @@ export class Kernel implements Host {
   /** Runs tasks side by side, inside a task, until all have ended.
    *  @throws StoreFailure when one has failed */
   *all<R>(tasks: readonly Task<R>[]): Task<readonly R[]> {
-    return tasks.length === 0 ? [] : ((yield ({ op: 'tasks.run', tasks } satisfies Together as unknown as StoreRequest)) as unknown as R[]);
+    return tasks.length === 0 ? [] : yield* this.until<readonly R[]>((done, failed) => this.#runAll(tasks, done, failed));
+  }
+
+  /** Waits, inside a task, until one of two functions is called. */
+  *until<R = void>(begin: Wait<R>['begin']): Task<R> {
+    return (yield ({ op: 'task.wait', begin } satisfies Wait<R> as unknown as StoreRequest)) as R;
   }
 
   /** Goes on where a reply was awaited. */
@@ -302,9 +307,9 @@ export class Kernel implements Host {
     fired?.();
   }
 
-  #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation | Together, R>): void {
+  #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation | Wait, R>): void {
     const { task, done, failed } = work;
-    let next: IteratorResult<StoreRequest | Derivation | Together, R>;
+    let next: IteratorResult<StoreRequest | Derivation | Wait, R>;
     try {
       next = advance();
     } catch (error) {
@@ -317,13 +322,13 @@ export class Kernel implements Host {
     const replied = (reply: StoreReply | Credentials): void => this.#resume(work, () => task.next(reply));
     const refused = (): void => this.#resume(work, () => task.throw(new StoreFailure()));
     if (next.value.op === 'credentials.derive') this.#derive(next.value.password, replied, refused);
-    else if (next.value.op === 'tasks.run') this.#runAll(next.value, (results) => replied(results as StoreReply), refused);
+    else if (next.value.op === 'task.wait') next.value.begin((result) => replied(result as StoreReply), refused);
     else if (this.departures.isOutdated(next.value, work.since)) refused();
     else this.ask(next.value, replied, refused);
   }
 
-  #runAll({ tasks }: Together, done: (results: readonly unknown[]) => void, failed: () => void): void {
-    const results: unknown[] = [];
+  #runAll<R>(tasks: readonly Task<R>[], done: (results: readonly R[]) => void, failed: () => void): void {
+    const results: R[] = [];
     let [left, hasFailed] = [tasks.length, false];
     const end = (isDone: boolean): void => {
       hasFailed ||= !isDone;

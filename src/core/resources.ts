@@ -80,6 +80,8 @@ export class Stream {
   isProceeding = false;
   /** What waits is nothing but messages on their way to the store; others may follow them there. */
   isStoring = false;
+  /** In a cluster, none of these waits for an archive before it leaves this home. */
+  isHandingOver = false;
   /** What is being processed, and waits for the store, is presence that will make the resource available. */
   isShowing = false;
   /** Stanzas of this stream that wait for the store. */
@@ -231,6 +233,8 @@ export interface Farewell {
   state: typeof stepFarewell.initial;
   /** The nick under which the room knows the resource, as far as anybody has said. */
   nick: string;
+  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for nobody. */
+  isSaid?: boolean;
 }
 
 /** Presence for a resource that does not hear any yet, in its order. */
@@ -283,6 +287,8 @@ export class Resource implements Eligibility, PresenceView {
   directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
   /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
   parted: Map<string, Parting> | undefined;
+  /** In a cluster, the resources of other homes that have told this one of themselves, whatever its filter made of that; true where they named its full JID. */
+  neighbours: Map<string, boolean> | undefined;
   /** While the resource is about to become available, and something waits for that: the presence that it is to get then
    *  (messages/coming.ts). */
   awaited: AwaitedPresence | undefined;

@@ -9,10 +9,10 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import type { Lanes } from './lanes.ts';
 
-/** Whether a stanza goes straight to the store, or to another home: both keep the order of what they are given. */
+/** Whether a stanza goes straight to the store, or in a cluster to a room or another home: all keep the order of what they are given. */
 export function keepsItsOrder(kernel: Kernel, stanza: Element): boolean {
   const to = kernel.home !== undefined && kernel.interceptors.length === 0 ? parseJid(stanza.attrs.to ?? '') : undefined;
-  return (to !== undefined && kernel.home?.has(to) === false) || isForStore(kernel, stanza);
+  return (to !== undefined && kernel.home?.keepsOrderFor(to) === true) || isForStore(kernel, stanza);
 }
 
 /** Something to be processed in its turn. */

@@ -4,22 +4,32 @@ import type { Errand } from '../errand.ts';
 import type { Home } from '../home.ts';
 import type { Input, Order } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
-import { isForStore } from '../messages/deliver.ts';
 import { DOOR, FIRST_SHARD, shardOf } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { isTask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { pack, unpack } from '../xml/packed.ts';
-import { errands } from './errands.ts';
+import { copiers, errands } from './errands.ts';
 import { passOn } from './newcomers.ts';
+import { keepsItsOrder } from '../federation/inbox.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Copier, Copying } from './errands.ts';
 
 interface Arrival {
   readonly id: number;
   readonly errand: Errand;
 }
 
+/** An errand, or that part of it which is for one bare JID. */
+interface Job {
+  readonly errand: Errand;
+  readonly work: () => unknown;
+  /** Told nothing if it has failed. */
+  readonly answer: (reply?: unknown) => void;
+}
+
 interface Lane {
-  readonly waiting: Arrival[];
+  readonly waiting: Job[];
   tasks: number;
   isStoring: boolean;
   isProceeding: boolean;
@@ -38,15 +48,15 @@ export class Desk {
   /** @returns false for what any core does by itself */
   take(told: Input | Order): boolean {
     if (told.type !== 'errand.arrived') return this.#home.config.shard === DOOR && this.#passOn(told);
-    const arrival = told as Arrival;
-    if (!('to' in arrival.errand)) this.#begin(arrival, () => {});
-    else {
-      const [name = ''] = arrival.errand.to.split('/', 1);
-      const lane = this.#lanes.get(name) ?? { waiting: [], tasks: 0, isStoring: false, isProceeding: false };
-      this.#lanes.set(name, lane);
-      lane.waiting.push(arrival);
-      this.#proceed(name, lane);
-    }
+    const { id, errand } = told as Arrival;
+    const answer = (reply?: unknown): void => this.#home.tell({ op: 'home.answer', errand: id, reply });
+    const work = errands[errand.type as keyof typeof errands] as ((kernel: Kernel, errand: Errand, home: Home) => unknown) | undefined;
+    const job = { errand, answer, work: () => work?.(this.#kernel, errand, this.#home) };
+    if ('recipients' in errand && errand.type in copiers) this.#spread(errand, answer);
+    // Only a later release knows it.
+    else if (work === undefined) answer();
+    else if ('to' in errand) this.#enqueue(errand.to.split('/', 1)[0] ?? '', job);
+    else this.#begin(job, () => {});
     return true;
   }
 
@@ -69,6 +79,24 @@ export class Desk {
     return true;
   }
 
+  /** Each recipient gets its copy in its own turn, and waits for no other. */
+  #spread(errand: Copying, answerAll: Job['answer']): void {
+    const byBare = new Map<string, Jid[]>();
+    for (const to of errand.recipients.flatMap((address) => parseJid(address) ?? [])) byBare.set(to.bare, [...(byBare.get(to.bare) ?? []), to]);
+    let copy: Copier | undefined;
+    let left = byBare.size + 1;
+    const answer = (): void => void ((left -= 1) === 0 && answerAll(null));
+    for (const [name, recipients] of byBare) this.#enqueue(name, { errand, answer, work: () => (copy ??= copiers[errand.type](this.#kernel, errand as never))(recipients) });
+    answer();
+  }
+
+  #enqueue(name: string, job: Job): void {
+    const lane = this.#lanes.get(name) ?? { waiting: [], tasks: 0, isStoring: false, isProceeding: false };
+    this.#lanes.set(name, lane);
+    lane.waiting.push(job);
+    this.#proceed(name, lane);
+  }
+
   #proceed(name: string, lane: Lane): void {
     if (lane.isProceeding) return;
     lane.isProceeding = true;
@@ -86,24 +114,22 @@ export class Desk {
     if (lane.tasks === 0) this.#lanes.delete(name);
   }
 
-  #isForStore({ errand }: Arrival): boolean {
-    return errand.type === 'stanza.route' && errand.doubtedSince === undefined && isForStore(this.#kernel, unpack(errand.stanza));
+  #isForStore({ errand }: Job): boolean {
+    return errand.type === 'stanza.route' && errand.doubtedSince === undefined && keepsItsOrder(this.#kernel, unpack(errand.stanza));
   }
 
-  /** An errand at which an invariant breaks has failed, as has one that only a later release knows; the others go on. */
-  #begin({ id, errand }: Arrival, done: () => void): void {
-    const [kernel, home] = [this.#kernel, this.#home];
+  /** An errand at which an invariant breaks has failed; the others go on. */
+  #begin(job: Job, done: () => void): void {
+    const kernel = this.#kernel;
     let isAnswered = false;
     const answer = (reply?: unknown): void => {
       if (isAnswered) return;
       isAnswered = true;
-      home.tell({ op: 'home.answer', errand: id, reply });
+      job.answer(reply);
       done();
     };
-    const work = errands[errand.type] as ((kernel: Kernel, errand: Errand, home: Home) => unknown) | undefined;
-    if (work === undefined) return answer();
     try {
-      const result = work(kernel, errand, home);
+      const result = job.work();
       if (isTask(result)) kernel.run(result as Task<unknown>, (reply) => answer(reply ?? null), answer);
       else answer(result ?? null);
     } catch (error) {

@@ -15,17 +15,38 @@ import type { Task } from '../task.ts';
 import { unpack } from '../xml/packed.ts';
 import { admitNewcomer, evict } from './newcomers.ts';
 import { succeed } from './succession.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { copier } from '../routing/arrive.ts';
+import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
+import { hasGone } from '../presence/directed.ts';
+import { noRooms } from '../rooms/survey.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
 
+/** An errand for several addresses. */
+export type Copying = Extract<Errand, { readonly recipients: readonly string[] }>;
+
+/** Does it for those of one bare JID. */
+export type Copier = (recipients: readonly Jid[]) => Task | undefined;
+
+export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, errand: Errand<K>) => Copier } = {
+  'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
+  'presence.copy': presenceCopier,
+};
+
 /** One with a `to` must not wait for another with a `to`: two homes would wait for each other. */
-export const errands: { readonly [K in keyof Errands]: (kernel: Kernel, errand: Errand<K>, home: Home) => Result<Errands[K]['reply']> } = {
+export const errands: { readonly [K in Exclude<keyof Errands, Copying['type']>]: (kernel: Kernel, errand: Errand<K>, home: Home) => Result<Errands[K]['reply']> } = {
   'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
     const to = parseJid(address);
     invariant(to !== undefined && home.has(to), 'homes agree on who has an address');
     return doubtedSince === undefined ? route(kernel, unpack(stanza), to) : routeAgain(kernel, unpack(stanza), to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
+  'presence.probe': answerHome,
+  'presence.show': showNeighbours,
+  'presence.believed': (kernel, { to, from }) => mayBelieve(kernel, parseJid(to), from),
+  'presence.gone': (kernel, { addresses }) => addresses.filter((address) => hasGone(kernel, address)),
+  'rooms.survey': (_, { creator }, { rooms }) => rooms?.survey(creator) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account }) {
     const isRemoved = yield* removeAccount(kernel, account);

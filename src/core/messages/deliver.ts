@@ -23,7 +23,7 @@ import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { messageTypeOf, readdressed } from '../stanzas/stanza.ts';
-import { deliver, isLocal, route } from '../destination.ts';
+import { deliver, isLocal, isOfDomain, route } from '../destination.ts';
 import type { Task } from '../task.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { serialize } from '../xml/writer.ts';
@@ -146,13 +146,21 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
   const to = parseJid(element.attrs.to);
   if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
   if (isForArchive(kernel, element)) return true;
-  // Another home keeps the order as the store does; but what the archive takes first would be overtaken on the way there.
-  if (kernel.home?.has(to) === false) return kernel.config.archive === undefined || kernel.config.archive.accounts === false;
   if (to.local === undefined || !isLocal(kernel, to)) return false;
   // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
   const account = kernel.accounts.get(to.bare);
   if (account !== undefined && (account.exists === undefined || account.privacy !== undefined)) return false;
   return reachOf(kernel, element, to).reach === 'store';
+}
+
+/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep the order as the store does; but a
+ *  message that the sender's archive takes first would be overtaken on the way there. */
+export function isHandedOver(kernel: Kernel, element: Element): boolean {
+  const { home } = kernel;
+  if (home === undefined || kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || isForArchive(kernel, element)) return false;
+  const to = parseJid(element.attrs.to ?? '');
+  // An account refuses what is meant for a room, and that error is to come in its turn.
+  return to !== undefined && home.keepsOrderFor(to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to));
 }
 
 /** A message goes to those of its routes that have had what is stored, and to the others behind that. Where there

@@ -40,13 +40,18 @@ function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly 
   return undefined;
 }
 
+/** Whether the archive of an account of this home has a message that was first sent at a time. */
+export function* hasAlready(kernel: Kernel, stanza: Element, to: Jid, since: number): Task<boolean> {
+  const from = isLocal(kernel, to) && isKnowable(kernel, stanza) ? parseJid(stanza.attrs.from ?? '') : undefined;
+  return from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start: Math.max(0, since - SKEW) })) !== undefined;
+}
+
 /** Sends a stanza on its way, unless its recipient has it already.
  *  @param since when it was sent for the first time, in milliseconds since the epoch */
 export function* routeAgain(kernel: Kernel, stanza: Element, to: Jid, since: number): Task {
   const { home } = kernel;
   if (home?.has(to) === false) return yield* handOver(home, stanza, to, since);
-  const from = isLocal(kernel, to) && isKnowable(kernel, stanza) ? parseJid(stanza.attrs.from ?? '') : undefined;
-  if (from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start: Math.max(0, since - SKEW) })) !== undefined) return;
+  if (yield* hasAlready(kernel, stanza, to, since)) return;
   const task = route(kernel, stanza, to);
   if (task !== undefined) yield* task;
 }

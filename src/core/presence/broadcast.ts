@@ -18,6 +18,8 @@ import { deliverPresence, unavailableFrom } from './deliver.ts';
 import { advanceAllDirected } from './directed.ts';
 import { countSeers, isSharedWith, noteSeen, probe, show } from './subscribers.ts';
 import { isWithdrawn, noteShown } from './told.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { probeHomes, shareWithHomes } from './neighbours.ts';
 
 /** Advances a resource's presence by one event and carries out what follows.
  *  @param stanza the presence that the client has sent, `from` stamped, without `to` */
@@ -75,7 +77,8 @@ function deliverRequests(kernel: Kernel, resource: Resource): void {
 }
 
 /** Whether an entity hears a broadcast of a resource: a subscriber, or the user itself, at the bare JID unless the
- *  resource has withdrawn from it; at a full JID only while that is available (RFC 6121 §8.5.2.1.2). */
+ *  resource has withdrawn from it; at a full JID only while that is available (RFC 6121 §8.5.2.1.2). Of a resource of another home that
+ *  is known only there, so it is told, and its home leaves out what it has heard. */
 function hearsBroadcast(kernel: Kernel, resource: Resource, address: string): boolean {
   const peer = parseJid(address);
   const { account } = resource;
@@ -93,13 +96,16 @@ function broadcast(kernel: Kernel, resource: Resource, stanza: Element): void {
   echo(kernel, resource, stanza);
   for (const other of account.listening()) if (other !== resource) put(kernel, other, xmlTo(account.jid));
   let [told, subscribers] = [0, 0];
+  const elsewhere: Jid[] = [];
   for (const contact of account.roster === undefined ? [] : subscribersOf(account.roster)) {
     const to = parseJid(contact);
     subscribers += 1;
     if (to === undefined || (isUnavailable && isWithdrawn(resource, contact)) || !isAllowed(kernel, resource, 'presence-out', to)) continue;
     told += 1;
-    deliverPresence(kernel, to, stanza, xmlTo);
+    if (kernel.home?.has(to) === false) elsewhere.push(to);
+    else deliverPresence(kernel, to, stanza, xmlTo);
   }
+  if (kernel.home !== undefined) shareWithHomes(kernel.home, stanza, elsewhere);
   noteSeen(kernel, account, isUnavailable ? countSeers(kernel, account) > 0 : told > 0 || subscribers === 0, told, subscribers);
 }
 
@@ -116,10 +122,14 @@ function answerOwnProbes(kernel: Kernel, resource: Resource): void {
   const { account } = resource;
   for (const other of account.shown()) if (other !== resource) show(kernel, other, resource);
   if (account.roster === undefined) return;
+  const neighbours: Jid[] = [];
   for (const contact of subscriptionsOf(account.roster)) {
     const to = parseJid(contact);
-    if (to !== undefined) probe(kernel, resource, to);
+    if (to === undefined) continue;
+    if (kernel.home?.isNeighbour(to) === true) neighbours.push(to);
+    else probe(kernel, resource, to);
   }
+  if (kernel.home !== undefined) probeHomes(kernel.home, resource, neighbours);
 }
 
 /** Presence to be shown later. It is a copy that does not keep the read alive in which it came. */

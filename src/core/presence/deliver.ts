@@ -5,20 +5,29 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import { awaitPresence, isComing, outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { isLocal, route } from '../destination.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
+import type { Manner } from '../errand.ts';
+import type { Home } from '../home.ts';
+import type { Task } from '../task.ts';
+import { pack } from '../xml/packed.ts';
+import { parseJid } from '../stanzas/jid.ts';
 
 /** Delivers presence to an address: to the resource that is named, or to all available ones
  *  (RFC 6121 §8.5.2.1.2, §8.5.3.1). A route that drains is still told.
  *  @param stanza a `to` that its sender has written stays as it is (RFC 6120 §8.1.1.1)
  *  @param write writes it for an address, where it has been written for others already */
 export function deliverPresence(kernel: Kernel, to: Jid, stanza: Element, write = writerOf(stanza), isToWait = false): void {
-  if (!isLocal(kernel, to)) return deliver(kernel, stanza.attrs.to === undefined ? readdressed(stanza, { to: to.full ?? to.bare }) : stanza, to);
+  if (!isLocal(kernel, to)) {
+    const task = forwardPresence(kernel, to, stanza, isToWait ? 'directed' : 'shared');
+    return task && kernel.run(task);
+  }
   const account = kernel.accounts.get(to.bare);
   if (account === undefined) return;
+  if (kernel.home !== undefined) noteNeighbour(kernel.home, account, to, stanza, isToWait);
   if (to.resource === undefined) return deliverToListening(kernel, account, stanza, write(to.bare), isToWait);
   const resource = account.resources.get(to.resource);
   if (resource !== undefined && admits(kernel, resource, stanza)) put(kernel, resource, write(resource.jid));
@@ -30,7 +39,29 @@ export function deliverDirected(kernel: Kernel, to: Jid, stanza: Element, write?
   deliverPresence(kernel, to, stanza, write, true);
 }
 
-const writerOf = (stanza: Element): ((to: string) => string) => (stanza.attrs.to === undefined ? fanOut(stanza) : () => serialize(stanza));
+/** Sends presence to an address that is not of this core's accounts; a task where another home is to answer for it. */
+export function forwardPresence(kernel: Kernel, to: Jid, stanza: Element, manner: Manner): Task | undefined {
+  const { home } = kernel;
+  if (home?.isNeighbour(to) !== true) return route(kernel, stanza.attrs.to === undefined ? readdressed(stanza, { to: to.full ?? to.bare }) : stanza, to);
+  return (function* (): Task {
+    yield* home.askAt(to.bare, { type: 'presence.copy', stanza: pack(stanza), recipients: [to.full ?? to.bare], manner });
+  })();
+}
+
+/** Who of its own a resource believes in, a core can work out at any time (privacy-change.ts); of other homes it has to remember that. */
+function noteNeighbour(home: Home, account: Account, to: Jid, { attrs: { from = '', type } }: Element, isToWait: boolean): void {
+  const sender = type === 'error' ? undefined : parseJid(from);
+  if (sender?.full === undefined || !home.isNeighbour(sender)) return;
+  for (const resource of account.resources.values()) {
+    const isNamed = resource.jid === to.full;
+    if (to.full !== undefined && !isNamed) continue;
+    const [hears, wasNamed] = [isNamed || resource.hearsPresence, resource.neighbours?.get(from) === true];
+    if (type === 'unavailable' && (hears || !wasNamed)) resource.neighbours?.delete(from);
+    else if (type === undefined && (hears || (isToWait && isComing(resource)))) (resource.neighbours ??= new Map()).set(from, wasNamed || (isNamed && isToWait));
+  }
+}
+
+export const writerOf = (stanza: Element): ((to: string) => string) => (stanza.attrs.to === undefined ? fanOut(stanza) : () => serialize(stanza));
 
 /** An error for the bare JID answers a subscription stanza, of which interested resources hear too (RFC 6121 §3.1.2). */
 function deliverToListening(kernel: Kernel, account: Account, stanza: Element, xml: string, isToWait: boolean): void {

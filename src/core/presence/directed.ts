@@ -9,18 +9,41 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Resource } from '../resources.ts';
-import { deliverDirected, unavailableFrom } from './deliver.ts';
+import { deliverDirected, forwardPresence, unavailableFrom } from './deliver.ts';
 import { forget, isPlaceTaken, note, placesTaken } from './told.ts';
+import type { Home } from '../home.ts';
+import type { Task } from '../task.ts';
+import { isAllowed } from '../privacy/filter.ts';
+
+/** The open question about each resource of another home; what it is told anew makes the answer worthless. */
+const inquiries = new WeakMap<Resource, Map<string, object>>();
 
 /** Directed presence from a resource to one entity (RFC 6121 §4.6.3).
- *  @returns false when the resource has told more entities of itself than it may */
-export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element, to: Jid): boolean {
+ *  @param refuse called instead when the resource has told more entities of itself than it may
+ *  @returns a task where it takes other homes */
+export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element, to: Jid, refuse: () => undefined): Task | undefined {
+  const { home } = kernel;
   const peer = to.full ?? to.bare;
   const isAvailable = stanza.attrs.type !== 'unavailable';
-  if (isAvailable && !hasPlace(kernel, resource, peer)) return false;
-  resource.parted?.delete(peer);
-  advanceDirected(kernel, resource, peer, { type: isAvailable ? 'directed.available' : 'directed.unavailable' }, stanza);
-  return true;
+  const send = (): Task | undefined => {
+    resource.parted?.delete(peer);
+    inquiries.get(resource)?.delete(peer);
+    return tell(kernel, resource, peer, { type: isAvailable ? 'directed.available' : 'directed.unavailable' }, stanza);
+  };
+  if (!isAvailable || hasPlace(kernel, resource, peer)) return send();
+  return home === undefined ? refuse() : (function* (): Task {
+    yield* endWithGone(kernel, home, resource);
+    if (resource.isDraining) return;
+    // Another session may have blocked the entity meanwhile.
+    yield* (hasPlace(kernel, resource, peer) && isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
+  })();
+}
+
+/** Users of other homes who have gone give up their places. */
+function* endWithGone(kernel: Kernel, home: Home, resource: Resource): Task {
+  const neighbours = [...(resource.directed?.keys() ?? [])].flatMap((address) => parseJid(address) ?? []).filter((jid) => home.isNeighbour(jid));
+  const gone = yield* kernel.all([...home.byShard(neighbours)].map(([shard, addresses]) => home.ask(shard, { type: 'presence.gone', addresses })));
+  for (const address of gone.flat()) endDirected(kernel, resource, address);
 }
 
 /** Whether an entity may be told. When there is no place, those users of this server give theirs up who have gone. */
@@ -33,7 +56,7 @@ function hasPlace(kernel: Kernel, resource: Resource, peer: string): boolean {
 }
 
 /** Whether an address is that of a user of this server who was there and is not any more. */
-function hasGone(kernel: Kernel, address: string): boolean {
+export function hasGone(kernel: Kernel, address: string): boolean {
   const jid = parseJid(address);
   if (jid === undefined || !isLocal(kernel, jid)) return false;
   const account = kernel.accounts.get(jid.bare);
@@ -62,10 +85,21 @@ export function endDirected(kernel: Kernel, resource: Resource, peer: string): v
 export function supersedeDirected(kernel: Kernel, resource: Resource, peer: BareJid, isAvailable: boolean): void {
   for (const told of [...(resource.directed?.keys() ?? [])]) {
     const jid = parseJid(told);
-    if (jid === undefined || jid.bare !== peer || (jid.full !== undefined && kernel.accounts.get(peer)?.resources.get(jid.resource ?? '')?.hearsPresence !== true)) continue;
+    if (jid?.bare !== peer) continue;
+    if (jid.full !== undefined && !isAvailable && kernel.home?.isNeighbour(jid) === true) kernel.run(forgetIfHeard(kernel, kernel.home, resource, peer, told));
+    if (jid.full !== undefined && kernel.accounts.get(peer)?.resources.get(jid.resource ?? '')?.hearsPresence !== true) continue;
     const event: DirectedPresenceEvent = isAvailable ? { type: 'resource.available' } : { type: 'resource.unavailable', broadcast: true };
     advanceDirected(kernel, resource, told, event, unavailableFrom(resource));
   }
+}
+
+/** Only its own home knows whether a resource has heard what went to its bare JID. */
+function* forgetIfHeard(kernel: Kernel, home: Home, resource: Resource, peer: BareJid, told: string): Task {
+  const question = { type: 'presence.believed', to: told, from: resource.jid } as const;
+  const open = inquiries.get(resource) ?? new Map<string, object>();
+  inquiries.set(resource, open.set(told, question));
+  const isBelieved = yield* home.askAt(peer, question);
+  if (open.get(told) === question && open.delete(told) && !isBelieved) forget(kernel, resource, told);
 }
 
 /** The presence of the resource has changed for everybody. */
@@ -79,11 +113,18 @@ export function advanceAllDirected(kernel: Kernel, resource: Resource, eventFor:
 }
 
 function advanceDirected(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent, stanza: Element): void {
+  const task = tell(kernel, resource, peer, event, stanza);
+  if (task !== undefined) kernel.run(task);
+}
+
+function tell(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent, stanza: Element): Task | undefined {
   const isToBeSaid = note(kernel, resource, peer, event);
   if (resource.directed?.has(peer) !== true) resource.parted?.delete(peer);
   const to = parseJid(peer);
-  if (!isToBeSaid || to === undefined) return;
+  if (!isToBeSaid || to === undefined) return undefined;
   // The room may answer at once.
   tellRoom(kernel, resource, to, stanza);
+  if (!isLocal(kernel, to)) return forwardPresence(kernel, to, stanza, event.type === 'resource.unavailable' ? 'parting' : 'directed');
   deliverDirected(kernel, to, stanza);
+  return undefined;
 }

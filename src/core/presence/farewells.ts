@@ -15,6 +15,7 @@ import { write } from '../write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { forget, moveWithin, part, partFromRoom } from './told.ts';
+import type { Home } from '../home.ts';
 
 /** The client has told somebody of itself by directed presence; a room is known by the join, or has been joined before.
  *  @param to whom; rooms are told at a full JID */
@@ -106,6 +107,22 @@ export function speakForRooms(kernel: Kernel, resource: Resource): void {
   }
 }
 
+/** A session is about to be replaced, and waits for nobody. A room of this server has its last word before that, also one of another home. */
+export function speakForOtherHomes(kernel: Kernel, home: Home, resource: Resource): void {
+  for (const [room, farewell] of kernel.farewells.get(resource.jid) ?? []) {
+    const { value, context: { visits, former } } = farewell.state;
+    if (value !== 'present' || visits !== 1 || former > 0 || parseJid(room)?.domain !== kernel.config.rooms?.domain || home.owns(room)) continue;
+    farewell.isSaid = true;
+    write(kernel, resource, serialize(goodbye(room, farewell.nick, resource.jid)));
+  }
+}
+
+/** Whether presence is of a room, and for a session that has had its last word. */
+export function isSpokenFor(kernel: Kernel, { full }: Jid, { attrs: { from = '' } }: Element): boolean {
+  const [room] = from.split('/', 1);
+  return full !== undefined && kernel.farewells.get(full)?.get(room as BareJid)?.isSaid === true;
+}
+
 /** XEP-0045 §7.14: the occupant itself (110) is removed because of a technical problem (333). */
 export function goodbye(room: BareJid, nick: string, to: FullJid): Element {
   const presence = new Element('presence', { from: `${room}/${nick}`, to, type: 'unavailable' });
@@ -162,6 +179,7 @@ function giveUp(kernel: Kernel, full: FullJid, farewells: ReadonlyMap<BareJid, F
 function advance(kernel: Kernel, full: FullJid, room: BareJid, farewell: Farewell, event: FarewellEvent, isKnown = true): void {
   const { state, effects } = kernel.transit('farewell', `${full} ${room}`, stepFarewell, farewell.state, event);
   farewell.state = state;
+  if (farewell.isSaid === true && event.type === 'room.left') farewell.isSaid = false;
   if (state.value === 'none') {
     const farewells = kernel.farewells.get(full);
     farewells?.delete(room);

@@ -13,10 +13,11 @@ import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';
 import { hasToldResource, noteShown } from './told.ts';
 import type { Account, Resource } from '../resources.ts';
-import { isLocal } from '../destination.ts';
+import { isLocal, isOfDomain } from '../destination.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
 import { isAllowed } from '../privacy/filter.ts';
+import { probeHomes } from './neighbours.ts';
 
 /** What a resource and its surroundings know of each other, as far as the filter has a say in it. */
 interface View {
@@ -107,9 +108,10 @@ function* heardBy(kernel: Kernel, resource: Resource, { mentioned = [] }: Concer
   for (const other of tellers) {
     if (hasToldResource(other, resource) || (resource.hearsPresence && isShownTo(kernel, other, account.jid))) yield other.jid;
   }
+  for (const [address, isNamed] of resource.neighbours ?? []) if (isNamed || resource.hearsPresence) yield address;
   for (const address of new Set([...contacts, ...told, ...mentioned])) {
     const jid = parseJid(address);
-    if (jid === undefined || isLocal(kernel, jid)) continue;
+    if (jid === undefined || isOfDomain(kernel, jid)) continue;
     if (contacts.has(jid.bare) || told.includes(address) || (jid.full !== undefined && rooms.has(jid.bare))) yield address;
   }
   // A room that has been left, and has not said so yet: the resource goes on believing that it is in (THEOREMS T2.c).
@@ -135,6 +137,7 @@ function tellOthers(kernel: Kernel, before: View, after: View): void {
  *  again it is shown what they are now. */
 function tellUser(kernel: Kernel, before: View, after: View): void {
   const { resource } = before;
+  const neighbours: Jid[] = [];
   for (const [address, wasHeard] of before.heard) {
     const from = parseJid(address);
     if (from === undefined) continue;
@@ -143,8 +146,10 @@ function tellUser(kernel: Kernel, before: View, after: View): void {
     if (isHeard === wasHeard) continue;
     if (!isHeard) speakFor(kernel, resource, address);
     else if (isLocal(kernel, from)) tellAgain(kernel, resource, from);
+    else if (isOfDomain(kernel, from)) neighbours.push(from);
     else if (from.full === undefined) probe(kernel, resource, from);
   }
+  if (kernel.home !== undefined) probeHomes(kernel.home, resource, neighbours);
 }
 
 /** What a room would say, and is not heard saying any more, is said: it owes no more (THEOREMS T2.c). */

@@ -15,7 +15,7 @@ import { isTold } from './told.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { deliver, isOfDomain } from '../destination.ts';
 import { receiveSubscription } from './subscriptions.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
@@ -51,7 +51,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
 
 /** The answer is for the user, and on this server only the resource that has asked need hear it. */
 function replyTo(kernel: Kernel, from: Jid, answer: Element): void {
-  if (isLocal(kernel, from)) return deliverPresence(kernel, from, answer, () => serialize(answer));
+  if (isOfDomain(kernel, from)) return deliverPresence(kernel, from, answer, () => serialize(answer));
   const to = parseJid(answer.attrs.to ?? from.bare);
   if (to !== undefined) deliver(kernel, answer, to);
 }

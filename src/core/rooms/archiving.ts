@@ -19,6 +19,7 @@ export class Archiving {
   readonly #outlet: Outlet;
   /** For each room that waits for its archive: what goes out behind the last message that is on its way there. */
   readonly #underWay = new Map<BareJid, Sent[]>();
+  readonly #awaiting = new WeakMap<Sent[], readonly (() => void)[]>();
 
   constructor(kernel: Kernel, outlet: Outlet) {
     this.#kernel = kernel;
@@ -28,6 +29,13 @@ export class Archiving {
   /** Whether a room waits for its archive. */
   has(room: BareJid): boolean {
     return this.#underWay.has(room);
+  }
+
+  /** Calls back when all that a room has said so far has gone out. */
+  whenSaid(room: BareJid, done: () => void): void {
+    const last = this.#underWay.get(room);
+    if (last === undefined) done();
+    else this.#awaiting.set(last, [...(this.#awaiting.get(last) ?? []), done]);
   }
 
   /** Sends what a room says. What is to be archived goes there first, and what follows it waits. */
@@ -53,9 +61,11 @@ export class Archiving {
       this.#outlet.send([message]);
       while (behind.length > 0) this.#outlet.send(behind.splice(0));
       if (retraction !== undefined) this.#kernel.run(retraction);
-      if (this.#underWay.get(bare) !== behind) return;
-      this.#underWay.delete(bare);
-      this.#outlet.resume(bare);
+      if (this.#underWay.get(bare) === behind) {
+        this.#underWay.delete(bare);
+        this.#outlet.resume(bare);
+      }
+      this.#awaiting.get(behind)?.forEach((done) => done());
     };
     const entry = entryOf(room, message, at);
     this.#kernel.ask({ op: 'archive.append', entries: [entry] }, ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined), archived);

@@ -36,6 +36,8 @@ export interface Received {
   readonly to: Jid;
   /** The time, in milliseconds since the epoch. */
   readonly at: number;
+  /** In a cluster, is told when the stanza has been dealt with. */
+  readonly done?: () => void;
 }
 
 /** One connected resource of an occupant (XEP-0045 §7.2.8). */

@@ -30,6 +30,9 @@ import { listingOf, recordOf, restoreRoom } from './record.ts';
 import { Room, addressOf, occupantJid } from './room.ts';
 import type { Received, Sent, Surroundings } from './room.ts';
 import { receiveForService, serviceName } from './service-disco.ts';
+import type { Survey } from '../errand.ts';
+import type { RoomsAtHome } from '../home.ts';
+import { noRooms, surveyOthers } from './survey.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -43,9 +46,9 @@ export function roomsService(kernel: Kernel, config: RoomsConfig): Service {
   return new Rooms(kernel, config, { ...defaultRoomLimits, ...config.limits }, secret);
 }
 
-const storedOf = (listings: readonly RoomListing[]): Map<BareJid, RoomListing> => new Map(listings.map((listing) => [listing.room, listing]));
+const storedOf = ({ home }: Kernel, listings: readonly RoomListing[]): Map<BareJid, RoomListing> => new Map(listings.filter(({ room }) => home?.owns(room) !== false).map((listing) => [listing.room, listing]));
 
-class Rooms implements Service {
+class Rooms implements Service, RoomsAtHome {
   readonly domain: string;
   readonly name = serviceName;
   readonly #kernel: Kernel;
@@ -62,11 +65,17 @@ class Rooms implements Service {
   /** What comes while something else is being done, such as a bounce of what is sent just now. */
   readonly #inbox: Received[] = [];
   #isProceeding = false;
+  /** The stanza at hand has to wait. */
+  #isPutOff = false;
+  readonly #surveys = new WeakMap<Received, Survey>();
+  /** Who is about to make which room. Other homes count these, or rooms that are made at the same time would pass the limits together. */
+  readonly #founders = new Map<string, BareJid>();
 
   constructor(kernel: Kernel, { domain, openAfterMs = defaultOpenAfterMs }: RoomsConfig, limits: RoomLimits, secret: string) {
     this.#kernel = kernel;
     this.domain = domain;
     this.#limits = limits;
+    if (kernel.home !== undefined) kernel.home.rooms = this;
     this.#archiving = new Archiving(kernel, { send: (sent) => this.#send(sent), resume: (room) => this.#resume(room) });
     const { archive, isRedacted } = kernel.config;
     this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
@@ -75,6 +84,21 @@ class Rooms implements Service {
   receive(stanza: Element, from: Jid, to: Jid): void {
     this.#inbox.push({ stanza, from, to, at: this.#kernel.at });
     this.#proceed();
+  }
+
+  accept(stanza: Element, from: Jid, to: Jid): Task | undefined {
+    let isDone = false;
+    let done = (): void => void (isDone = true);
+    this.#inbox.push({ stanza, from, to, at: this.#kernel.at, done: () => done() });
+    this.#proceed();
+    return isDone ? undefined : this.#kernel.until((resume) => (isDone ? resume() : void (done = resume)));
+  }
+
+  *survey(creator: BareJid | undefined): Task<Survey> {
+    yield* this.#readList();
+    if (creator === undefined) return { ...noRooms, listings: this.#listings().filter(({ isPublic }) => isPublic) };
+    const creators = [...this.#listings(true).map((listing) => listing.creator), ...this.#founders.values()];
+    return { rooms: creators.length, created: creators.filter((each) => each === creator).length, listings: [] };
   }
 
   *places(most: number): Generator<Place> {
@@ -86,10 +110,7 @@ class Rooms implements Service {
 
   /** The rooms that only the store has are looked at there; those that know the account are loaded. */
   *forget(account: BareJid): Task {
-    if (this.#stored === undefined) {
-      const listings = yield* ask({ op: 'room.list', domain: this.domain });
-      this.#stored ??= storedOf(listings);
-    }
+    yield* this.#readList();
     for (const { room: bare } of this.#listings(true)) {
       const kept = this.#rooms.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
       if (kept !== null && isKnownTo(kept, account)) yield* this.#restore(kept);
@@ -125,17 +146,32 @@ class Rooms implements Service {
   }
 
   #take(received: Received): void {
+    this.#isPutOff = false;
+    try {
+      this.#dispatch(received);
+    } finally {
+      if (received.done !== undefined && !this.#isPutOff) this.#archiving.whenSaid(received.to.bare, received.done);
+    }
+  }
+
+  #dispatch(received: Received): void {
     const { stanza, to } = received;
     const fault = stanza.name === 'iq' ? faultOf(stanza) : undefined;
     if (fault !== undefined) return this.#send(refuse(received, fault));
-    if (this.#stored === undefined) return this.#wait(this.domain, received, () => this.#list());
-    if (to.local === undefined) return this.#send(receiveForService(received, () => this.#listings(), this.#limits.items));
+    if (this.#stored === undefined || this.#waiting.has(this.domain)) return this.#wait(this.domain, received, () => this.#list());
+    if (to.local === undefined) return this.#answerForService(received);
     const room = this.#rooms.get(to.bare);
     // What is said is archived before it goes out, and what others do then is told behind it.
     if (this.#archiving.has(to.bare) && (this.#waiting.has(to.bare) || stanza.attrs.type !== 'groupchat')) return this.#wait(to.bare, received, () => {});
     if (room !== undefined) return this.#operate(room, received);
     if (this.#stored.has(to.bare)) return this.#wait(to.bare, received, () => this.#load(to.bare));
+    if (this.#founders.has(to.bare)) return this.#wait(to.bare, received, () => {});
     return this.#create(received);
+  }
+
+  #answerForService(received: Received): void {
+    const others = childIn(received.stanza, 'query', NS.discoItems) === undefined ? noRooms : this.#elsewhere(NS.discoItems, received);
+    if (others !== undefined) this.#send(receiveForService(received, () => [...this.#listings(), ...others.listings], this.#limits.items));
   }
 
   /** There is no such room, and available presence makes one (XEP-0045 §10.1). */
@@ -144,10 +180,12 @@ class Rooms implements Service {
     if (stanza.name !== 'presence') return this.#send(stanza.attrs.type === 'result' ? [] : refuse(received, 'item-not-found'));
     if (stanza.attrs.type !== undefined) return;
     const isJoin = childIn(stanza, 'x', NS.muc) !== undefined;
+    const others = isJoin ? this.#elsewhere(to.bare, received, from.bare) : noRooms;
+    if (others === undefined) return;
     const all = this.#listings(true);
     const { rooms, roomsOfCreator } = this.#limits;
-    if (isJoin && all.length >= rooms) return this.#send(refuse(received, beyond(rooms, 'rooms')));
-    if (isJoin && all.filter(({ creator }) => creator === from.bare).length >= roomsOfCreator) return this.#send(refuse(received, beyond(roomsOfCreator, 'rooms of one user')));
+    if (isJoin && all.length + others.rooms >= rooms) return this.#send(refuse(received, beyond(rooms, 'rooms')));
+    if (isJoin && all.filter(({ creator }) => creator === from.bare).length + others.created >= roomsOfCreator) return this.#send(refuse(received, beyond(roomsOfCreator, 'rooms of one user')));
     const room = new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings);
     room.waiting = { since: received.at, isAsked: false };
     if (isJoin) record(room, from.bare, { affiliation: 'owner' });
@@ -217,16 +255,43 @@ class Rooms implements Service {
   /** Keeps a stanza until something is loaded; what is too much is refused. */
   #wait(key: string, received: Received, load: () => void): void {
     const waiting = this.#waiting.get(key);
+    this.#isPutOff = waiting === undefined || waiting.length < this.#limits.waiting;
     if (waiting === undefined) {
       this.#waiting.set(key, [received]);
       load();
-    } else if (waiting.length < this.#limits.waiting) waiting.push(received);
+    } else if (this.#isPutOff) waiting.push(received);
     else this.#send(refuse(received, beyond(this.#limits.waiting, 'stanzas that wait for a room')));
+  }
+
+  /** What other homes have, as far as a stanza depends on it; undefined while it waits for that.
+   *  @param creator who wants to make a room */
+  #elsewhere(key: string, received: Received, creator?: BareJid): Survey | undefined {
+    const { home } = this.#kernel;
+    if (home === undefined) return noRooms;
+    const known = this.#surveys.get(received);
+    if (known !== undefined) return known;
+    this.#wait(key, received, () => {
+      if (creator !== undefined) this.#founders.set(key, creator);
+      const end = (survey?: Survey): void => {
+        this.#founders.delete(key);
+        if (survey === undefined) return this.#giveUp(key);
+        this.#surveys.set(received, survey);
+        this.#resume(key);
+      };
+      this.#kernel.run(surveyOthers(home, creator), end, end);
+    });
+    return undefined;
+  }
+
+  *#readList(): Task {
+    if (this.#stored !== undefined) return;
+    const listings = yield* ask({ op: 'room.list', domain: this.domain });
+    this.#stored ??= storedOf(this.#kernel, listings);
   }
 
   #list(): void {
     const listed = (listings: readonly RoomListing[]): void => {
-      this.#stored ??= storedOf(listings);
+      this.#stored ??= storedOf(this.#kernel, listings);
       this.#resume(this.domain);
     };
     this.#kernel.ask({ op: 'room.list', domain: this.domain }, listed, () => this.#giveUp(this.domain));
@@ -263,6 +328,7 @@ class Rooms implements Service {
     const waiting = this.#waiting.get(key) ?? [];
     this.#waiting.delete(key);
     for (const received of waiting) this.#send(refuse(received, 'internal-server-error'));
+    for (const { done } of waiting) done?.();
   }
 
   /** The rooms, in memory or not.

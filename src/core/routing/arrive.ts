@@ -5,7 +5,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
 import { bounce, deliverCopy, deliverMessage, isForArchive } from '../messages/deliver.ts';
-import { hearRoom } from '../presence/farewells.ts';
+import { hearRoom, isSpokenFor } from '../presence/farewells.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -17,6 +17,9 @@ import { readdressed } from '../stanzas/stanza.ts';
 import { isSubscriptionType, receiveSubscription } from '../presence/subscriptions.ts';
 import type { Task } from '../task.ts';
 import { fanOut } from '../xml/writer.ts';
+import type { Home } from '../home.ts';
+import { pack } from '../xml/packed.ts';
+import { hasAlready } from '../messages/repeated.ts';
 
 /** Takes a stanza for an address of this domain.
  *  @param stanza stamped with `from`, which its sender may use */
@@ -37,8 +40,33 @@ export function arrive(kernel: Kernel, stanza: Element, to: Jid): Task | undefin
 /** Sends one stanza to many. For those of this domain it is written once.
  *  @param stanza stamped with `from`; a `to` of its own does not count, and it may change or be forgotten afterwards */
 export function deliverCopies(kernel: Kernel, stanza: Element, recipients: readonly Jid[]): void {
-  if (stanza.name === 'message' && isForArchive(kernel, stanza)) return archiveCopies(kernel, stanza, recipients);
+  const here = kernel.home === undefined ? recipients : copyToHomes(kernel.home, stanza, recipients);
+  if (stanza.name === 'message' && isForArchive(kernel, stanza)) archiveCopies(kernel, stanza, here);
+  else writeCopies(kernel, stanza, here, fanOut(stanza));
+}
+
+/** One errand for each shard.
+ *  @returns the recipients that this home has */
+function copyToHomes(home: Home, original: Element, all: readonly Jid[]): readonly Jid[] {
+  const stanza = pack(original);
+  for (const [shard, recipients] of home.byShard(all)) home.send(shard, { type: 'stanza.copy', stanza, recipients });
+  return all.filter((to) => home.has(to));
+}
+
+/** @returns delivers what another home has sent to many, to the addresses of one bare JID; a task where that is archived */
+export function copier(kernel: Kernel, stanza: Element, doubtedSince: number | undefined): (recipients: readonly Jid[]) => Task | undefined {
   const write = fanOut(stanza);
+  const isArchived = stanza.name === 'message' && isForArchive(kernel, stanza);
+  return (recipients) => {
+    const [first] = recipients;
+    if (!isArchived || first === undefined || !isLocal(kernel, first)) return void writeCopies(kernel, stanza, recipients, write);
+    return (function* (): Task {
+      if (doubtedSince === undefined || !(yield* hasAlready(kernel, stanza, first, doubtedSince))) yield* acceptCopies(kernel, stanza, recipients) ?? [];
+    })();
+  };
+}
+
+function writeCopies(kernel: Kernel, stanza: Element, recipients: readonly Jid[], write: (to: string) => string): void {
   for (const to of recipients) {
     if (!isLocal(kernel, to)) deliver(kernel, readdressed(stanza, { to: to.full ?? to.bare }), to);
     else if (stanza.name === 'presence') takePresence(kernel, to, stanza, write);
@@ -67,7 +95,7 @@ export function deliverWritten(kernel: Kernel, head: Element, to: Jid, write: (t
 
 /** The last word of a room goes out before the route that has waited for it closes (THEOREMS T2.d). */
 function takePresence(kernel: Kernel, to: Jid, stanza: Element, write?: (to: string) => string): void {
-  deliverDirected(kernel, to, stanza, write);
+  if (kernel.home === undefined || !isSpokenFor(kernel, to, stanza)) deliverDirected(kernel, to, stanza, write);
   hearRoom(kernel, to, stanza);
 }
 

@@ -14,7 +14,7 @@ import { write } from '../write.ts';
 import { isTold } from '../presence/told.ts';
 import { admits, isAllowed, refusalOf } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { deliver, isLocal, route } from '../destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { takeAnswer } from './questions.ts';
 import { childElements, resultOf } from '../stanzas/stanza.ts';
@@ -33,6 +33,8 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   // Who answers has had the request, whether or not it lives to acknowledge it.
   if (!isRequest(iq) && to !== undefined) resource.unanswered?.delete(keyOf(to, iq));
   if (to !== undefined && !isLocal(kernel, to)) {
+    // The stream waits for another home, so that what that answers at once comes in its turn.
+    if (isRequest(iq)) return route(kernel, iq, to);
     deliver(kernel, iq, to);
     return undefined;
   }

@@ -3,7 +3,7 @@ import { Element } from 'ltx';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupLater } from '../presence/groups.ts';
-import { replaceSession } from '../presence/farewells.ts';
+import { replaceSession, speakForOtherHomes } from '../presence/farewells.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { prepareResourcepart } from '../stanzas/jid.ts';
@@ -76,6 +76,7 @@ function endFormer(kernel: Kernel, { client }: Stream, account: Account): void {
 }
 
 function replace(kernel: Kernel, resource: Resource): void {
+  if (kernel.home !== undefined) speakForOtherHomes(kernel, kernel.home, resource);
   if (resource.isDetached) kernel.dismiss(resource, { condition: 'conflict' });
   else kernel.wiring.stream(resource.stream, { type: 'resource.replaced' });
 }

@@ -1,7 +1,7 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import { arriveOrNot } from '../messages/coming.ts';
-import { isForStore } from '../messages/deliver.ts';
+import { isForStore, isHandedOver } from '../messages/deliver.ts';
 import type { Kernel } from '../kernel.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime } from './acknowledgements.ts';
@@ -33,7 +33,7 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
 function mayProceed(kernel: Kernel, stream: Stream, input: Queued): boolean {
   if (!stream.isBusy) return true;
   if (!stream.isStoring || stream.tasks >= kernel.config.backlogLimit || input.type !== 'stream.element') return false;
-  return isForStore(kernel, input.element) || (stream.resource !== undefined && isWrite(kernel, stream.resource, input.element));
+  return (stream.isHandingOver && isHandedOver(kernel, input.element)) || isForStore(kernel, input.element) || (stream.resource !== undefined && isWrite(kernel, stream.resource, input.element));
 }
 
 /** The stanza at hand is done with: go on with those that wait. */

@@ -9,7 +9,7 @@ import { suspend } from '../sessions/end.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
-import { bounce, isForStore } from '../messages/deliver.ts';
+import { bounce, isForArchive, isForStore, isHandedOver } from '../messages/deliver.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
 import { intercept } from '../routing/intercept.ts';
 import { isWrite, receiveIq } from '../routing/iq.ts';
@@ -28,7 +28,7 @@ import { sendDirected } from '../presence/directed.ts';
 import { answerProbe } from '../presence/probe.ts';
 import { refusalOf } from '../privacy/filter.ts';
 import type { Queued, Resource, Stream } from '../resources.ts';
-import { canReach, deliver, isLocal, isOfDomain } from '../destination.ts';
+import { canReach, isLocal, isOfDomain, route } from '../destination.ts';
 import { beyond, bounceOf, StanzaError } from '../stanzas/error.ts';
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, sendSubscription } from '../presence/subscriptions.ts';
@@ -91,9 +91,10 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
   }
   const task = receiveStanza(kernel, stream, resource, element);
   if (task === undefined) return countHandled(kernel, resource, stream.tasks);
-  const isStoring = !isRepeating(kernel, resource) && (isForStore(kernel, element) || isWrite(kernel, resource, element));
+  const isStoring = !isRepeating(kernel, resource) && (isHandedOver(kernel, element) || isForStore(kernel, element) || isWrite(kernel, resource, element));
   stream.isBusy = true;
   stream.isStoring = isStoring;
+  stream.isHandingOver = kernel.home !== undefined && (stream.tasks === 0 || stream.isHandingOver) && !isForArchive(kernel, element);
   stream.isShowing = isShowing(element);
   stream.tasks += 1;
   // The account stays in memory for the task, should its last resource go meanwhile.
@@ -185,8 +186,7 @@ function receivePresence(kernel: Kernel, resource: Resource, stanza: Element, to
   const target = to ?? parseJid(resource.account.jid);
   if (from === undefined || target === undefined) return undefined;
   if (isLocal(kernel, target)) return target.local === undefined ? undefined : answerProbe(kernel, from, target, stanza.attrs.id);
-  deliver(kernel, stanza, target);
-  return undefined;
+  return route(kernel, stanza, target);
 }
 
 /** Available presence with what extensions add to it. */
@@ -218,9 +218,9 @@ function broadcastPresence(kernel: Kernel, resource: Resource, stanza: Element):
   })();
 }
 
-function directedPresence(kernel: Kernel, resource: Resource, stanza: Element, to: Jid): undefined {
+function directedPresence(kernel: Kernel, resource: Resource, stanza: Element, to: Jid): Task | undefined {
   if (!canReach(kernel, to)) return refuse(kernel, resource, stanza, new StanzaError('remote-server-not-found'));
-  if (!sendDirected(kernel, resource, stanza, to)) refuse(kernel, resource, stanza, beyond(kernel.config.directedLimit, 'rooms and others that one session tells of itself'));
+  return sendDirected(kernel, resource, stanza, to, () => refuse(kernel, resource, stanza, beyond(kernel.config.directedLimit, 'rooms and others that one session tells of itself')));
 }
 
 function receiveSubscriptionStanza(kernel: Kernel, resource: Resource, stanza: Element, type: SubscriptionType, to: Jid | undefined): Task | undefined {
