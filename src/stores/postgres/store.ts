@@ -155,7 +155,7 @@ export class GroupedStore implements FullStore {
   }
 
   #fail(failure: Error): void {
-    this.#refusal = failure;
+    this.#refusal ??= failure;
     this.#failed.resolve(failure);
     this.#queue.refuse(failure);
   }
