@@ -168,7 +168,8 @@ withNodes('membership', (nodes) => {
 
   test.each([[3_600_000, 'ahead of'], [-3_600_000, 'behind']])('a clock that is off by %i ms is refused', async (offMs, word) => {
     const { now } = Date;
-    using _clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offMs);
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offMs);
+    onTestFinished(() => clock.mockRestore());
     await expect(nodes.open('a')).rejects.toThrow(`s ${word} the database's`);
   });
 
