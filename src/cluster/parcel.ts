@@ -45,7 +45,7 @@ export type Parcel =
   | readonly ['edge', shard: number, epoch: number, ToEdge]
   /** The sender has this home from now on. */
   | readonly ['taken', shard: number, epoch: number]
-  | readonly ['barred', account: BareJid];
+  | readonly ['barred', account: BareJid, isRemoved?: boolean];
 
 /** A node as its parts see it. */
 export interface Post {

@@ -201,7 +201,7 @@ export class Tenant {
     const fail = (): void => this.#reply(request, undefined);
     switch (operation.op) {
       case 'home.ask': return this.courier.ask(request, operation.shard, operation.errand) ? undefined : fail;
-      case 'home.bar': return this.#post.sendToAll(['barred', operation.account]);
+      case 'home.bar': return this.#post.sendToAll(['barred', operation.account, operation.isRemoved === true]);
       case 'home.pass':
         this.#guests.delete(operation.stream);
         return this.#edge.pass(operation);

@@ -5,7 +5,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Channel, Input, StreamId } from './input.ts';
 import type { NoteOperations } from './shards.ts';
 import type { Packed } from './xml/packed.ts';
-import type { RoomListing } from './store.ts';
+import type { Credentials, RoomListing } from './store.ts';
 
 /** A stream at the moment when SASL has found out whose it is. */
 export interface Newcomer {
@@ -39,8 +39,73 @@ interface Copies {
   readonly recipients: readonly string[];
 }
 
+/** What administrators are told of an account. */
+export interface Profile {
+  /** In milliseconds since the epoch. */
+  readonly lastLogin: number | undefined;
+  readonly resources: readonly string[];
+  /** Items of its roster, where they were asked for. */
+  readonly contacts: readonly Packed[];
+}
+
+/** A message of the day. */
+export interface Motd {
+  /** Grows with each message, in milliseconds since the epoch. */
+  readonly number: number;
+  /** When it was written or edited. */
+  readonly at: number;
+  /** Empty once it was deleted. */
+  readonly text: string;
+}
+
+/** What homes ask each other when accounts come and go. */
+interface AccountErrands {
+  /** `from` is being removed, and ends a subscription whatever privacy lists say. */
+  'contact.leave': { request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' }; reply: null };
+  /** The roster of `to` keeps nothing that would hold for a successor of `from`. */
+  'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
+  /** An account of another home is being removed: groups, rooms and services forget it. */
+  'account.forget': { request: { readonly account: BareJid }; reply: null };
+  /** The store has it no more. */
+  'account.gone': { request: { readonly account: BareJid }; reply: null };
+  /** The same, for its own home. */
+  'account.expel': { request: { readonly account: BareJid }; reply: null };
+  /** Gives it another password, and ends its sessions; false when there is no such account. */
+  'account.rekey': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
+  /** There are other accounts than before. */
+  'groups.fill': { request: object; reply: null };
+  /** Counts a registration from a place, for all doors; false when it is one too many. */
+  'registration.count': { request: { readonly origin: string; readonly accounts: number; readonly perMs: number }; reply: boolean };
+}
+
+/** What they ask for extensions. */
+interface FeatureErrands {
+  /** A question of the server for a client; false when that is not there. */
+  'question.put': { request: { readonly to: string; readonly stanza: Packed }; reply: boolean };
+  /** The answer to a question of this home has come to another. */
+  'question.answer': { request: { readonly stanza: Packed }; reply: null };
+  /** An event, for the clients of the recipients that ask for the node, and for addresses that have `subscribed`. `verdicts`: who may hear it; a full JID that
+   *  is not named counts as its bare JID. */
+  'node.tell': { request: Copies & { readonly node: string; readonly subscribed: readonly string[]; readonly verdicts: Readonly<Record<string, boolean>> }; reply: null };
+  /** Tells a client the newest items of accounts of the shard. */
+  'node.greet': { request: { readonly reader: string; readonly owners: readonly BareJid[]; readonly nodes: readonly string[] }; reply: null };
+  /** `to` sees an account that it did not see before. */
+  'node.meet': { request: { readonly to: BareJid; readonly seen: BareJid }; reply: null };
+  /** A headline that is written already. `stanza` has its attributes only. */
+  'headline.deliver': { request: { readonly to: string; readonly stanza: Packed; readonly xml: string }; reply: null };
+  'admin.online': { request: object; reply: readonly BareJid[] };
+  /** Null when there is no such account. */
+  'admin.profile': { request: { readonly account: BareJid; readonly withContacts: boolean }; reply: Profile | null };
+  /** Ends the sessions of an address; false when it has none. */
+  'admin.dismiss': { request: { readonly address: string }; reply: boolean };
+  'admin.announce': { request: { readonly text: string }; reply: null };
+  'motd.keep': { request: { readonly message: Motd }; reply: null };
+  /** Tells the message of the day to all who are there and have not had it. */
+  'motd.tell': { request: object; reply: null };
+}
+
 /** Every errand, and the reply that belongs to it. */
-export interface Errands {
+export interface Errands extends AccountErrands, FeatureErrands {
   /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
   'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
@@ -61,8 +126,9 @@ export interface Errands {
   /** Answered behind the stanzas for the account that came before. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };
-  /** Ends the sessions of an account that has another password; at a door, the log-ins that may have seen the old one. */
-  'account.bar': { request: { readonly account: BareJid }; reply: null };
+  /** Ends the sessions of an account that has another password; at a door, the log-ins that may have seen the old one.
+   *  `isRemoved`: the door tells whoever watches its node that the account is no more. */
+  'account.bar': { request: { readonly account: BareJid; readonly isRemoved?: boolean }; reply: null };
   /** From its node, before all else: settles what the former home has left. */
   'home.open': { request: object; reply: null };
   /** From its node, after all else. */
@@ -82,7 +148,7 @@ export type Word =
   /** A door has let go of a stream. `queue`: what the client has sent meanwhile. */
   | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: Newcomer; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
   /** Every door is to get `account.bar`. */
-  | { readonly op: 'home.bar'; readonly account: BareJid };
+  | { readonly op: 'home.bar'; readonly account: BareJid; readonly isRemoved?: boolean };
 
 /** What a home asks and waits for, beside what every core does. */
 export interface HomeOperations extends NoteOperations {

@@ -222,7 +222,7 @@ export interface Feature {
   passed?(host: Host, presence: PassedPresence): void;
   /** Told that somebody may see an account that he did not see before: it has approved him, or neither blocks the other any more. */
   met?(host: Host, meeting: Meeting): void;
-  /** Told that an account is no more: whoever takes its name is somebody else. */
+  /** Told that an account is no more: whoever takes its name is somebody else. In a cluster the host of each shard is told. */
   removed?(host: Host, account: BareJid): void;
   /** Makes what answers for a domain of the extension's own, such as `echo.capulet.lit`. */
   service?(host: Host): Service;

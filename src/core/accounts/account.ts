@@ -8,11 +8,13 @@ import type { Task } from '../task.ts';
 import { Account } from '../resources.ts';
 import type { Roster } from '../resources.ts';
 import { shareContacts } from './shared.ts';
+import { invariant } from '../invariant.ts';
 
 /** Has an account at hand for a task, which must {@link release} it. */
 export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {
   let account = kernel.accounts.get(jid);
   if (account === undefined) {
+    invariant(kernel.home?.owns(jid) !== false || jid === kernel.config.domain, 'an account is loaded by its own home alone');
     account = new Account(jid);
     account.groups = kernel.groups;
     kernel.accounts.set(jid, account);

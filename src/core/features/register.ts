@@ -14,6 +14,8 @@ import { removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
+import type { Errand } from '../errand.ts';
+import { shardOf } from '../shards.ts';
 
 /** How many accounts may be made from one place in a time. */
 export interface RegistrationLimit {
@@ -29,7 +31,12 @@ export interface RegistrationLimit {
  *  createCore({ domain: 'capulet.lit', ...defaultConfig }, features);
  *  features.at(-1)?.name; // 'register' */
 export function register(limit?: RegistrationLimit): Feature {
-  const mayRegister = limit === undefined ? () => true : allowance(limit);
+  const count = limit && allowance(limit);
+  function* mayRegister(host: Host, origin: string): Task<boolean> {
+    const home = host instanceof Kernel ? host.home : undefined;
+    if (limit === undefined || home === undefined) return count?.(origin, host.at) ?? true;
+    return yield* home.ask(shardOf(origin, home.config.shards), { type: 'registration.count', origin, ...limit });
+  }
   return {
     name: 'register',
     serverFeatures: [NS.register],
@@ -37,7 +44,7 @@ export function register(limit?: RegistrationLimit): Feature {
     iq: [forMembers(true)],
     beforeAuthentication(host, iq, origin) {
       const query = iq.getChild('query', NS.register);
-      return query === undefined ? undefined : answerStranger(host, iq.attrs.type, query, () => mayRegister(origin, host.at));
+      return query === undefined ? undefined : answerStranger(host, iq.attrs.type, query, () => mayRegister(host, origin));
     },
   };
 }
@@ -80,9 +87,18 @@ function allowance({ accounts, perMs }: RegistrationLimit): (origin: string, at:
   };
 }
 
+const allowances = new WeakMap<Host, ReturnType<typeof allowance>>();
+
+/** In a cluster one home counts for a place, whichever door it comes to. */
+export function countRegistration(host: Host, { origin, accounts, perMs }: Errand<'registration.count'>): boolean {
+  const count = allowances.get(host) ?? allowance({ accounts, perMs });
+  allowances.set(host, count);
+  return count(origin, host.at);
+}
+
 const isRemoval = (query: Element): boolean => ownChildren(query, 'remove').length > 0;
 
-function* answerStranger(host: Host, type: string | undefined, query: Element, mayRegister: () => boolean): Task<IqAnswer> {
+function* answerStranger(host: Host, type: string | undefined, query: Element, mayRegister: () => Task<boolean>): Task<IqAnswer> {
   const { config } = host;
   if (type === 'get') return formOf();
   const wanted = type === 'set' ? wantedBy(query) : new StanzaError('bad-request');
@@ -91,7 +107,7 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
   if (account === undefined) return new StanzaError('not-acceptable');
   // Whoever had the name of an administrator would be one.
   if (config.admins?.includes(account) === true) return new StanzaError('conflict', 'The name is reserved.');
-  if (!mayRegister()) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
+  if (!(yield* mayRegister())) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
   const isNew = yield* createAccount(host, account, credentials);

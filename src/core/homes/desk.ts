@@ -14,6 +14,7 @@ import { passOn } from './newcomers.ts';
 import { keepsItsOrder } from '../federation/inbox.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Copier, Copying } from './errands.ts';
+import { regroupAll } from '../presence/groups.ts';
 
 interface Arrival {
   readonly id: number;
@@ -70,8 +71,10 @@ export class Desk {
     } else if (told.type === 'account.removing') {
       const { account } = told;
       const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
-      kernel.run(removal, (isRemoved) => kernel.onRemoval?.({ account, outcome: isRemoved ? 'removed' : 'unknown' }), () => kernel.onRemoval?.({ account, outcome: 'failed' }));
+      // Of a removal every door hears, whoever has asked for it.
+      kernel.run(removal, (isRemoved) => void (isRemoved || kernel.onRemoval?.({ account, outcome: 'unknown' })), () => kernel.onRemoval?.({ account, outcome: 'failed' }));
     } else if (told.type === 'password.changed') kernel.run(home.ask(shardOf(told.account, shards), { type: 'account.bar', account: told.account }));
+    else if (told.type === 'groups.changed' && told.groups === undefined) regroupAll(kernel);
     else if (told.type === 'stanza.submitted') {
       const from = parseJid(told.element.attrs.from ?? '');
       kernel.run(home.ask(from === undefined || home.has(from) ? FIRST_SHARD : home.shardOf(from), { type: 'stanza.submit', stanza: pack(told.element) }));

@@ -9,19 +9,35 @@ import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
 import { endSessions, outdated } from '../sessions/expel.ts';
-import { removeAccount } from '../sessions/removal.ts';
+import { forgetNeighbour, outliveNeighbour, removeAccount } from '../sessions/removal.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import { unpack } from '../xml/packed.ts';
 import { admitNewcomer, evict } from './newcomers.ts';
 import { succeed } from './succession.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { copier } from '../routing/arrive.ts';
+import { copier, deliverWritten } from '../routing/arrive.ts';
 import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
 import { hasGone } from '../presence/directed.ts';
 import { noRooms } from '../rooms/survey.ts';
+import { ask } from '../task.ts';
+import { presence } from '../stanzas/stanza.ts';
+import { disown, receiveSubscription } from '../presence/subscriptions.ts';
+import { regroup } from '../presence/groups.ts';
+import { countRegistration } from '../features/register.ts';
+import { putQuestion, takeAnswer } from '../routing/questions.ts';
+import { nodesOf } from '../features/pep/account-nodes.ts';
+import { onlineAt, profileOf } from '../features/administration/overview.ts';
+import { dismiss } from '../features/administration/accounts.ts';
+import { motdOf, tellAll } from '../features/administration/announcements.ts';
 
 type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
+
+function jidOf(address = ''): Jid {
+  const jid = parseJid(address);
+  invariant(jid !== undefined, 'homes agree on what an address is');
+  return jid;
+}
 
 /** An errand for several addresses. */
 export type Copying = Extract<Errand, { readonly recipients: readonly string[] }>;
@@ -32,6 +48,7 @@ export type Copier = (recipients: readonly Jid[]) => Task | undefined;
 export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, errand: Errand<K>) => Copier } = {
   'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
   'presence.copy': presenceCopier,
+  'node.tell': (kernel, errand) => nodesOf(kernel).copier(errand),
 };
 
 /** One with a `to` must not wait for another with a `to`: two homes would wait for each other. */
@@ -53,7 +70,33 @@ export const errands: { readonly [K in Exclude<keyof Errands, Copying['type']>]:
     if (isRemoved) kernel.expel(account);
     return isRemoved;
   },
-  'account.bar': (kernel, { account }) => endSessions(kernel, account, outdated),
+  'account.bar'(kernel, { account, isRemoved }) {
+    endSessions(kernel, account, outdated);
+    if (isRemoved === true) kernel.onRemoval?.({ account, outcome: 'removed' });
+  },
+  'contact.leave': (kernel, { from, to, kind: type }) => receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
+  'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
+  'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
+  'account.gone': (kernel, { account }) => outliveNeighbour(kernel, account),
+  'account.expel': (kernel, { account }) => kernel.expel(account),
+  *'account.rekey'(kernel, { account, credentials }) {
+    const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
+    if (isKnown) endSessions(kernel, account, outdated);
+    return isKnown;
+  },
+  'groups.fill': (kernel) => regroup(kernel),
+  'registration.count': countRegistration,
+  'question.put': (kernel, { to, stanza }) => putQuestion(kernel, jidOf(to), unpack(stanza)),
+  'question.answer': (kernel, { stanza }) => void takeAnswer(kernel, unpack(stanza), jidOf(stanza[1].from)),
+  'node.greet': (kernel, { reader, owners, nodes }) => nodesOf(kernel).greet(jidOf(reader), owners, nodes),
+  'node.meet': (kernel, { to, seen }) => nodesOf(kernel).meet({ seer: to, seen }),
+  'headline.deliver': (kernel, { to, stanza, xml }) => deliverWritten(kernel, unpack(stanza), jidOf(to), () => xml),
+  'admin.online': onlineAt,
+  'admin.profile': (kernel, { account, withContacts }) => profileOf(kernel, account, withContacts),
+  'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
+  'admin.announce': (kernel, { text }) => tellAll(kernel, text),
+  'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
+  'motd.tell': (kernel) => motdOf(kernel).greetAll(kernel),
   'home.open': (kernel, _, home) => succeed(kernel, home),
   'home.close': (kernel, _, home) => noteReceived(kernel, home),
   'stream.admit': (kernel, { stream, newcomer }) => admitNewcomer(kernel, stream, newcomer),

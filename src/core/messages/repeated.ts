@@ -13,37 +13,47 @@ import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { accept } from './accept.ts';
-import { isForArchive } from './deliver.ts';
+import { isForArchive, settle } from './deliver.ts';
+import { isLasting } from './content.ts';
+import { dropClaims } from '../archive/marked.ts';
 
 /** How far back one conversation is searched. */
 const PAGES = [20, 100, 400, 1_500];
 /** Milliseconds by which the clocks of two homes may differ. */
 const SKEW = 60_000;
+/** Milliseconds for which the archive of a room is searched: its sender's own does not say when a message was first sent. */
+const LOST_FOR = 600_000;
 
 const isKnowable = (kernel: Kernel, stanza: Element): boolean => stanza.name === 'message' && stanza.attrs.id !== undefined && isForArchive(kernel, stanza);
 
-/** A client has another resourcepart when it sends a message again, and may add a time. */
-const essenceOf = (message: Element): string => JSON.stringify([parseJid(message.attrs.from ?? '')?.bare, message.attrs.id, message.getChild('body')?.getText()]);
+const isForRoom = ({ config: { archive, rooms } }: Kernel, stanza: Element, to: Jid): boolean =>
+  archive !== undefined && archive.rooms !== false && to.domain === rooms?.domain && stanza.attrs.type === 'groupchat' && stanza.attrs.id !== undefined && isLasting(stanza);
+
+/** A client has another resourcepart when it sends a message again, and may add a time.
+ *  @param sender who is behind the nick, in the archive of a room */
+const essenceOf = (message: Element, sender?: string): string => JSON.stringify([sender ?? parseJid(message.attrs.from ?? '')?.bare, message.attrs.id, message.getChild('body')?.getText()]);
 
 /** When an archive has taken the same message, if it has. */
-function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly owner: BareJid; readonly with: string; readonly start?: number }): Task<number | undefined> {
+function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly owner: BareJid; readonly with?: string; readonly start?: number }): Task<number | undefined> {
   const essence = essenceOf(message);
   // Most need not be parsed: this much of the `id` is written as it is.
   const [hint = ''] = /[\w-]*$/.exec(message.attrs.id?.slice(-32) ?? '') ?? [];
   let before: number | undefined;
   for (const limit of PAGES) {
     const page: ArchivePage | null = yield* ask({ op: 'archive.read', ...conversation, ...(before !== undefined && { before }), isLast: true, limit, maxLength: pageLengthOf(kernel.config) });
-    const same = page?.messages.findLast(({ xml }) => xml.includes(hint) && essenceOf(parse(xml)) === essence);
+    const same = page?.messages.findLast(({ xml, sender }) => xml.includes(hint) && essenceOf(parse(xml), sender) === essence);
     if (same !== undefined || page?.more !== true) return same?.at;
     before = page.messages[0]?.id;
   }
   return undefined;
 }
 
-/** Whether the archive of an account of this home has a message that was first sent at a time. */
+/** Whether the archive of an account or a room of this home has a message that was first sent at a time. */
 export function* hasAlready(kernel: Kernel, stanza: Element, to: Jid, since: number): Task<boolean> {
+  const start = Math.max(0, since - SKEW);
+  if (isForRoom(kernel, stanza, to)) return (yield* archivedAt(kernel, stanza, { owner: to.bare, start })) !== undefined;
   const from = isLocal(kernel, to) && isKnowable(kernel, stanza) ? parseJid(stanza.attrs.from ?? '') : undefined;
-  return from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start: Math.max(0, since - SKEW) })) !== undefined;
+  return from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start })) !== undefined;
 }
 
 /** Sends a stanza on its way, unless its recipient has it already.
@@ -62,6 +72,11 @@ export const isRepeating = (kernel: Kernel, { stream }: Resource): boolean => ke
 /** Takes a message of such a client. It repeats in order, so behind the first new message all are new. */
 export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource: Resource): Task {
   const account = resource.account.jid;
+  if (isForRoom(kernel, message, to)) {
+    dropClaims(message, account);
+    settle(kernel, message, to, { fate: 'routed' });
+    return yield* routeAgain(kernel, message, to, kernel.at - LOST_FOR);
+  }
   if (isKnowable(kernel, message)) {
     const began = kernel.at;
     const at = yield* archivedAt(kernel, message, { owner: account, with: to.bare });

@@ -26,6 +26,12 @@ export function regroupLater(kernel: Kernel, groups?: Groups): void {
   kernel.run(regroup(kernel, groups));
 }
 
+/** There are other accounts than before: that concerns the groups of every home. */
+export function regroupAll(kernel: Kernel): void {
+  regroupLater(kernel);
+  if (Object.keys(kernel.groups.wanted).length > 0) kernel.home?.sendToOthers({ type: 'groups.fill' });
+}
+
 /** An account is being removed: nobody shares anything with it. */
 export function leaveGroups(kernel: Kernel, account: BareJid): void {
   if (kernel.groups.accounts.includes(account)) fill(kernel, kernel.groups.accounts.filter((other) => other !== account));
@@ -36,7 +42,7 @@ function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
   if (changed.size > 0) for (const account of [...kernel.accounts.values()]) if (account.roster !== undefined) share(kernel, account, account.roster, changed);
 }
 
-/** One half of what two members are to each other: the other member has the other half, in the same step. */
+/** One half of what two members are to each other: the other member has the other half, in the same step if it has the same home. */
 function share(kernel: Kernel, account: Account, roster: Roster, changed: ReadonlySet<BareJid>): void {
   const { groups } = kernel;
   const { jid } = account;

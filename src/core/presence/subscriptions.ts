@@ -212,10 +212,14 @@ export function* removeContact(kernel: Kernel, account: Account, roster: Roster,
 
 /** Tells a contact that a user is subscribed no more, and that it is not either. */
 function* endSubscriptions(kernel: Kernel, { jid }: Account, contact: BareJid, subscription: SubscriptionState, isFinal?: true): Task {
-  const types: SubscriptionType[] = [];
+  const types: ('unsubscribe' | 'unsubscribed')[] = [];
   if (/^(to|both)|Out/.test(subscription)) types.push('unsubscribe');
   if (/^(from|both)|In$/.test(subscription)) types.push('unsubscribed');
-  for (const type of types) yield* receiveSubscription(kernel, { type, from: jid, to: contact, stanza: presence({ from: jid, to: contact, type }), ...(isFinal && { isFinal }) });
+  const to = isFinal && parseJid(contact);
+  for (const type of types) {
+    if (to !== undefined && kernel.home?.isNeighbour(to) === true) yield* kernel.home.askAt(contact, { type: 'contact.leave', from: jid, to: contact, kind: type });
+    else yield* receiveSubscription(kernel, { type, from: jid, to: contact, stanza: presence({ from: jid, to: contact, type }), ...(isFinal && { isFinal }) });
+  }
 }
 
 /** Ends all subscriptions of an account that is about to be removed, so that nothing is left of them for
@@ -242,7 +246,8 @@ function* unlessGone(contact: BareJid, task: Task): Task {
 }
 
 /** A contact's roster keeps its name and groups for a user who is no more, and nothing that would hold for a successor. */
-function* disown(kernel: Kernel, holder: BareJid, user: BareJid): Task {
+export function* disown(kernel: Kernel, holder: BareJid, user: BareJid): Task {
+  if (kernel.home?.owns(holder) === false) return void (yield* kernel.home.askAt(holder, { type: 'contact.disown', to: holder, from: user }));
   const account = yield* acquire(kernel, holder);
   try {
     const roster = yield* rosterOf(account);

@@ -33,6 +33,7 @@ import { receiveForService, serviceName } from './service-disco.ts';
 import type { Survey } from '../errand.ts';
 import type { RoomsAtHome } from '../home.ts';
 import { noRooms, surveyOthers } from './survey.ts';
+import { invariant } from '../invariant.ts';
 
 /** How long a new room waits to be configured. */
 const defaultOpenAfterMs = 300_000;
@@ -208,6 +209,7 @@ class Rooms implements Service, RoomsAtHome {
    *  @returns false when there is nothing to wait for */
   #settle(room: Room, done: (isDurable: boolean) => void = () => {}): boolean {
     const { bare } = room.jid;
+    invariant(this.#kernel.home?.owns(bare) !== false, 'a room is kept by its own home alone');
     if (room.isDestroyed) this.#rooms.delete(bare);
     else this.#rooms.set(bare, room);
     const { unkept } = room;

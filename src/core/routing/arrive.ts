@@ -88,8 +88,11 @@ function archiveCopies(kernel: Kernel, message: Element, recipients: readonly Ji
  *  @param head its type and who it is from
  *  @param write writes it for an address */
 export function deliverWritten(kernel: Kernel, head: Element, to: Jid, write: (to: string) => string): void {
-  const whole = (): Element => parse(write(to.full ?? to.bare));
+  const { home } = kernel;
+  const address = to.full ?? to.bare;
+  const whole = (): Element => parse(write(address));
   if (isLocal(kernel, to) && head.attrs.type === 'headline') run(kernel, deliverCopy(kernel, head, to, write, whole));
+  else if (home?.isNeighbour(to) === true && head.attrs.type === 'headline') home.send(home.shardOf(to), { type: 'headline.deliver', to: address, stanza: pack(head), xml: write(address) });
   else deliverCopies(kernel, whole(), [to]);
 }
 

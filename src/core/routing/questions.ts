@@ -8,6 +8,8 @@ import type { Jid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { write } from '../write.ts';
 import { serialize } from '../xml/writer.ts';
+import type { Home } from '../home.ts';
+import { pack } from '../xml/packed.ts';
 
 /** Questions that may wait for answers; one more has none. */
 const MOST_QUESTIONS = 10_000;
@@ -21,16 +23,41 @@ export function request(kernel: Kernel, { from = kernel.config.domain, to, type,
   const resource = isLocal(kernel, to) && to.resource !== undefined ? kernel.accounts.get(to.bare)?.resources.get(to.resource) : undefined;
   const isGone = isLocal(kernel, to) && (resource === undefined || resource.isDraining);
   if (isGone || kernel.questions.size >= MOST_QUESTIONS) return answered(undefined);
-  let id = resource?.nextRequestId() ?? '';
+  const { home } = kernel;
+  // The answer may come to another home, which finds this one by the `id`.
+  const mark = home === undefined || (resource !== undefined && [kernel.config.domain, to.bare].includes(from)) ? '' : `-${home.config.epoch}@${home.config.shard}`;
+  let id = resource === undefined ? '' : resource.nextRequestId() + mark;
   // It tells nobody how much else is asked.
-  for (let number = 1; id === ''; number += 1) if (!kernel.questions.has(keyOf(address, `server-${number}`))) id = `server-${number}`;
+  for (let number = 1; id === ''; number += 1) if (!kernel.questions.has(keyOf(address, `server-${number}${mark}`))) id = `server-${number}${mark}`;
   const key = keyOf(address, id);
   kernel.questions.set(key, answered);
   kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
   const iq = new Element('iq', { type, id, from, to: address });
   iq.cnode(payload);
-  if (resource === undefined) deliver(kernel, iq, to);
-  else write(kernel, resource, serialize(iq));
+  if (resource !== undefined) return write(kernel, resource, serialize(iq));
+  if (home?.isNeighbour(to) !== true) return deliver(kernel, iq, to);
+  kernel.run(home.askAt(to.bare, { type: 'question.put', to: address, stanza: pack(iq) }), (isThere) => {
+    if (isThere || kernel.questions.get(key) !== answered) return;
+    kernel.cancelTimer(timerOf(key));
+    settle(kernel, key, undefined);
+  });
+}
+
+/** Asks a client for another home: the server needs no subscription for that.
+ *  @returns false when the client is not there */
+export function putQuestion(kernel: Kernel, to: Jid, iq: Element): boolean {
+  const resource = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+  if (resource === undefined || resource.isDraining) return false;
+  write(kernel, resource, serialize(iq));
+  return true;
+}
+
+/** @returns false when the answer is for no other home either */
+function passAnswerOn(home: Home, iq: Element): boolean {
+  const shard = Number(/^server-\d+-\d+@(\d+)$/.exec(iq.attrs.id ?? '')?.[1] ?? Infinity);
+  if (shard >= home.config.shards || shard === home.config.shard) return false;
+  home.send(shard, { type: 'question.answer', stanza: pack(iq) });
+  return true;
 }
 
 const timerOf = (key: string): string => `question ${key}`;
@@ -47,7 +74,7 @@ function settle(kernel: Kernel, key: string, result: Element | undefined, error?
  *  @returns false when nobody has asked that */
 export function takeAnswer(kernel: Kernel, iq: Element, from: Jid): boolean {
   const key = keyOf(from.full ?? from.bare, iq.attrs.id ?? '');
-  if (!kernel.questions.has(key)) return false;
+  if (!kernel.questions.has(key)) return kernel.home !== undefined && passAnswerOn(kernel.home, iq);
   kernel.cancelTimer(timerOf(key));
   settle(kernel, key, iq.attrs.type === 'result' ? childElements(iq)[0] : undefined, iq.attrs.type === 'error' ? childElements(iq).find(({ name }) => name === 'error') : undefined);
   return true;

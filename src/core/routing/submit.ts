@@ -7,6 +7,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { deliver, isLocal, isOfDomain } from '../destination.ts';
+import { pack } from '../xml/packed.ts';
 
 /** Sends one on its way, as if somebody at `from` had.
  *  @param stanza with `to`; `from` is the domain unless given
@@ -24,6 +25,7 @@ export function submit(kernel: Kernel, stanza: Element): void {
   attrs.to = to.full ?? to.bare;
   if (name !== 'message' || (isLocal(kernel, to) && to.local === undefined)) return deliver(kernel, stanza, to);
   // What is said in a user's name concerns his clients, and his archive.
+  if (kernel.home?.isNeighbour(from) === true) return kernel.home.send(kernel.home.shardOf(from), { type: 'stanza.submit', stanza: pack(stanza) });
   const task = accept(kernel, stanza, to, isLocal(kernel, from) && from.local !== undefined ? { account: from.bare } : undefined);
   if (task !== undefined) kernel.run(task);
 }

@@ -2,7 +2,7 @@
 import { Element } from 'ltx';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
-import { regroupLater } from '../presence/groups.ts';
+import { regroupAll } from '../presence/groups.ts';
 import { replaceSession, speakForOtherHomes } from '../presence/farewells.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -65,7 +65,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   account.resources.set(resourcepart, resource);
   stream.resource = resource;
   // The program around the core may have made the account without a word.
-  if (account.exists === true && kernel.groups.lacks(account.jid)) regroupLater(kernel);
+  if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);
   kernel.wiring.stream(stream, { type: 'bind.succeeded' });
 }

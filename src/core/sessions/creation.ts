@@ -2,7 +2,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Host } from '../feature.ts';
 import { Kernel } from '../kernel.ts';
-import { regroupLater } from '../presence/groups.ts';
+import { regroupAll } from '../presence/groups.ts';
 import type { Credentials } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
@@ -11,6 +11,6 @@ import type { Task } from '../task.ts';
  *  @returns false when there is one already */
 export function* createAccount(host: Host, account: BareJid, credentials: Credentials): Task<boolean> {
   const isNew = yield* ask({ op: 'account.create', account, credentials });
-  if (isNew && host instanceof Kernel) regroupLater(host);
+  if (isNew && host instanceof Kernel) regroupAll(host);
   return isNew;
 }

@@ -37,17 +37,27 @@ export function isBarred(kernel: Kernel, { barred }: Stream, account: BareJid): 
 
 /** An account is no more: its sessions end at once, and whoever takes its name finds nothing of it in memory. */
 export function expel(kernel: Kernel, account: BareJid): void {
+  const { home } = kernel;
+  if (home?.owns(account) === false) return kernel.run(home.askAt(account, { type: 'account.expel', account }));
   endSessions(kernel, account, removed);
   // Rooms elsewhere have no time left to say goodbye: the server does, before the name is somebody else's.
   for (const { resource } of [...kernel.streams.values()]) if (resource?.account.jid === account) kernel.wiring.route(resource, { type: 'route.displaced' });
   kernel.accounts.delete(account);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
+  partFrom(kernel, account);
+  if (home === undefined) return kernel.onRemoval?.({ account, outcome: 'removed' });
+  home.sendToOthers({ type: 'account.gone', account });
+  // Any node may be taking a file of the account.
+  home.tell({ op: 'home.bar', account, isRemoved: true });
+}
+
+/** Ends what other users and extensions have of an account that is no more. */
+export function partFrom(kernel: Kernel, account: BareJid): void {
   for (const { resources } of kernel.accounts.values()) {
     for (const resource of resources.values()) {
       for (const peer of [...(resource.directed?.keys() ?? [])]) if (parseJid(peer)?.bare === account) endDirected(kernel, resource, peer);
     }
   }
   kernel.extensions.wasRemoved(account);
-  kernel.onRemoval?.({ account, outcome: 'removed' });
 }

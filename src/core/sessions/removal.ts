@@ -4,13 +4,14 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel.ts';
-import { leaveGroups, regroupLater } from '../presence/groups.ts';
+import { leaveGroups, regroupAll, regroupLater } from '../presence/groups.ts';
 import { leaveContacts } from '../presence/subscriptions.ts';
 import { forgetPerson } from '../pubsub/nodes.ts';
 import type { Account, Resource } from '../resources.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import { endSessions, removed } from './expel.ts';
+import { endSessions, partFrom, removed } from './expel.ts';
+import { parseJid } from '../stanzas/jid.ts';
 
 /** Removes an account. When that is done, and whoever has asked for it is answered, it is to be expelled (expel.ts).
  *  @param requester the session that asks for it, if one does: it goes on until it is answered
@@ -28,7 +29,7 @@ export function* removeAccount(kernel: Kernel, jid: BareJid, requester?: Resourc
     if (account !== undefined) {
       account.isLeaving = false;
       account.roster = undefined;
-      regroupLater(kernel);
+      regroupAll(kernel);
     }
     kernel.onRemoval?.({ account: jid, outcome: 'failed' });
     throw failure;
@@ -42,8 +43,35 @@ function* remove(kernel: Kernel, account: Account, requester: Resource | undefin
   endSessions(kernel, account.jid, removed, requester?.stream);
   leaveGroups(kernel, account.jid);
   yield* leaveContacts(kernel, account);
-  for (const service of kernel.services.values()) if (service.forget !== undefined) yield* service.forget(account.jid);
+  yield* leaveServices(kernel, account.jid);
+  if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'account.forget', account: account.jid });
   yield* ask({ op: 'account.remove', account: account.jid });
-  // The store has done the same with what accounts have published.
-  for (const { nodes } of kernel.accounts.values()) for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account.jid);
+  leaveNodes(kernel, account.jid);
+}
+
+/** Each home has rooms; any other service is at one of them. */
+function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
+  for (const service of services.values()) {
+    const jid = parseJid(service.domain);
+    if (service.forget !== undefined && (jid === undefined || home?.has(jid) !== false)) yield* service.forget(account);
+  }
+}
+
+/** The store does the same with what accounts have published. */
+function leaveNodes(kernel: Kernel, account: BareJid): void {
+  for (const { nodes } of kernel.accounts.values()) for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
+}
+
+/** Another home is about to remove an account from the store. A node that is written here just after that must not bring its name back. */
+export function* forgetNeighbour(kernel: Kernel, account: BareJid): Task {
+  leaveGroups(kernel, account);
+  leaveNodes(kernel, account);
+  yield* leaveServices(kernel, account);
+}
+
+/** It has done so. Nodes and groups may have been read anew meanwhile. */
+export function outliveNeighbour(kernel: Kernel, account: BareJid): void {
+  leaveNodes(kernel, account);
+  regroupLater(kernel);
+  partFrom(kernel, account);
 }

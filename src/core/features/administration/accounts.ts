@@ -50,9 +50,12 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
   const [account] = accounts;
   const credentials = yield* credentialsOf(call.values.get('password')?.[0] ?? '');
   if (credentials instanceof StanzaError) return credentials;
+  const { home } = kernelOf(host);
+  const note = `Changed the password of ${account}. Its sessions have ended.`;
+  if (home?.owns(account) === false) return (yield* home.askAt(account, { type: 'account.rekey', account, credentials })) ? { note } : unknown([account]);
   if (!(yield* ask({ op: 'credentials.write', account, credentials }))) return unknown([account]);
   // Who changes his own password is there with the new one (XEP-0077 §3.3).
-  return { note: `Changed the password of ${account}. Its sessions have ended.`, afterwards: () => endSessions(kernelOf(host), account, outdated, ownClient(call, account)?.stream) };
+  return { note, afterwards: () => endSessions(kernelOf(host), account, outdated, ownClient(call, account)?.stream) };
 }
 
 /** The client that runs the command, if it is one of this account's. */
@@ -65,6 +68,10 @@ function* remove(host: Host, call: CommandCall): Outcome {
   const kernel = kernelOf(host);
   const removed: BareJid[] = [];
   for (const account of accounts) {
+    if (kernel.home?.owns(account) === false) {
+      if (yield* kernel.home.askAt(account, { type: 'account.remove', account })) removed.push(account);
+      continue;
+    }
     if (!(yield* removeAccount(kernel, account, ownClient(call, account)))) continue;
     removed.push(account);
     // The administrator's own account has to hear of it first.
@@ -74,15 +81,27 @@ function* remove(host: Host, call: CommandCall): Outcome {
   return { ...resultOf('Removed', removed, accounts), afterwards: () => void (removed.includes(call.from.bare) && host.expel(call.from.bare)) };
 }
 
-function end(host: Host, call: CommandCall): CommandResult | StanzaError {
+function* end(host: Host, call: CommandCall): Outcome {
   const addresses = addressesIn(host, call);
   if (addresses instanceof StanzaError) return addresses;
   const kernel = kernelOf(host);
-  const there = addresses.filter((address) => isThere(kernel, address));
+  const { home } = kernel;
   const nameOf = ({ full, bare }: Jid): string => full ?? bare;
+  const there: Jid[] = [];
+  for (const address of addresses) {
+    if (home?.has(address) === false ? yield* home.askAt(address.bare, { type: 'admin.dismiss', address: nameOf(address) }) : isThere(kernel, address)) there.push(address);
+  }
   if (there.length === 0) return new StanzaError('item-not-found', `No session of ${addresses.map(nameOf).join(', ')} is open.`);
   const note = `Ended the sessions of ${there.map(nameOf).join(', ')}.`;
-  return { note, afterwards: () => there.forEach((address) => endSession(kernel, address)) };
+  return { note, afterwards: () => there.forEach((address) => dismiss(kernel, address)) };
+}
+
+/** Ends the sessions that this core has of an address.
+ *  @returns false when there is none */
+export function dismiss(kernel: Kernel, address: Jid): boolean {
+  const wasThere = isThere(kernel, address);
+  if (wasThere) endSession(kernel, address);
+  return wasThere;
 }
 
 function isThere(kernel: Kernel, { bare, resource }: Jid): boolean {

@@ -21,44 +21,63 @@ function tell({ host, account, text }: { readonly host: Host; readonly account: 
   }
 }
 
-function tellAll(kernel: Kernel, text: string): void {
+/** To all users of this core. */
+export function tellAll(kernel: Kernel, text: string): void {
   for (const account of [...kernel.accounts.values()]) tell({ host: kernel, account, text });
+}
+
+function announce(kernel: Kernel, text: string): void {
+  tellAll(kernel, text);
+  kernel.home?.sendToOthers({ type: 'admin.announce', text });
+}
+
+const messages = new WeakMap<Host, MessageOfTheDay>();
+
+/** The message of the day of a core. */
+export function motdOf(core: Host): MessageOfTheDay {
+  const message = messages.get(core) ?? new MessageOfTheDay((host, account, text) => tell({ host, account, text }));
+  messages.set(core, message);
+  return message;
+}
+
+function greetEverybody(kernel: Kernel): void {
+  motdOf(kernel).greetAll(kernel);
+  kernel.home?.sendToOthers({ type: 'motd.tell' });
 }
 
 /** The commands, and whoever tells those that log in. */
 export function announcements(): Pick<Feature, 'passed'> & { readonly commands: readonly Command[] } {
-  const message = new MessageOfTheDay((host, account, text) => tell({ host, account, text }));
   return {
     passed(host, { resource, stanza }) {
-      if (resource !== undefined && stanza.attrs.type === undefined) message.greet(kernelOf(host), resource);
+      if (resource !== undefined && stanza.attrs.type === undefined) motdOf(host).greet(kernelOf(host), resource);
     },
     commands: [
       adminCommand('announce', 'Send an announcement to all users online', {
         form: formOf(announcement),
-        run: (host, call) => ({ note: 'Sent the announcement.', afterwards: () => tellAll(kernelOf(host), textIn(call, announcement)) }),
+        run: (host, call) => ({ note: 'Sent the announcement.', afterwards: () => announce(kernelOf(host), textIn(call, announcement)) }),
       }),
       adminCommand('set-motd', 'Set the message of the day', {
         form: () => ({ instructions: 'Users who are online get it at once, all others when they log in.', fields: [motd] }),
         *run(host, call) {
           const kernel = kernelOf(host);
-          yield* message.set(kernel, call.from.bare, textIn(call, motd));
-          return { note: 'Set the message of the day.', afterwards: () => message.greetAll(kernel) };
+          yield* motdOf(host).set(kernel, call.from.bare, textIn(call, motd));
+          return { note: 'Set the message of the day.', afterwards: () => greetEverybody(kernel) };
         },
       }),
       adminCommand('edit-motd', 'Edit the message of the day', {
         *form(host) {
-          const text = yield* message.read(host);
+          const text = yield* motdOf(host).read(host);
           return { instructions: 'Users who have had the message don\'t get it again.', fields: [{ ...motd, values: text?.split('\n') ?? [] }] };
         },
         *run(host, call) {
-          yield* message.edit(kernelOf(host), call.from.bare, textIn(call, motd));
+          yield* motdOf(host).edit(kernelOf(host), call.from.bare, textIn(call, motd));
           return { note: 'Changed the message of the day.' };
         },
       }),
       adminCommand('delete-motd', 'Delete the message of the day', {
         *run(host, call) {
-          const isThere = (yield* message.read(host)) !== undefined;
-          if (isThere) yield* message.set(kernelOf(host), call.from.bare, '');
+          const isThere = (yield* motdOf(host).read(host)) !== undefined;
+          if (isThere) yield* motdOf(host).set(kernelOf(host), call.from.bare, '');
           return { note: isThere ? 'Deleted the message of the day.' : 'There is no message of the day.' };
         },
       }),

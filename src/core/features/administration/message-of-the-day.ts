@@ -10,23 +10,15 @@ import { StoreFailure, ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
+import type { Motd } from '../../errand.ts';
 
-interface Message {
-  /** Grows with each message, in milliseconds since the epoch. */
-  readonly number: number;
-  /** When it was written or edited. */
-  readonly at: number;
-  /** Empty once it was deleted. */
-  readonly text: string;
-}
+const none: Motd = { number: 0, at: 0, text: '' };
 
-const none: Message = { number: 0, at: 0, text: '' };
-
-/** One for a server. */
+/** One for a core. */
 export class MessageOfTheDay {
   readonly #tell: (host: Host, account: Account, text: string) => void;
   /** Undefined until somebody needs it. */
-  #message: Message | undefined;
+  #message: Motd | undefined;
   /** Sessions that have been looked at, and accounts that are being told. */
   readonly #seen = new WeakSet<Resource>();
   readonly #greeting = new Set<BareJid>();
@@ -43,16 +35,21 @@ export class MessageOfTheDay {
   }
 
   /** Sets another one, which nobody has had. */
-  *set(host: Host, by: BareJid, text: string): Task {
+  *set(host: Kernel, by: BareJid, text: string): Task {
     const { number } = yield* this.#load(host);
     yield* this.#write(host, by, { number: Math.max(number + 1, host.at), at: host.at, text });
   }
 
   /** Changes what it says. */
-  *edit(host: Host, by: BareJid, text: string): Task {
+  *edit(host: Kernel, by: BareJid, text: string): Task {
     const { number, text: former } = yield* this.#load(host);
     if (former === '') return yield* this.set(host, by, text);
     yield* this.#write(host, by, { number, at: host.at, text });
+  }
+
+  /** Takes what was written at another home. */
+  *adopt(kernel: Kernel, message: Motd): Task {
+    if (message.at >= (yield* this.#load(kernel)).at) yield* this.#copy(kernel, message);
   }
 
   /** Tells a user who has just come and has not had it. */
@@ -86,7 +83,7 @@ export class MessageOfTheDay {
     }
   }
 
-  *#load(host: Host): Task<Message> {
+  *#load(host: Host): Task<Motd> {
     let latest = none;
     if (this.#message === undefined) {
       for (const account of adminsOf(host)) {
@@ -98,13 +95,24 @@ export class MessageOfTheDay {
     return (this.#message ??= latest);
   }
 
-  *#write(host: Host, by: BareJid, message: Message): Task {
-    const xml = serialize(new Element('motd', { xmlns: NS.admin, number: String(message.number), at: String(message.at) }).t(message.text));
-    const keep = (account: BareJid): Task<null> => ask({ op: 'document.write', account, space: NS.admin, key: 'motd', xml });
-    yield* keep(by);
-    this.#message = message;
-    for (const other of adminsOf(host)) if (other !== by) yield* unlessAbsent(keep(other));
+  *#write(kernel: Kernel, by: BareJid, written: Motd): Task {
+    // The latest holds, and the clock of another home may be ahead.
+    const message = kernel.home === undefined ? written : { ...written, at: Math.max(written.at, (this.#message?.at ?? 0) + 1) };
+    yield* keep(by, message);
+    yield* this.#copy(kernel, message, by);
+    if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'motd.keep', message });
   }
+
+  /** For the administrators of this core, but for one who has it. */
+  *#copy(kernel: Kernel, message: Motd, by?: BareJid): Task {
+    this.#message = message;
+    for (const other of adminsOf(kernel)) if (other !== by && kernel.home?.owns(other) !== false) yield* unlessAbsent(keep(other, message));
+  }
+}
+
+function keep(account: BareJid, { number, at, text }: Motd): Task<null> {
+  const xml = serialize(new Element('motd', { xmlns: NS.admin, number: String(number), at: String(at) }).t(text));
+  return ask({ op: 'document.write', account, space: NS.admin, key: 'motd', xml });
 }
 
 /** Not every administrator needs to have an account yet. */
@@ -118,4 +126,4 @@ function* unlessAbsent(task: Task<null>): Task {
 
 const adminsOf = ({ config: { admins = [] } }: Host): readonly BareJid[] => admins.flatMap((admin) => parseBare(admin) ?? []);
 
-const messageIn = (element: Element): Message => ({ number: Number(element.attrs.number), at: Number(element.attrs.at), text: element.getText() });
+const messageIn = (element: Element): Motd => ({ number: Number(element.attrs.number), at: Number(element.attrs.at), text: element.getText() });

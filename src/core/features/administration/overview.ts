@@ -6,7 +6,6 @@ import { storedItems } from '../../accounts/contacts.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../feature.ts';
 import { kernelOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel.ts';
-import type { Account } from '../../resources.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { stampOf } from '../../stanzas/time.ts';
@@ -14,6 +13,8 @@ import { ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { accountField, accountsField, accountsIn, adminCommand, formOf, unknown } from './fields.ts';
+import type { Profile } from '../../errand.ts';
+import { pack, unpack } from '../../xml/packed.ts';
 
 /** Accounts that are listed; of more the number is told. */
 const mostListed = 1_000;
@@ -27,8 +28,12 @@ export const overviewCommands: readonly Command[] = [
   adminCommand('get-registered-users-list', 'List of accounts', { run: function* (host) {
     return listOf('registereduserjids', 'Accounts', yield* registered(host));
   } }),
-  adminCommand('get-online-users-num', 'Number of users online', { run: (host) => ({ fields: [number('onlineusersnum', 'Users online', online(host).length)] }) }),
-  adminCommand('get-online-users-list', 'List of users online', { run: (host) => listOf('onlineuserjids', 'Users online', online(host)) }),
+  adminCommand('get-online-users-num', 'Number of users online', { run: function* (host) {
+    return { fields: [number('onlineusersnum', 'Users online', (yield* online(host)).length)] };
+  } }),
+  adminCommand('get-online-users-list', 'List of users online', { run: function* (host) {
+    return listOf('onlineuserjids', 'Users online', yield* online(host));
+  } }),
   adminCommand('get-user-lastlogin', 'Last login of accounts', { form: formOf(accountsField), run: lastLogins }),
   adminCommand('get-user-roster', 'Contacts of accounts', { form: formOf(accountsField), run: rosters }),
   adminCommand('user-stats', 'Contacts and sessions of an account, in numbers', { form: formOf(accountField), run: statistics }),
@@ -44,22 +49,36 @@ function listOf(name: string, label: string, accounts: readonly BareJid[]): Comm
 
 const registered = ({ config: { domain } }: Host): Task<readonly BareJid[]> => ask({ op: 'account.list', domain });
 
-/** Who has a session, whether or not it has shown itself (§4.15). */
-const online = (host: Host): readonly BareJid[] => [...kernelOf(host).accounts.values()].filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining)).map(({ jid }) => jid);
+/** Who has a session at this core, whether or not it has shown itself (§4.15). */
+export const onlineAt = (host: Host): readonly BareJid[] => [...kernelOf(host).accounts.values()].filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining)).map(({ jid }) => jid);
+
+function* online(host: Host): Task<readonly BareJid[]> {
+  const { home } = kernelOf(host);
+  return [onlineAt(host), ...(home === undefined ? [] : yield* home.askOthers({ type: 'admin.online' }))].flat();
+}
+
+/** What its home knows of an account; null when there is none. */
+export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean): Task<Profile | null> {
+  if (kernel.home?.owns(jid) === false) return yield* kernel.home.askAt(jid, { type: 'admin.profile', account: jid, withContacts });
+  const account = yield* acquire(kernel, jid);
+  try {
+    if (account.exists !== true) return null;
+    const contacts = withContacts ? [...storedItems(yield* rosterOf(account))].map(pack) : [];
+    const resources = [...account.resources.values()].filter(({ isDraining }) => !isDraining).map(({ resourcepart }) => resourcepart);
+    return { lastLogin: kernel.lastLogin.get(jid), resources, contacts };
+  } finally {
+    release(kernel, account);
+  }
+}
 
 /** Does something with each of the accounts that were named, if all are there. */
-function* withAccounts(host: Host, call: CommandCall, work: (kernel: Kernel, account: Account) => Task | void): Task<StanzaError | undefined> {
+function* withAccounts(host: Host, call: CommandCall, { withContacts }: { readonly withContacts: boolean }, work: (jid: BareJid, profile: Profile) => void): Task<StanzaError | undefined> {
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
-  const kernel = kernelOf(host);
   for (const jid of accounts) {
-    const account = yield* acquire(kernel, jid);
-    try {
-      if (account.exists !== true) return unknown([jid]);
-      yield* work(kernel, account) ?? [];
-    } finally {
-      release(kernel, account);
-    }
+    const profile = yield* profileOf(kernelOf(host), jid, withContacts);
+    if (profile === null) return unknown([jid]);
+    work(jid, profile);
   }
   return undefined;
 }
@@ -68,8 +87,7 @@ function* withAccounts(host: Host, call: CommandCall, work: (kernel: Kernel, acc
 function* lastLogins(host: Host, call: CommandCall): Outcome {
   const known: [BareJid, string][] = [];
   const others: BareJid[] = [];
-  const error = yield* withAccounts(host, call, ({ lastLogin }, { jid }) => {
-    const at = lastLogin.get(jid);
+  const error = yield* withAccounts(host, call, { withContacts: false }, (jid, { lastLogin: at }) => {
     if (at === undefined) others.push(jid);
     else known.push([jid, stampOf(at)]);
   });
@@ -85,13 +103,13 @@ function* rosters(host: Host, call: CommandCall): Outcome {
   const accounts: BareJid[] = [];
   const elements: Element[] = [];
   const lines: string[] = [];
-  const error = yield* withAccounts(host, call, function* (_kernel, account) {
+  const error = yield* withAccounts(host, call, { withContacts: true }, (jid, { contacts }) => {
     const query = new Element('query', { xmlns: NS.roster });
-    for (const item of storedItems(yield* rosterOf(account))) {
-      lines.push([`${account.jid}: ${item.attrs.jid}`, item.attrs.name, `subscription ${item.attrs.subscription}`, ...item.getChildren('group').map((group) => group.getText())].filter(Boolean).join(', '));
+    for (const item of contacts.map((contact) => unpack(contact))) {
+      lines.push([`${jid}: ${item.attrs.jid}`, item.attrs.name, `subscription ${item.attrs.subscription}`, ...item.getChildren('group').map((group) => group.getText())].filter(Boolean).join(', '));
       query.cnode(item);
     }
-    accounts.push(account.jid);
+    accounts.push(jid);
     elements.push(query);
   });
   return error ?? { fields: [{ ...accountsField, values: accounts }, { var: 'contacts', type: 'text-multi', label: 'Contacts', values: lines }], elements };
@@ -99,10 +117,8 @@ function* rosters(host: Host, call: CommandCall): Outcome {
 
 function* statistics(host: Host, call: CommandCall): Outcome {
   const fields: FormField[] = [];
-  const error = yield* withAccounts(host, call, function* (_kernel, account) {
-    const contacts = [...storedItems(yield* rosterOf(account))].length;
-    const resources = [...account.resources.values()].filter(({ isDraining }) => !isDraining).map(({ resourcepart }) => resourcepart);
-    fields.push({ ...accountField, values: [account.jid] }, number('rostersize', 'Contacts', contacts), { var: 'onlineresources', type: 'text-multi', label: 'Sessions', values: resources });
+  const error = yield* withAccounts(host, call, { withContacts: true }, (jid, { contacts, resources }) => {
+    fields.push({ ...accountField, values: [jid] }, number('rostersize', 'Contacts', contacts.length), { var: 'onlineresources', type: 'text-multi', label: 'Sessions', values: resources });
   });
   return error ?? { fields };
 }

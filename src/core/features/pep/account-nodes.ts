@@ -5,8 +5,8 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { hearsOfPresence, isSubscriber, subscribersOf, subscriptionsOf } from '../../accounts/contacts.ts';
 import type { Interests } from '../../caps/capabilities.ts';
-import { isLocal } from '../../destination.ts';
-import type { Meeting, PassedPresence } from '../../feature.ts';
+import { isOfDomain } from '../../destination.ts';
+import type { Host, Meeting, PassedPresence } from '../../feature.ts';
 import type { PubsubLimits } from '../../config.ts';
 import type { Kernel } from '../../kernel.ts';
 import { isAllowed } from '../../privacy/filter.ts';
@@ -18,11 +18,16 @@ import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
 import type { LastItem, NodeRecord, ReaderStanding } from '../../pubsub/operations.ts';
 import { isOn, optionOf } from '../../pubsub/options.ts';
 import type { Account, Resource } from '../../resources.ts';
-import { deliverCopies, deliverWritten } from '../../routing/arrive.ts';
+import { copier, deliverCopies, deliverWritten } from '../../routing/arrive.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
+import { defaultPubsubLimits } from '../../config.ts';
+import type { Errand } from '../../errand.ts';
+import { kernelOf } from '../kernel-of.ts';
+import { unpack } from '../../xml/packed.ts';
+import { greetFromHomes, hearersAmong, tellHomes } from './neighbours.ts';
 
 /** Somebody who is being told what there is already. */
 interface Greeting {
@@ -74,7 +79,19 @@ export class AccountNodes {
     const hearers = wanting.filter((jid) => mayHear(this.#kernel, account, node, jid));
     const key = keyOf(account.jid, node.name);
     if (this.#greetings.size > 0 && event.getChild('item') !== undefined) for (const { full = '' } of hearers) this.#greetings.get(full)?.told.add(key);
-    deliverCopies(this.#kernel, eventMessage(account.jid, node, event), hearers);
+    const message = eventMessage(account.jid, node, event);
+    const { home } = this.#kernel;
+    if (home !== undefined && only === undefined) {
+      const told = tellHomes(home, account, node, message, (jid) => mayHear(this.#kernel, account, node, jid));
+      if (event.getChild('item') !== undefined) for (const greeting of this.#greetings.values()) if (told.has(greeting.reader.bare)) greeting.told.add(key);
+    }
+    deliverCopies(this.#kernel, message, hearers);
+  }
+
+  /** @returns tells one account's clients of an event at another home */
+  copier(errand: Errand<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
+    const copy = copier(this.#kernel, unpack(errand.stanza), errand.doubtedSince);
+    return (recipients) => copy(recipients.flatMap(({ bare }) => hearersAmong(this.#audience.clientsOf(bare), bare, errand)));
   }
 
   /** Sends a client's presence once more, with something else in it. */
@@ -86,13 +103,15 @@ export class AccountNodes {
   see(presence: PassedPresence): void {
     const { resource, account, from } = presence;
     if (resource !== undefined) this.#audience.come(presence, resource, (nodes) => this.#kernel.run(this.#greetByAll(resource, from, nodes)));
-    else if (account !== undefined && !isLocal(this.#kernel, from)) this.#audience.comeFromElsewhere(presence, account, (nodes) => this.#kernel.run(this.#greet(from, [account], nodes)));
+    else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.comeFromElsewhere(presence, account, (nodes) => this.#kernel.run(this.greet(from, [account], nodes)));
   }
 
   /** Somebody who is there already sees an account from now on: to him it is as if he came (§4.3.4). */
   meet({ seer, seen }: Meeting): void {
     if (!this.#isHere(seen)) return;
-    for (const { jid, interests } of this.#audience.clientsOf(seer)) this.#kernel.run(this.#greet(jid, [seen], interests));
+    const { home } = this.#kernel;
+    if (home?.owns(seer) === false && this.#isHere(seer)) return this.#kernel.run(home.askAt(seer, { type: 'node.meet', to: seer, seen }));
+    for (const { jid, interests } of this.#audience.clientsOf(seer)) this.#kernel.run(this.greet(jid, [seen], interests));
   }
 
   #isHere(account: BareJid): boolean {
@@ -111,6 +130,7 @@ export class AccountNodes {
     if (subscriptions.size === 0) return hearers;
     for (const address of subscriptions) {
       const jid = parseJid(address);
+      if (jid !== undefined && this.#kernel.home?.isNeighbour(jid) === true) continue;
       const before = hearers.length;
       if (jid !== undefined && jid.full === undefined) addClients(jid.bare);
       if (jid !== undefined && hearers.length === before) hearers.push(jid);
@@ -123,15 +143,18 @@ export class AccountNodes {
     account.users += 1;
     try {
       const contacts = [...subscriptionsOf(yield* rosterOf(account))].filter((contact) => this.#isHere(contact));
-      yield* this.#greet(reader, [account.jid, ...contacts], nodes);
+      yield* this.greet(reader, [account.jid, ...contacts], nodes);
     } finally {
       release(this.#kernel, account);
     }
   }
 
   /** Tells somebody the newest items of some owners, in the step in which the store says what they are: later they might be others. */
-  *#greet(reader: Jid, owners: readonly BareJid[], nodes: Interests): Task {
+  *greet(reader: Jid, accounts: readonly BareJid[], nodes: Interests): Task {
     const address = reader.full ?? reader.bare;
+    const { home } = this.#kernel;
+    const owners = home === undefined ? accounts : greetFromHomes(home, address, accounts, nodes);
+    if (owners.length === 0) return;
     const greeting = this.#greetings.get(address) ?? { reader, told: new Set(), count: 0 };
     this.#greetings.set(address, greeting);
     greeting.count += 1;
@@ -184,6 +207,15 @@ export class AccountNodes {
     if (this.#stored?.record !== record) this.#stored = { record, node: restored('', record) };
     return this.#stored.node;
   }
+}
+
+const all = new WeakMap<Host, AccountNodes>();
+
+/** The nodes of a core. */
+export function nodesOf(host: Host): AccountNodes {
+  const nodes = all.get(host) ?? new AccountNodes(kernelOf(host), { ...defaultPubsubLimits, ...host.config.pubsub?.limits });
+  all.set(host, nodes);
+  return nodes;
 }
 
 const keyOf = (owner: BareJid, node: string): string => `${owner} ${node}`;

@@ -5,7 +5,6 @@ import type { PubsubConfig } from '../../config.ts';
 import { defaultPubsubLimits } from '../../config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../../feature.ts';
 import { kernelOf } from '../kernel-of.ts';
-import type { Kernel } from '../../kernel.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import type { Relation } from '../../pubsub/nodes.ts';
@@ -16,7 +15,7 @@ import { childElements } from '../../stanzas/stanza.ts';
 import { isTask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { AccountNodes } from './account-nodes.ts';
+import { nodesOf } from './account-nodes.ts';
 import { changePhoto, photoFor, photoOf, publishPicture, showPhoto, withPicture } from './avatars.ts';
 import { PubsubService } from './service.ts';
 import { answerAsList, answerDocument, emptyNode, hasBookmarks, mergeBookmarks, tellList } from './bookmarks.ts';
@@ -41,13 +40,6 @@ const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 /** A core has it when its configuration has `pubsub`. */
 export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars = true }: PubsubConfig): Feature {
   const accountFeatures = [...nodeFeatures, ...(convertsBookmarks ? bookmarkFeatures : []), ...(convertsAvatars ? avatarFeatures : [])];
-  const all = new WeakMap<Kernel, AccountNodes>();
-  const nodesOf = (host: Host): AccountNodes => {
-    const kernel = kernelOf(host);
-    const nodes = all.get(kernel) ?? new AccountNodes(kernel, { ...defaultPubsubLimits, ...limits });
-    all.set(kernel, nodes);
-    return nodes;
-  };
 
   function answer(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest): Task<IqAnswer> {
     const nodes = nodesOf(host);
