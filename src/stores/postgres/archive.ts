@@ -28,7 +28,11 @@ const ifShared = (use: Use, sql: string): string => (use === 'shared' ? sql : ''
 /** Keeps others from removing a row that this transaction is about to refer to. */
 const held = (use: Use): string => ifShared(use, 'FOR KEY SHARE');
 
-/** Raises `_id` above the numbers that others have not committed yet. A sequence can't jump and count in one step, so that takes a lock; the block is undone to
+/** Has the sequence of a cluster go on where the archive ends. Nodes ask nothing else: to look for the last number would mean to pass all that others are writing.
+ *  @internal */
+export const startNumbers = `SELECT setval('archive_number', greatest(${lastNumber}, 1)) FROM retired`;
+
+/** Raises `_id` above all numbers so far, also those that are not committed. A sequence can't jump and count in one step, so that takes a lock; the block is undone to
  *  let go of it at once, which leaves the sequence and the variable as they are. */
 const drawNumber = `
   BEGIN
@@ -77,7 +81,8 @@ export const archiveFunctions = (use: Use): readonly string[] => [
   define('append_entry(r jsonb) RETURNS jsonb', `
     DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _queued text;
     BEGIN
-      SELECT (SELECT id FROM owner WHERE jid = _jid ${held(use)}), (SELECT id FROM peer WHERE jid = r->'peer'->>0 ${held(use)}), greatest(${lastNumber} + 1, (r->'least')::bigint)
+      SELECT (SELECT id FROM owner WHERE jid = _jid ${held(use)}), (SELECT id FROM peer WHERE jid = r->'peer'->>0 ${held(use)}),
+        greatest(${use === 'alone' ? lastNumber : 0} + 1, (r->'least')::bigint)
       INTO _owner, _peer, _id FROM retired;
       IF _owner IS NULL THEN
         INSERT INTO owner (jid) SELECT _jid WHERE EXISTS (SELECT FROM account WHERE jid = _jid ${held(use)}) OR EXISTS (SELECT FROM room WHERE jid = _jid ${held(use)})

@@ -1,6 +1,7 @@
 /** Begins a life of a node, in one transaction: a node that is not let in has changed nothing. Nodes enter one after the other. Not here: who may live beside
  *  whom (src/nodes/terms.ts). @module */
 import { shardOf } from '../../../core/shards.ts';
+import { startNumbers } from '../archive.ts';
 import type { Connection } from '../connection.ts';
 import { isContention } from '../failure.ts';
 import { connected } from '../fence.ts';
@@ -86,8 +87,7 @@ async function clockAhead(connection: Connection): Promise<number> {
 /** The first node takes the database, and says how many shards there are. */
 async function found(connection: Connection, shards: number): Promise<void> {
   await raiseEpoch(connection, 'the nodes of a cluster');
-  // It only keeps apart the numbers of transactions that are under way, and the archive may be another by now.
-  await connection.run("SELECT setval('archive_number', 1)");
+  await connection.run(startNumbers);
   const had = await connection.row<{ shards: number; epoch: number }>('SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home');
   if (had.shards === shards) return;
   await connection.run('DELETE FROM home');
