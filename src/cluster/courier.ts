@@ -28,6 +28,8 @@ export class Courier {
   readonly #from: readonly [number, number];
   readonly #byShard = new Map<number, Round>();
   readonly #byId = new Map<number, Round>();
+  /** By shard, the epoch of the last home that has said that it has moved. */
+  readonly #moved = new Map<number, number>();
   /** Notes that were asked to be written, and those of them that the store has answered. */
   #notes = 0;
   #written = 0;
@@ -72,6 +74,20 @@ export class Courier {
     this.#behindNotes(() => this.#post.send(node, ['home', shard, epoch, { type: 'answer', id, reply }]));
   }
 
+  /** Tells all other homes, behind every answer so far. */
+  announce(type: 'moving' | 'moved'): void {
+    this.#behindNotes(() => {
+      for (const { node, shard, epoch } of this.#post.homes.values()) this.#post.send(node, ['home', shard, epoch, { type, from: this.#from }]);
+    });
+  }
+
+  /** A home has moved: its successor need not look whether it has done what is still open. */
+  recall([shard, epoch]: readonly [number, number]): void {
+    if (this.#post.homes.get(shard)?.epoch !== epoch) return;
+    this.#moved.set(shard, epoch);
+    for (const asked of this.#byShard.get(shard)?.asked.values() ?? []) asked.sentAt = undefined;
+  }
+
   /** A shard has a new home. */
   sendAgain(shard: number): void {
     for (const [id, asked] of this.#byShard.get(shard)?.asked ?? []) {
@@ -101,7 +117,7 @@ export class Courier {
 
   #send(id: number, shard: number, asked: Asked): void {
     const home = this.#post.homes.get(shard);
-    if (home === undefined) return;
+    if (home === undefined || home.epoch === this.#moved.get(shard)) return;
     asked.sentAt ??= this.#post.at;
     this.#post.send(home.node, ['home', shard, home.epoch, { type: 'errand', id, from: this.#from, errand: asked.errand }]);
   }

@@ -76,11 +76,13 @@ export class Node implements Core {
     } catch (error) {
       board.perform({ type: 'report', stream: undefined, error });
     }
-    this.#openOwn();
-    for (const tenant of this.#leaving) {
-      tenant.proceed();
-      if (tenant.state === 'closed') this.#drop(tenant.address.shard);
-    }
+    do {
+      this.#openOwn();
+      for (const tenant of this.#leaving) {
+        tenant.proceed();
+        if (tenant.state === 'closed') this.#drop(tenant.address.shard);
+      }
+    } while (board.own.length > 0);
     if (!board.hasTimer('links') && [...board.links.values()].some((link) => !link.isIdle)) board.startTimer('links', tickMs, () => board.links.forEach((link) => link.tick()));
     return board.effects;
   }
@@ -147,7 +149,7 @@ export class Node implements Core {
       case 'shard.draining': case 'shard.closing': {
         const tenant = this.#tenants.get(told.shard);
         if (tenant !== undefined) this.#leaving.add(tenant);
-        return tenant?.advance({ type: told.type === 'shard.draining' ? 'drain.requested' : 'close.requested' });
+        return tenant?.leave({ type: told.type === 'shard.closing' ? 'close.requested' : told.isMoving ? 'move.requested' : 'drain.requested' });
       }
       case 'shard.dropped': return this.#drop(told.shard);
       case 'server.stopping': return this.#edge.evict();

@@ -28,6 +28,10 @@ export type FromEdge =
 /** From one home to another. `from` is the asker's shard and epoch. */
 export type FromHome =
   | { readonly type: 'errand'; readonly id: number; readonly from: readonly [number, number]; readonly errand: Errand }
+  /** The sender is about to move, and waits for nothing but answers. */
+  | { readonly type: 'moving'; readonly from: readonly [number, number] }
+  /** The sender has packed: what it has not answered it has not done, and never will. */
+  | { readonly type: 'moved'; readonly from: readonly [number, number] }
   /** Without `reply` the errand has failed. */
   | { readonly type: 'answer'; readonly id: number; readonly reply?: unknown };
 

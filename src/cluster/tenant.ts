@@ -9,6 +9,7 @@ import { DOOR } from '../core/shards.ts';
 import type { StoreReply, StoreRequest } from '../core/store.ts';
 import { unpack } from '../core/xml/packed.ts';
 import { Courier } from './courier.ts';
+import { Doorstep } from './doorstep.ts';
 import type { Edge } from './edge.ts';
 import { stepHome } from './lifecycle.ts';
 import type { HomeEvent, HomeState } from './lifecycle.ts';
@@ -18,6 +19,12 @@ type Asking = Extract<Effect, { type: 'store' }>;
 
 /** Before it tries again to open. */
 const retryMs = 1_000;
+/** How long a move waits for the last word of a room, or for a client to read; and for other servers and components to close their streams. */
+const graceMs = 250;
+const peerGraceMs = 1_000;
+
+/** What the core is to do, by the machine's action. */
+const errandOf = { finish: 'home.close', part: 'home.part', comeToRest: 'home.settle', pack: 'home.pack' } as const;
 
 /** A stream of this core, and where its socket is. */
 interface Guest {
@@ -30,6 +37,8 @@ interface Guest {
 
 const operationOf = (effect: Asking): StoreRequest | HomeRequest | Word => effect.operation;
 
+const isForPacking = (told: Input | Order): boolean => 'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
+
 export class Tenant {
   readonly core: Core;
   readonly address: Address;
@@ -41,6 +50,8 @@ export class Tenant {
   /** By what the core calls them. */
   readonly #guests = new Map<StreamId, Guest>();
   #clients = 0;
+  /** The clients to which the core has not said its last word. */
+  readonly #addressed = new Set<StreamId>();
   #requests = 0;
   readonly #timers = new Set<string>();
   /** The errands at work, and who is told their replies. */
@@ -48,6 +59,8 @@ export class Tenant {
   #lastErrand = 0;
   /** What has come while it opens. */
   readonly #early: (readonly [string, FromEdge | FromHome])[] = [];
+  readonly #postponed: HomeEvent[] = [];
+  readonly #doorstep = new Doorstep((node, arrival) => this.#takeErrand(node, arrival));
 
   constructor(post: Post, edge: Edge, address: Address, core: Core) {
     this.#post = post;
@@ -62,30 +75,26 @@ export class Tenant {
   }
 
   open(): void {
-    if (this.address.shard === DOOR) return this.advance({ type: 'settled' });
+    if (this.address.shard === DOOR) return this.#advance({ type: 'settled' });
     this.run({ type: 'home.open' }, (reply) => {
       if (this.state !== 'opening') return;
       if (reply === undefined) this.#startTimer('open', retryMs, () => this.open());
-      else this.advance({ type: 'settled' });
+      else this.#advance({ type: 'settled' });
+      for (const event of this.#postponed.splice(0)) this.#advance(event);
     });
   }
 
-  advance(event: HomeEvent): void {
-    const { state, effects } = stepHome(this.#state, event);
-    this.#state = state;
-    for (const { type } of effects) {
-      if (type === 'serve') for (const [from, said] of this.#early.splice(0)) this.hear(from, said);
-      // Also at the end: errands may have opened links to other servers since.
-      else this.feed({ type: 'server.stopping' });
-      if (type === 'finish') this.run({ type: 'home.close' });
-    }
+  /** An attempt to open comes to its end first: it may have taken in sessions that nobody else has any more. */
+  leave(event: HomeEvent): void {
+    if (this.state === 'opening' && this.#errands.size > 0) this.#postponed.push(event);
+    else this.#advance(event);
   }
 
   /** Goes on to the next state if it is leaving, and has done what it had to. */
   proceed(): void {
-    const { state } = this;
-    if (this.courier.open > 0 || this.#clients > 0) return;
-    if (state === 'draining' || (state === 'closing' && this.#guests.size + this.#requests + this.#errands.size === 0)) this.advance({ type: 'settled' });
+    // Errands may have opened links to other servers since it began to settle.
+    if (this.state === 'settling' && this.#isAtRest) this.run({ type: 'home.settle' });
+    if (this.#isDone) this.#advance({ type: 'settled' });
   }
 
   /** The core is told nothing any more. */
@@ -102,10 +111,14 @@ export class Tenant {
   }
 
   hear(from: string, said: FromEdge | FromHome): void {
+    if (this.state === 'packing') return;
     if (said.type === 'answer') return void (this.courier.settle(said.id) && this.#reply(said.id, said.reply));
-    if (this.state === 'opening') this.#early.push([from, said]);
-    else if (said.type === 'errand') this.#takeErrand(from, said);
-    else this.#hearEdge(from, said);
+    if (said.type === 'moving') this.#doorstep.giveWay(said.from);
+    else if (said.type === 'moved') this.courier.recall(said.from);
+    else if (this.state === 'opening') this.#early.push([from, said]);
+    else if (said.type !== 'errand') this.#hearEdge(from, said);
+    else if (this.state === 'settling') this.#doorstep.receive(from, said);
+    else this.#takeErrand(from, said);
   }
 
   /** Has the core do an errand.
@@ -117,7 +130,7 @@ export class Tenant {
   }
 
   feed(told: Input | Order): void {
-    if (this.#isDropped) return;
+    if (this.#isDropped || (this.state === 'packing' && !isForPacking(told))) return;
     const { at } = this.#post;
     const effects = isOrder(told) ? this.core.order?.(told, at) ?? [] : this.core.step(told, at);
     for (const effect of effects) if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.courier.noteAsked();
@@ -128,6 +141,50 @@ export class Tenant {
       if (next !== undefined) (later ??= []).push(next);
     }
     later?.forEach((next) => next());
+  }
+
+  #advance(event: HomeEvent): void {
+    const { state, effects } = stepHome(this.#state, event);
+    this.#state = state;
+    for (const { type } of effects) {
+      if (type === 'serve') for (const [from, said] of this.#early.splice(0)) this.hear(from, said);
+      // Also at the end: errands may have opened links to other servers since.
+      if (type === 'sendClientsAway' || type === 'finish') this.feed({ type: 'server.stopping' });
+      if (type === 'part' || type === 'comeToRest') this.#hurryLater(graceMs);
+      if (type === 'comeToRest' || type === 'pack') this.courier.announce(type === 'pack' ? 'moved' : 'moving');
+      if (Object.hasOwn(errandOf, type)) this.run({ type: errandOf[type as keyof typeof errandOf] });
+    }
+  }
+
+  get #isAtRest(): boolean {
+    return this.courier.open + this.#requests + this.#errands.size + this.#addressed.size === 0;
+  }
+
+  get #isDone(): boolean {
+    switch (this.state) {
+      case 'draining': return (this.#state.context.isMoving ? this.#addressed.size : this.courier.open + this.#clients) === 0;
+      case 'settling': return this.#isAtRest && [...this.#guests.values()].every(({ isClient, flushing }) => isClient && (flushing?.size ?? 0) === 0);
+      case 'packing': return this.#isAtRest;
+      case 'closing': return this.#isAtRest && this.#guests.size === 0;
+      default: return false;
+    }
+  }
+
+  /** Nobody outside the cluster holds a move up for long. */
+  #hurryLater(waitedMs: number): void {
+    const { state } = this;
+    this.#startTimer(`${state} hurry`, graceMs, () => {
+      if (this.state !== state) return;
+      this.#hurryLater(waitedMs + graceMs);
+      this.#doorstep.takeAll();
+      this.run({ type: 'home.hurry' });
+      for (const [id, guest] of [...this.#guests]) {
+        const { node, stream, isClient } = guest;
+        if (isClient ? this.#addressed.has(id) : state === 'draining' || waitedMs < peerGraceMs) continue;
+        this.#tellEdge(guest, { type: 'disconnect', stream });
+        this.#hearEdge(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
+      }
+    });
   }
 
   #takeErrand(node: string, { id, from: [shard, epoch], errand }: Extract<FromHome, { type: 'errand' }>): void {
@@ -153,6 +210,7 @@ export class Tenant {
       case 'input': {
         const isLast = said.input.type === 'stream.lost' || said.input.type === 'connect.failed';
         if (isLast && this.#guests.delete(stream) && guest.isClient) this.#clients -= 1;
+        if (isLast) this.#addressed.delete(stream);
         this.feed(stream === said.stream ? said.input : { ...said.input, stream });
         if (isLast) for (const request of guest.flushing?.keys() ?? []) this.#reply(request, undefined);
       }
@@ -162,6 +220,7 @@ export class Tenant {
   #admit(stream: StreamId, guest: Guest): Guest {
     this.#guests.set(stream, guest);
     if (guest.isClient) this.#clients += 1;
+    if (guest.isClient) this.#addressed.add(stream);
     this.#tellEdge(guest, { type: 'admitted', stream: guest.stream });
     return guest;
   }
@@ -191,6 +250,7 @@ export class Tenant {
   #performOnStream(effect: StreamEffect): void {
     const { stream } = effect;
     if (effect.type === 'connect') this.#guests.set(stream, { node: this.#post.name, stream, isClient: false });
+    else if (effect.type === 'close' || effect.type === 'disconnect') this.#addressed.delete(stream);
     const guest = this.#guests.get(stream);
     if (guest !== undefined) this.#tellEdge(guest, guest.stream === stream ? effect : { ...effect, stream: guest.stream });
   }

@@ -20,6 +20,10 @@ export class Departures {
     this.#last.delete(account);
   }
 
+  get accounts(): readonly BareJid[] {
+    return [...this.#last.keys()];
+  }
+
   has(account: BareJid): boolean {
     return this.#last.has(account);
   }

@@ -133,6 +133,11 @@ export interface Errands extends AccountErrands, FeatureErrands {
   'home.open': { request: object; reply: null };
   /** From its node, after all else. */
   'home.close': { request: object; reply: null };
+  /** From its node, in the place of a stop, when the shard moves: lets go of clients; of other servers and components; of rooms' last words; of everything. */
+  'home.part': { request: object; reply: null };
+  'home.settle': { request: object; reply: null };
+  'home.hurry': { request: object; reply: null };
+  'home.pack': { request: object; reply: null };
   'stream.admit': { request: { readonly stream: StreamId; readonly newcomer: Newcomer }; reply: null };
   /** The process with the socket stops, and the home goes on. */
   'stream.evict': { request: { readonly stream: StreamId }; reply: null };

@@ -62,6 +62,8 @@ export class Home {
   /** Domains of services that each home has for its own users. */
   readonly everywhere = new Set<string>();
   rooms: RoomsAtHome | undefined;
+  /** It has sent its clients to the next home of the shard. */
+  isMoving = false;
   readonly #kernel: Surroundings;
   /** The numbers of the errands without an answer, the oldest first. */
   readonly #open = new Set<number>();
@@ -164,6 +166,13 @@ export class Home {
     const note = { owner, text, key: known?.key ?? `${this.config.epoch} ${(this.#lastNote += 1)}` };
     this.#owed.set(debtor, notes.set(name, note));
     this.#keep({ op: 'note.write', shard: this.config.shard, ...note });
+  }
+
+  /** Takes over the note of a former home, for a debtor that has moved here. */
+  inherit(debtor: object, name: string, note: Note): void {
+    const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
+    if ((notes.get(name) ?? note).key === note.key) this.#owed.set(debtor, notes.set(name, note));
+    else this.settle(note);
   }
 
   /** The names of what somebody owes. */

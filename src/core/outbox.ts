@@ -2,9 +2,26 @@
  *  (machines/acknowledged.ts). @module */
 import { stepAcknowledged } from '../../machines/acknowledged.ts';
 import { MODULUS } from './stanzas/acknowledgements.ts';
+import type { Jid } from './stanzas/jid.ts';
 
 /** Told once whether a stanza has been received: acknowledged, where the client does that, or else written. */
-export type Receipt = (isReceived: boolean) => void;
+export interface Receipt {
+  (isReceived: boolean): void;
+  /** What it decides about, for a home that moves and can take only data along. */
+  message?: OwedMessage | undefined;
+}
+
+/** A message that is decided about once more unless a client receives it. */
+export interface OwedMessage {
+  readonly xml: string;
+  readonly to: Jid;
+  /** When it was accepted, in milliseconds since the epoch. */
+  readonly at: number;
+  /** It is set aside once it is received (decision 0022). */
+  readonly isForAside?: boolean;
+  /** One of several clients has it. */
+  isReceived?: boolean;
+}
 
 export interface Parcel {
   xml: string;
@@ -35,6 +52,8 @@ export class Outbox {
   isOwed = false;
   /** The name under which the session may be resumed, and for how many milliseconds; absent where it may not. */
   resumption: { readonly id: string; readonly time: number } | undefined;
+  /** While the client is away: when its time is over, in milliseconds since the epoch. */
+  expiresAt = 0;
   /** What the client had handled when it came back. */
   returnedWith = 0;
 

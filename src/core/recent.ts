@@ -33,6 +33,11 @@ export class Recent<V> {
     return this.#values.has(kept(key));
   }
 
+  /** The oldest first, under keys that stand for the ones they were given. */
+  entries(): readonly (readonly [string, V])[] {
+    return [...this.#values];
+  }
+
   /** Forgets those for which something holds.
    *  @param isForgotten is given each key as it is kept, a long one as its hash */
   forget(isForgotten: (key: string, value: V) => boolean): void {

@@ -23,6 +23,7 @@ import type { Outbox, Receipt } from './outbox.ts';
 import type { Privacy } from './privacy/list.ts';
 import type { Collection, Node } from './pubsub/nodes.ts';
 import type { Recent } from './recent.ts';
+import type { Jid } from './stanzas/jid.ts';
 import type { RosterRecord } from './store.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
@@ -142,6 +143,9 @@ export interface HeldMessage {
   readonly behind?: number | undefined;
   /** Decides, and delivers it; holds it back anew if it must go on waiting. */
   readonly decide: () => void;
+  /** What another home needs to do that. */
+  readonly to: Jid;
+  readonly written: () => string;
 }
 
 /** What is held back for an account (RFC 6120 §10.1). */
@@ -282,7 +286,7 @@ export class Resource implements Eligibility, PresenceView {
   route = stepRoute.initial;
   /** What the server has asked the client, by the request's `id`. */
   readonly requests = new Map<string, typeof stepIq.initial>();
-  #lastRequest = 0;
+  lastRequest = 0;
   /** What was told to whom by directed presence, by the address that was told. */
   directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
   /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
@@ -333,8 +337,8 @@ export class Resource implements Eligibility, PresenceView {
   /** An `id` for a request of the server, unique within the stream as RFC 6120 §8.1.3 asks. It counts nothing
    *  else: a stranger must not learn from it who else connects (RFC 6121 §11). */
   nextRequestId(): string {
-    this.#lastRequest += 1;
-    return `server-${this.#lastRequest}`;
+    this.lastRequest += 1;
+    return `server-${this.lastRequest}`;
   }
 
   get resourcepart(): string {

@@ -36,6 +36,9 @@ export interface Note {
   readonly text: string;
 }
 
+/** The key of the notes in which sessions and rooms move (homes/luggage.ts). Their text is as secret as the sessions. */
+export const LUGGAGE = 'luggage';
+
 /** Notes outlive any one process that has homes. They are carried out in one order with all other requests of the same home. */
 export interface NoteOperations {
   /** Keeps a note, in the place of what has its owner and key. The owner need not be stored. */

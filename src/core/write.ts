@@ -77,6 +77,7 @@ export function whenReceived(resource: Resource, receipt: Receipt): void {
     before?.(isReceived);
     receipt(isReceived);
   };
+  last.receipt.message = before?.message;
 }
 
 /** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work (XEP-0198 §4). */
@@ -204,7 +205,8 @@ export function sendAgain(kernel: Kernel, resource: Resource, h: number): void {
   wake(kernel, resource);
 }
 
-function countWaiting(kernel: Kernel, outbox: Outbox, length: number): void {
+/** So many characters of an outbox count among those that wait for all lost sessions. */
+export function countWaiting(kernel: Kernel, outbox: Outbox, length: number): void {
   kernel.waitingLength += length - outbox.counted;
   outbox.counted = length;
 }

@@ -57,7 +57,7 @@ export class Clustered extends InProcess {
       this.tell(name, { type: 'node.joined', name });
       this.tell(name, { type: 'nodes.met', names });
     }
-    for (let shard = 0; shard < shards; shard += 1) this.#give(shard, `n${shard % nodes}`);
+    for (let shard = 0; shard < shards; shard += 1) this.give(shard, `n${shard % nodes}`);
   }
 
   shardOf(bare: string): number {
@@ -80,7 +80,7 @@ export class Clustered extends InProcess {
     for (const [stream, edge] of this.#edges) if (edge === node) this.lose(stream);
     const names = [...this.nodes.keys()];
     for (const name of names) this.tell(name, { type: 'nodes.met', names });
-    for (const [shard, owner] of this.owners.entries()) if (owner === node) this.#give(shard, names[shard % names.length] ?? '');
+    for (const [shard, owner] of this.owners.entries()) if (owner === node) this.give(shard, names[shard % names.length] ?? '');
     await this.settle();
   }
 
@@ -94,7 +94,7 @@ export class Clustered extends InProcess {
     this.tell(from, { type: 'shard.closing', shard });
     await this.settle();
     if (this.nodes.get(from)?.stateOf(shard) !== 'closed') throw new Error(`shard ${shard} does not close`);
-    this.#give(shard, to);
+    this.give(shard, to);
     await this.settle();
   }
 
@@ -106,7 +106,8 @@ export class Clustered extends InProcess {
     }
   }
 
-  #give(shard: number, node: string): void {
+  /** A node takes a shard whose former home has closed, or is dead. */
+  give(shard: number, node: string): void {
     this.owners[shard] = node;
     this.tell(node, { type: 'shard.taken', shard, epoch: (this.#epoch += 1) });
   }

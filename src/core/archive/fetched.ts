@@ -14,6 +14,11 @@ export class Fetched {
     this.#upTo = isAdjacent ? Math.max(this.#upTo, upTo) : upTo;
   }
 
+  /** As `add` takes it; undefined while nothing was read. */
+  get range(): readonly [after: number, upTo: number] | undefined {
+    return this.#after > this.#upTo ? undefined : [this.#after, this.#upTo];
+  }
+
   has(number: number | undefined): boolean {
     return number !== undefined && number > this.#after && number <= this.#upTo;
   }

@@ -21,15 +21,15 @@ export interface Whisper {
 
 /** The latest private messages for one account. */
 export class Whispers {
-  readonly #recent = new Recent<Whisper>(MOST);
+  readonly recent = new Recent<Whisper>(MOST);
 
   /** The message that a stanza belongs to. What comes for the same resource once more was said once more. */
   note(stanza: Element, resource: string, at: number): Whisper {
     const key = serialize(readdressed(stanza, { to: '' }));
-    const known = this.#recent.get(key);
+    const known = this.recent.get(key);
     const whisper = known === undefined || known.resources.has(resource) || at - known.at > TIME ? { at, resources: new Set<string>() } : known;
     whisper.resources.add(detached(resource));
-    this.#recent.set(key, whisper);
+    this.recent.set(key, whisper);
     return whisper;
   }
 }

@@ -13,6 +13,8 @@ import { forgetNeighbour, outliveNeighbour, removeAccount } from '../sessions/re
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import { unpack } from '../xml/packed.ts';
+import { hurry, partWithClients, partWithPeers } from './leaving.ts';
+import { packLuggage } from './luggage.ts';
 import { admitNewcomer, evict } from './newcomers.ts';
 import { succeed } from './succession.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -99,6 +101,10 @@ export const errands: { readonly [K in Exclude<keyof Errands, Copying['type']>]:
   'motd.tell': (kernel) => motdOf(kernel).greetAll(kernel),
   'home.open': (kernel, _, home) => succeed(kernel, home),
   'home.close': (kernel, _, home) => noteReceived(kernel, home),
+  'home.part': (kernel, _, home) => partWithClients(kernel, home),
+  'home.settle': partWithPeers,
+  'home.hurry': hurry,
+  'home.pack': (kernel, _, home) => packLuggage(kernel, home),
   'stream.admit': (kernel, { stream, newcomer }) => admitNewcomer(kernel, stream, newcomer),
   'stream.evict': (kernel, { stream }) => evict(kernel, stream),
 };

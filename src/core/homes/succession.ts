@@ -1,5 +1,5 @@
-/** A new home settles what the former one has left in its notes, before it serves anybody: it stores the messages that may not have been received, and says goodbye
- *  for the sessions and rooms that are gone. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes (../home.ts). @module */
+/** A new home settles what the former one has left in its notes, before it serves anybody: it takes in the sessions and rooms that have moved. For those that are gone
+ *  it stores the messages that may not have been received, and says goodbye. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes (../home.ts). @module */
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
@@ -7,23 +7,51 @@ import { deliver } from '../destination.ts';
 import { askNode } from '../home.ts';
 import type { Home, Legacy } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
-import { storeUnreceived } from '../messages/unreceived.ts';
+import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
+import { roomsOf } from '../rooms/service.ts';
+import { LUGGAGE } from '../shards.ts';
 import type { Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
 import type { Task } from '../task.ts';
+import { unpackLuggage } from './luggage.ts';
 
 export function* succeed(kernel: Kernel, home: Home): Task {
   const byOwner = new Map<BareJid, Note[]>();
-  for (const note of yield* askNode({ op: 'note.list', shard: home.config.shard })) {
+  const all = yield* askNode({ op: 'note.list', shard: home.config.shard });
+  yield* unpackLuggage(kernel, home, all.filter(({ key }) => key === LUGGAGE));
+  for (const note of all) {
+    if (note.key === LUGGAGE || inherit(kernel, home, note)) continue;
     const notes = byOwner.get(note.owner) ?? [];
     byOwner.set(note.owner, notes);
     notes.push(note);
   }
   yield* kernel.all([...byOwner].map(([owner, notes]) => settle(kernel, home, owner, notes)));
+  // Before anything new comes for them, which would overtake what they leave.
+  for (const resource of [...kernel.detached]) if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+}
+
+/** @returns false when whoever has owed the note has not moved here */
+function inherit(kernel: Kernel, home: Home, note: Note): boolean {
+  const [debtor, name = ''] = debtorOf(kernel, home, note.owner, JSON.parse(note.text) as Legacy) ?? [];
+  if (debtor !== undefined) home.inherit(debtor, name, note);
+  return debtor !== undefined;
+}
+
+/** With the name under which it owes this. */
+function debtorOf(kernel: Kernel, home: Home, owner: BareJid, legacy: Legacy): readonly [object, string] | undefined {
+  const resources = kernel.accounts.get(owner)?.resources;
+  const resource = 'from' in legacy ? resources?.get(legacy.from.slice(owner.length + 1)) : undefined;
+  const room = roomsOf(kernel)?.atHand.get(owner);
+  switch (legacy.type) {
+    case 'shown': return resource?.isShown === true ? [resource, ''] : undefined;
+    case 'directed': return resource?.directed?.get(legacy.to)?.value === 'told' ? [resource, legacy.to] : undefined;
+    case 'occupant': return room?.sessions.get(legacy.to)?.nick === legacy.nick ? [room, `${legacy.to}\n${legacy.nick}`] : undefined;
+    case 'unreceived': return (resources?.size ?? 0) > 0 ? [watchOn(kernel, home, owner, legacy), ''] : undefined;
+  }
 }
 
 function* settle(kernel: Kernel, home: Home, owner: BareJid, notes: readonly Note[]): Task {

@@ -15,7 +15,7 @@ import { hasWords, isInvitation } from './content.ts';
 import { put } from './held.ts';
 
 /** Messages of which it is remembered that they were copied. */
-const MOST_COPIED = 400;
+export const MOST_COPIED = 400;
 
 /** Who speaks for an account of this server: one of its clients, or the program around it. */
 export interface Author {

@@ -50,5 +50,5 @@ function againOf(kernel: Kernel, resource: Resource, xml: string): readonly Held
   // Another client of the user has had it.
   if (reach.reach === 'eligible' && which(type, reach.routes).some((route) => route !== resource)) return [];
   const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to) };
-  return [{ senders: sendersOf(message), length: xml.length, decide: () => decideAgain(kernel, underWay) }];
+  return [{ senders: sendersOf(message), length: xml.length, to, written: () => xml, decide: () => decideAgain(kernel, underWay) }];
 }

@@ -17,7 +17,7 @@ import { behindOf, hold, inTurn, isAwaited, put, sendersOf } from './held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Fate } from '../observer.ts';
-import type { Receipt } from '../outbox.ts';
+import type { OwedMessage, Receipt } from '../outbox.ts';
 import { copyFor, flush, keep, noteCopied, stamp } from './offline.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
@@ -181,9 +181,9 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
     const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to) };
     const [only] = holders;
     if (only !== undefined && holders.length === 1 && copy === undefined) return put(kernel, only, xml, receiptOf(kernel, only, underWay)) as undefined;
-    const receipt = oneReceipt(holders, { received: (by) => received(kernel, by, underWay), noted: (by) => copy?.(by), lost: () => decideAgain(kernel, underWay) });
-    for (const route of routes) put(kernel, route, xml, (isReceived) => receipt(route, isReceived));
-    for (const each of copies) put(kernel, each.route, each.xml, (isReceived) => receipt(each.route, isReceived));
+    const receipt = sharedReceipts(kernel, holders, underWay, copy);
+    for (const route of routes) put(kernel, route, xml, receipt(route));
+    for (const each of copies) put(kernel, each.route, each.xml, receipt(each.route));
     return;
   }
   for (const route of routes) put(kernel, route, xml);
@@ -194,16 +194,28 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
 
 /** What is kept of a message until somebody has received it: there may be many, so no more than it takes to decide once more, and to tell
  *  what became of it. */
-export interface UnderWay {
+export interface UnderWay extends OwedMessage {
   readonly about: Omit<Fate, 'fate' | 'to'>;
-  readonly xml: string;
-  readonly to: Jid;
-  /** When it was accepted, in milliseconds since the epoch. */
-  readonly at: number;
 }
 
 function receiptOf(kernel: Kernel, route: Resource, message: UnderWay): Receipt {
-  return (isReceived) => (isReceived ? received(kernel, route, message) : decideAgain(kernel, message));
+  return labelled(kernel, message, (isReceived) => (isReceived ? received(kernel, route, message) : decideAgain(kernel, message)));
+}
+
+/** The receipt of each route that has a message, or a copy of it.
+ *  @param copy sets it aside */
+export function sharedReceipts(kernel: Kernel, routes: readonly Resource[], { xml, to, at, about }: UnderWay, copy: Outcome['noted'] | undefined): (route: Resource) => Receipt {
+  const message = { xml, to, at, about, isForAside: copy !== undefined, isReceived: false };
+  const receipt = oneReceipt(routes, { received: (by) => received(kernel, by, message), noted: (by) => copy?.(by), lost: () => decideAgain(kernel, message) });
+  return (route) => labelled(kernel, message, (isReceived) => {
+    message.isReceived ||= isReceived;
+    receipt(route, isReceived);
+  });
+}
+
+function labelled({ home }: Kernel, message: UnderWay, receipt: Receipt): Receipt {
+  if (home !== undefined) receipt.message = message;
+  return receipt;
 }
 
 const received = (kernel: Kernel, { jid }: Resource, { to, about }: UnderWay): void => kernel.onFate?.({ ...about, to: to.full ?? to.bare, fate: 'delivered', routes: [jid] });
@@ -251,7 +263,7 @@ export function decideAgain(kernel: Kernel, { xml, to, at }: UnderWay): void {
 export function wait(kernel: Kernel, account: Account, message: Element, to: Jid, behind?: number, complete = (held: Element): Element => held): undefined {
   const xml = detached(serialize(message));
   const copy = parse(xml);
-  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, decide: () => run(kernel, decide(kernel, complete(copy), to)) });
+  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, to, written: () => serialize(complete(copy)), decide: () => run(kernel, decide(kernel, complete(copy), to)) });
 }
 
 /** Carries out a delivery for which no stream waits. */

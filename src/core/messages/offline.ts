@@ -31,7 +31,7 @@ const COPYING_LENGTH = 4_194_304;
 const RETRY_AFTER = 10_000;
 
 /** Messages of which a resource remembers that they come to it by another way than the store. */
-const MOST_LATER = 100;
+export const MOST_LATER = 100;
 
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
@@ -227,6 +227,13 @@ function forget(kernel: Kernel, resource: Resource, upTo: number, all: number | 
   // A client that acknowledges has them when it says so; of others no more is known than that they were written.
   if (resource.outbox === undefined) remove(resource.stream.id);
   else whenReceived(resource, (isReceived) => (isReceived ? remove() : failed()));
+}
+
+/** A session has come from another home: the stored messages that it was sent there are forgotten once it has them, and the next page follows. */
+export function awaitStored(kernel: Kernel, resource: Resource): void {
+  const { account, seen, coming = Infinity } = resource;
+  if (seen === 0 || account.kept === account.forgotten) finish(kernel, resource);
+  else forget(kernel, resource, Math.min(seen, coming - 1), resource.flush === undefined ? 0 : undefined);
 }
 
 /** What was held back behind stored messages goes on; also when they can't be had, or their route closes. */

@@ -32,6 +32,15 @@ export function watchOver(kernel: Kernel, home: Home, { owner, at }: ArchiveEntr
   };
 }
 
+/** The sessions of an account have come from another home with all that they have not received: its note holds until they have.
+ *  @returns who owes the note */
+export function watchOn(kernel: Kernel, home: Home, owner: BareJid, noted: Unreceived['last']): Unreceived {
+  const watch = home.unreceived.get(owner) ?? { pending: 0, asked: 0, last: { ...noted }, received: noted, noted };
+  if (home.unreceived.size === 0) lookLater(kernel, home);
+  home.unreceived.set(owner, watch);
+  return watch;
+}
+
 const lookLater = (kernel: Kernel, home: Home): void => kernel.startTimer(TIMER, '', () => noteReceived(kernel, home), PAUSE);
 
 /** Brings the notes up to date. What was found the last time is written this time: by then it has left for a client that acknowledges nothing, too. */

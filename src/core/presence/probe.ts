@@ -23,6 +23,13 @@ import { serialize } from '../xml/writer.ts';
 /** How much of what may be held back for an account a probe takes, in characters. */
 const LENGTH = 256;
 
+/** Holds a probe back, among the messages for an account. */
+export function holdProbe(kernel: Kernel, account: Account, from: Jid, to: Jid, id: string | undefined): void {
+  const sender = from.full ?? from.bare;
+  const written = (): string => serialize(presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) }));
+  hold(kernel, account, { senders: [sender], length: LENGTH, to, written, decide: () => kernel.run(answerProbe(kernel, from, to, id)) });
+}
+
 /** Answers a probe; an entity that may not know is told no more than that it is not subscribed. */
 export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | undefined): Task {
   const account = yield* acquire(kernel, to.bare);
@@ -34,7 +41,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     if (seen.length === 0 && !isAllowed(kernel, account, 'other', from)) return; // XEP-0016 §2.14
     const mayKnow = isOwn || isSubscriber(roster, from.bare);
     // Who may not must not learn from the order of the answers that somebody is coming (THEOREMS T5).
-    if (mayKnow && isAnyComing(account)) return hold(kernel, account, { senders: [from.full ?? from.bare], length: LENGTH, decide: () => kernel.run(answerProbe(kernel, from, to, id)) });
+    if (mayKnow && isAnyComing(account)) return holdProbe(kernel, account, from, to, id);
     if (mayKnow) answerSubscriber(account, seen, from, to, id, reply, kernel.lastUnavailable.get(account.jid));
     // One who has just been approved is about to be shown what it asks for (RFC 6121 §3.1.5).
     else if (!isApproved(roster, from.bare)) {

@@ -1,12 +1,17 @@
 /** Who wants to hear of which nodes: clients of this server and contacts elsewhere, as far as their presence has come here. Spec: XEP-0163 §4.3. Not here: what they may hear
  *  (access.ts), how it is known what they want (caps/capabilities.ts). @module */
+import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { announcementIn, Capabilities } from '../caps/capabilities.ts';
 import type { Interests } from '../caps/capabilities.ts';
 import type { PassedPresence } from '../feature.ts';
 import type { Kernel } from '../kernel.ts';
+import { packJid, unpackJid } from '../moved.ts';
+import type { NoneUndecided } from '../moved.ts';
 import type { Resource } from '../resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { pack, unpack } from '../xml/packed.ts';
+import type { Packed } from '../xml/packed.ts';
 
 /** Entities of other servers that are remembered; the first to come gives way. */
 const MOST_ELSEWHERE = 50_000;
@@ -24,6 +29,28 @@ interface Wish extends Interested {
   interests: Interests;
   /** The accounts of this server that have told one of elsewhere what there is. */
   readonly told: Set<BareJid>;
+  /** Its presence, until it has said what it wants. */
+  asked?: Element | undefined;
+}
+
+/** On its way to the next home of a shard (homes/luggage.ts). */
+export interface MovedAudience {
+  /** Many clients have the same; a wish has the place of its own among them. */
+  readonly interests: readonly Interests[];
+  readonly wishes: readonly { readonly jid: string; readonly isHere: boolean; readonly key: string; readonly interests: number; readonly told: readonly BareJid[] }[];
+  /** The presence of those who have not answered yet: the next home asks them again. */
+  readonly asked: readonly { readonly jid: string; readonly stanza: Packed; readonly account: BareJid | undefined }[];
+}
+
+export type WishFields = NoneUndecided<Exclude<keyof Wish, keyof MovedAudience['wishes'][number] | 'asked'>>;
+
+const audiences = new WeakMap<Kernel, Audience>();
+
+/** A core has one. */
+export function audienceOf(kernel: Kernel): Audience {
+  const audience = audiences.get(kernel) ?? new Audience(kernel);
+  audiences.set(kernel, audience);
+  return audience;
 }
 
 export class Audience {
@@ -61,10 +88,11 @@ export class Audience {
     const before = this.#here.get(resource);
     // Nothing said is nothing changed (XEP-0115 §6.1).
     if (announced === undefined || announced.key === before?.key) return;
-    const wish: Wish = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() };
+    const wish: Wish = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set(), asked: stanza };
     this.#here.set(resource, wish);
     this.#capabilities.learn(announced, from, resource.account.jid, (interests) => {
       if (this.#here.get(resource) !== wish) return;
+      wish.asked = undefined;
       const known = wish.interests;
       // Who has not answered is asked again at its next presence.
       if (interests === undefined) wish.key = '';
@@ -84,12 +112,41 @@ export class Audience {
     if (announced === undefined || (announced.key === before?.key && before.told.has(account))) return;
     const wish = announced.key === before?.key ? before : this.#remember(from, { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() });
     wish.told.add(account);
+    wish.asked = stanza;
     this.#capabilities.learn(announced, from, account, (interests) => {
       if (this.#elsewhere.get(bare)?.get(resource) !== wish) return;
       if (interests === undefined) return this.#forget(bare, resource);
+      wish.asked = undefined;
       wish.interests = interests;
       if (interests.length > 0) wants(interests);
     });
+  }
+
+  pack(): MovedAudience {
+    const here = new Set([...this.#kernel.detached].flatMap((resource) => this.#here.get(resource) ?? []));
+    const all = [...here, ...[...this.#elsewhere.values()].flatMap((wishes) => [...wishes.values()])];
+    const places = new Map([...new Set(all.map(({ interests }) => interests))].map((interests, place) => [interests, place]));
+    return {
+      interests: [...places.keys()],
+      wishes: all.map((wish) => ({ jid: packJid(wish.jid), isHere: here.has(wish), key: wish.asked === undefined ? wish.key : '', interests: places.get(wish.interests) ?? 0, told: [...wish.told] })),
+      asked: all.flatMap(({ jid, asked, told }) => (asked === undefined ? [] : (told.size === 0 ? [undefined] : [...told]).map((account) => ({ jid: packJid(jid), stanza: pack(asked), account })))),
+    };
+  }
+
+  /** Behind the sessions. */
+  unpack({ interests, wishes, asked }: MovedAudience): void {
+    const resourceAt = ({ bare, resource = '' }: Jid): Resource | undefined => this.#kernel.accounts.get(bare)?.resources.get(resource);
+    for (const { jid, isHere, key, told, interests: place } of wishes) {
+      const wish = { jid: unpackJid(jid), key, interests: interests[place] ?? [], told: new Set(told) };
+      const resource = resourceAt(wish.jid);
+      if (!isHere) this.#remember(wish.jid, wish);
+      else if (resource !== undefined) this.#here.set(resource, wish);
+    }
+    for (const { jid, stanza, account } of asked) {
+      const from = unpackJid(jid);
+      const resource = resourceAt(from);
+      if (resource !== undefined || account !== undefined) this.#kernel.extensions.hasPassed({ stanza: unpack(stanza), from, resource, account });
+    }
   }
 
   #remember({ bare, resource = '' }: Jid, wish: Wish): Wish {

@@ -49,6 +49,12 @@ export function roomsService(kernel: Kernel, config: RoomsConfig): Service {
 
 const storedOf = ({ home }: Kernel, listings: readonly RoomListing[]): Map<BareJid, RoomListing> => new Map(listings.filter(({ room }) => home?.owns(room) !== false).map((listing) => [listing.room, listing]));
 
+/** The service of a core, if it has rooms. */
+export function roomsOf({ services, config }: Kernel): Rooms | undefined {
+  const service = services.get(config.rooms?.domain ?? '');
+  return service instanceof Rooms ? service : undefined;
+}
+
 class Rooms implements Service, RoomsAtHome {
   readonly domain: string;
   readonly name = serviceName;
@@ -96,7 +102,7 @@ class Rooms implements Service, RoomsAtHome {
   }
 
   *survey(creator: BareJid | undefined): Task<Survey> {
-    yield* this.#readList();
+    yield* this.readList();
     if (creator === undefined) return { ...noRooms, listings: this.#listings().filter(({ isPublic }) => isPublic) };
     const creators = [...this.#listings(true).map((listing) => listing.creator), ...this.#founders.values()];
     return { rooms: creators.length, created: creators.filter((each) => each === creator).length, listings: [] };
@@ -111,7 +117,7 @@ class Rooms implements Service, RoomsAtHome {
 
   /** The rooms that only the store has are looked at there; those that know the account are loaded. */
   *forget(account: BareJid): Task {
-    yield* this.#readList();
+    yield* this.readList();
     for (const { room: bare } of this.#listings(true)) {
       const kept = this.#rooms.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
       if (kept !== null && isKnownTo(kept, account)) yield* this.#restore(kept);
@@ -123,6 +129,15 @@ class Rooms implements Service, RoomsAtHome {
       this.#settle(room);
       this.#send(sent);
     }
+  }
+
+  get atHand(): ReadonlyMap<BareJid, Room> {
+    return this.#rooms;
+  }
+
+  /** Takes a room that comes from another home. */
+  admit(unpack: (surroundings: Surroundings) => Room): void {
+    this.#settle(unpack(this.#surroundings));
   }
 
   /** Everybody is told that the service stops (XEP-0045 §11.2). */
@@ -285,7 +300,7 @@ class Rooms implements Service, RoomsAtHome {
     return undefined;
   }
 
-  *#readList(): Task {
+  *readList(): Task {
     if (this.#stored !== undefined) return;
     const listings = yield* ask({ op: 'room.list', domain: this.domain });
     this.#stored ??= storedOf(this.#kernel, listings);

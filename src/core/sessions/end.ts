@@ -29,7 +29,7 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   for (const effect of effects) {
     switch (effect.type) {
       case 'startTimer':
-        kernel.startTimer(returnTimerOf(resource), effect.params.delay, () => advanceSession(kernel, resource, { type: 'session.abandoned', reason: 'resumptionTimeout' }), resource.outbox?.resumption?.time);
+        awaitReturn(kernel, resource, resource.outbox?.resumption?.time ?? kernel.config.delays.resumptionTimeout);
         continue;
       case 'cancelTimer':
         kernel.cancelTimer(returnTimerOf(resource));
@@ -49,6 +49,12 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
 /** Whether a client that acknowledges will not come back: what it has not received needs another fate before others are told. */
 const isWithoutReturn = ({ outbox, session }: Resource, { type }: SessionEvent): boolean =>
   outbox !== undefined && (type === 'resource.replaced' || (type === 'stream.lost' && session.value === 'connected'));
+
+/** A client that is away has so long to come back. */
+export function awaitReturn(kernel: Kernel, resource: Resource, timeMs: number): void {
+  if (resource.outbox !== undefined) resource.outbox.expiresAt = kernel.at + timeMs;
+  kernel.startTimer(returnTimerOf(resource), '', () => advanceSession(kernel, resource, { type: 'session.abandoned', reason: 'resumptionTimeout' }), timeMs);
+}
 
 const returnTimerOf = ({ generation }: Resource): string => `session ${generation}`;
 

@@ -102,8 +102,9 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
 }
 
 /** Of one account only so many clients can come back; the one that has been there for the longest time gives way. Who is about to have its session
- *  back is not away. */
+ *  back is not away, nor is who was sent away by a home that moves. */
 export function limitAway(kernel: Kernel, { resources }: Account): void {
+  if (kernel.home?.isMoving === true) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
   if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions) kernel.dismiss(away[0], { condition: 'resource-constraint', text: 'More clients of the account are away than may' });
 }

@@ -4,6 +4,7 @@
  *  fed redacted inputs orders effects that, redacted, are the recorded ones. Not here: the log, which
  *  has rules of its own (src/cli/log.ts). @module */
 import { Element, parse } from 'ltx';
+import { LUGGAGE } from '../shards.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -51,7 +52,7 @@ export function redacted(value: unknown, redaction: Redaction): unknown {
   if (value instanceof Element) return serialize(redactedElement(value, redaction));
   if (value instanceof Error) return `${value.name}: ${value.message}`;
   if (Array.isArray(value)) return value.map((item: unknown) => redacted(item, redaction));
-  const fields = Object.entries(value) as [string, unknown][];
+  const fields = Object.entries('key' in value && value.key === LUGGAGE && 'text' in value ? { ...value, text: REDACTED } : value) as [string, unknown][];
   return Object.fromEntries(fields.map(([name, field]) => [name, redactedField(name, field, redaction)]));
 }
 

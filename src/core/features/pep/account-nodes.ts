@@ -11,7 +11,8 @@ import type { PubsubLimits } from '../../config.ts';
 import type { Kernel } from '../../kernel.ts';
 import { isAllowed } from '../../privacy/filter.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
-import { Audience } from '../../pubsub/audience.ts';
+import { audienceOf } from '../../pubsub/audience.ts';
+import type { Audience } from '../../pubsub/audience.ts';
 import { eventMessage, lastItemXml, typeOfEvents } from '../../pubsub/events.ts';
 import { readNodes, restored } from '../../pubsub/nodes.ts';
 import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
@@ -55,7 +56,7 @@ export class AccountNodes {
   constructor(kernel: Kernel, limits: PubsubLimits) {
     this.#kernel = kernel;
     this.#limits = limits;
-    this.#audience = new Audience(kernel);
+    this.#audience = audienceOf(kernel);
   }
 
   /** Does something with the nodes of an account; with undefined where there is no such account. */

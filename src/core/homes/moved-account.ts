@@ -1,0 +1,86 @@
+/** The sessions of an account and what is held back for them, on their way to the next home of its shard. Spec: XEP-0198 §5, THEOREMS T4. Not here: one session
+ *  (moved-session.ts), how the format may change (luggage.ts). @module */
+import { parse } from 'ltx';
+import { Whispers } from '../archive/whispers.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { MOST_COPIED } from '../messages/carbons.ts';
+import { wait } from '../messages/deliver.ts';
+import { hold, resume } from '../messages/held.ts';
+import { awaitStored } from '../messages/offline.ts';
+import { mapEntries, packJid, refill, unpackJid } from '../moved.ts';
+import type { Entries, NoneUndecided } from '../moved.ts';
+import { holdProbe } from '../presence/probe.ts';
+import { Recent } from '../recent.ts';
+import type { Account, HeldMessage, HeldStanza, Resource } from '../resources.ts';
+import { packSession, unpackSession } from './moved-session.ts';
+import type { MovedSession } from './moved-session.ts';
+import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
+import type { MovedMessage, MovedStanza } from './moved-stanzas.ts';
+
+type MovedHeld = { readonly xml: string; readonly to: string } | (MovedStanza & { readonly resourcepart: string });
+
+export interface MovedAccount {
+  readonly resources: readonly MovedSession[];
+  readonly backlog: readonly MovedHeld[];
+  readonly messages: readonly MovedMessage[];
+  /** Absent where nobody has needed it. */
+  readonly roster: { readonly isBehind: boolean } | undefined;
+  readonly copied: Entries<true> | undefined;
+  readonly whispers: Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
+}
+
+type FromStore = 'exists' | 'kept' | 'forgotten' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
+type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
+type NothingAtRest = 'isLeaving' | 'copying' | 'accepted' | 'arrived' | 'arriving' | 'undecided' | 'users';
+export type AccountFields = NoneUndecided<Exclude<keyof Account, keyof MovedAccount | FromStore | WorkedOut | NothingAtRest>>;
+
+export function packAccount(kernel: Kernel, { resources, backlog, roster, copied, whispers }: Account): MovedAccount {
+  const stanzas = new StanzaPacker();
+  return {
+    resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
+    backlog: backlog?.entries.map((held) => packHeld(held, stanzas)) ?? [],
+    messages: stanzas.messages,
+    roster: roster && { isBehind: roster.isBehind },
+    copied: copied?.entries(),
+    whispers: whispers && mapEntries(whispers.recent.entries(), (whisper) => ({ ...whisper, resources: [...whisper.resources] })),
+  };
+}
+
+function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld {
+  if ('senders' in held) return { xml: held.written(), to: packJid(held.to) };
+  return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
+}
+
+/** All of the sessions are there afterwards; none, if it throws.
+ *  @param account at hand, with its roster if it had that
+ *  @returns lets what has waited go on, which may concern others that move */
+export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAccount, now: number): () => void {
+  const stanzas = new StanzaUnpacker(kernel, moved.messages);
+  const sessions = moved.resources.map((session) => unpackSession(kernel, account, session, { stanzas, now }));
+  const resources = sessions.map(({ resource }) => resource);
+  const backlog = moved.backlog.map((held) => unpackHeld(kernel, account, held, { resources, stanzas }));
+  stanzas.finish(account);
+  if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
+  account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
+  if (moved.whispers !== undefined) refill((account.whispers = new Whispers()).recent, mapEntries(moved.whispers, (whisper) => ({ ...whisper, resources: new Set(whisper.resources) })));
+  for (const { admit } of sessions) admit();
+  for (const holdAgain of backlog) holdAgain();
+  return () => {
+    for (const resource of account.resources.values()) awaitStored(kernel, resource);
+    resume(kernel, account);
+  };
+}
+
+function unpackHeld(kernel: Kernel, account: Account, held: MovedHeld, { resources, stanzas }: { readonly resources: readonly Resource[]; readonly stanzas: StanzaUnpacker }): () => void {
+  const { xml } = held;
+  if ('to' in held) {
+    const [stanza, to] = [parse(xml), unpackJid(held.to)];
+    const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
+    return () => (prober === undefined ? wait(kernel, account, stanza, to) : holdProbe(kernel, account, prober, to, stanza.attrs.id));
+  }
+  const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
+  invariant(resource !== undefined, 'nothing is held back for a session that has ended');
+  const parcel = stanzas.unpack(resource, held);
+  return () => hold(kernel, account, { resource, length: xml.length, xml, done: parcel.receipt });
+}

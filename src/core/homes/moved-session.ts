@@ -1,0 +1,153 @@
+/** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions of an account share (moved-account.ts),
+ *  how the format may change (luggage.ts). @module */
+import { stepAcknowledged } from '../../../machines/acknowledged.ts';
+import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
+import { stepFarewell } from '../../../machines/farewell.ts';
+import { stepIq } from '../../../machines/iq.ts';
+import { stepPresence } from '../../../machines/presence.ts';
+import { stepRoster } from '../../../machines/roster.ts';
+import { stepRoute } from '../../../machines/route.ts';
+import { stepSession } from '../../../machines/session.ts';
+import { stepStream } from '../../../machines/stream.ts';
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import { Fetched } from '../archive/fetched.ts';
+import { DeferredStanzas } from '../client-state.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { MOST_LATER } from '../messages/offline.ts';
+import { mapEntries, packState, refill, unpackState } from '../moved.ts';
+import type { Entries, MovedState, NoneUndecided } from '../moved.ts';
+import { Outbox } from '../outbox.ts';
+import { Recent } from '../recent.ts';
+import { Resource, Stream } from '../resources.ts';
+import type { Account, Farewell, Parting } from '../resources.ts';
+import { awaitReturn } from '../sessions/end.ts';
+import { MODULUS } from '../stanzas/acknowledgements.ts';
+import { countWaiting } from '../write.ts';
+import { pack, unpack } from '../xml/packed.ts';
+import type { Packed } from '../xml/packed.ts';
+import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
+
+/** Fields that are plain data already. */
+const plain = ['hasCarbons', 'activeList', 'knowsLists', 'knowsBlocked', 'lastRequest', 'flush', 'seen', 'coming'] as const;
+type Plain = Pick<Resource, (typeof plain)[number]>;
+const plainOf = (source: Plain): Plain => Object.fromEntries(plain.flatMap((name) => (source[name] === undefined ? [] : [[name, source[name]]]))) as Plain;
+
+interface MovedOutbox {
+  readonly state: MovedState;
+  readonly written: readonly MovedStanza[];
+  readonly waiting: readonly MovedStanza[];
+  readonly resumption: NonNullable<Outbox['resumption']>;
+  readonly expiresAt: number;
+}
+
+export interface MovedSession extends Plain {
+  readonly resourcepart: string;
+  readonly client: string | undefined;
+  readonly stream: Pick<Stream, 'origin' | 'lang' | 'repeatsUntil'>;
+  readonly session: MovedState;
+  readonly presence: MovedState;
+  readonly roster: MovedState;
+  readonly route: MovedState;
+  readonly outbox: MovedOutbox;
+  readonly deferred: readonly string[];
+  readonly requests: readonly string[];
+  readonly unanswered: readonly string[] | undefined;
+  readonly lastPresence: Packed | undefined;
+  readonly directed: Entries<MovedState> | undefined;
+  readonly parted: Entries<Parting> | undefined;
+  readonly neighbours: Entries<boolean> | undefined;
+  readonly farewells: Entries<Omit<Farewell, 'state'> & { readonly state: MovedState }, BareJid>;
+  readonly had: Entries<true> | undefined;
+  readonly copied: Entries<true> | undefined;
+  readonly fetched: Fetched['range'];
+}
+
+type WorkedOut = 'jid' | 'account' | 'generation' | 'nextRequestId' | 'priority' | 'hearsPresence' | 'hasOptedOut' | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
+type NothingWithoutStream = 'claim' | 'awaited' | 'page';
+/** Without them the store is asked once more. */
+type Savings = 'upTo' | 'retryAt';
+export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | Savings>>;
+type OfOneStream = 'asked' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
+export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
+
+/** The session is of no use here afterwards. */
+export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaPacker): MovedSession {
+  const { resourcepart, client, outbox, unanswered, lastPresence, directed, parted, neighbours, stream: { origin, lang, repeatsUntil, tasks } } = resource;
+  invariant(outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0, 'a session moves when nothing of its stream is left');
+  const { state, written, waiting, resumption, expiresAt } = outbox;
+  return {
+    ...plainOf(resource), resourcepart, client, stream: { origin, lang, repeatsUntil },
+    session: packState(resource.session), presence: packState(resource.presence), roster: packState(resource.roster), route: packState(resource.route),
+    outbox: { state: packState(state), written: written.map((each) => stanzas.pack(each)), waiting: waiting.map((each) => stanzas.pack(each)), resumption, expiresAt },
+    deferred: resource.deferred?.take().map(({ xml }) => xml) ?? [],
+    requests: [...resource.requests.keys()],
+    unanswered: unanswered && [...unanswered],
+    lastPresence: lastPresence && pack(lastPresence),
+    directed: directed && mapEntries(directed, packState),
+    parted: parted && [...parted],
+    neighbours: neighbours && [...neighbours],
+    farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({ ...farewell, state: packState(farewell.state) })),
+    had: resource.had?.entries(), copied: resource.copied?.entries(), fetched: resource.fetched?.range,
+  };
+}
+
+/** Nobody finds the session before `admit` is called.
+ *  @param now the time, and no earlier than when it was packed */
+export function unpackSession(kernel: Kernel, account: Account, moved: MovedSession, { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number }): { readonly resource: Resource; readonly admit: () => void } {
+  const resource = resourceOf(kernel, account, moved);
+  const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
+  const farewells = new Map(mapEntries(moved.farewells, (farewell) => ({ ...farewell, state: unpackState(stepFarewell, farewell.state) })));
+  const { expiresAt, resumption: { id } } = moved.outbox;
+  const admit = (): void => {
+    account.resources.set(resource.resourcepart, resource);
+    kernel.resumable.set(id, resource);
+    kernel.detached.add(resource);
+    if (farewells.size > 0) kernel.farewells.set(resource.jid, farewells);
+    outbox.movedAt = kernel.at;
+    countWaiting(kernel, outbox, outbox.length);
+    awaitReturn(kernel, resource, Math.max(0, expiresAt - now));
+  };
+  return { resource, admit };
+}
+
+function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Resource {
+  const { unanswered, lastPresence, directed, parted, neighbours, had, copied, fetched } = moved;
+  const generation = kernel.nextGeneration();
+  const resource = new Resource(`${account.jid}/${moved.resourcepart}` as FullJid, account, lostStream(`moved-${kernel.config.home?.shard}-${generation}`, account, moved), generation);
+  resource.stream.resource = resource;
+  Object.assign(resource, {
+    ...plainOf(moved),
+    session: unpackState(stepSession, moved.session), presence: unpackState(stepPresence, moved.presence), roster: unpackState(stepRoster, moved.roster), route: unpackState(stepRoute, moved.route),
+    unanswered: unanswered && new Set(unanswered),
+    lastPresence: lastPresence && unpack(lastPresence),
+    directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
+    parted: parted && new Map(parted),
+    neighbours: neighbours && new Map(neighbours),
+    had: had && refill(new Recent(MOST_LATER), had),
+    copied: copied && refill(new Recent(kernel.config.offlineLimit), copied),
+  } satisfies Partial<Resource>);
+  resource.deferred = new DeferredStanzas();
+  for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid);
+  for (const id of moved.requests) resource.requests.set(id, stepIq.initial);
+  if (fetched !== undefined) (resource.fetched = new Fetched()).add(...fetched);
+  return resource;
+}
+
+/** Stands for the one that the session had at its former home. */
+function lostStream(id: string, { jid }: Account, { client, stream: { origin, lang, repeatsUntil } }: MovedSession): Stream {
+  const stream = new Stream(id, { secure: false, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [] }, { origin });
+  return Object.assign(stream, { state: stepStream(stream.state, { type: 'stream.lost' }).state, isEnded: true, account: jid, client, lang, repeatsUntil } satisfies Partial<Stream>);
+}
+
+function outboxOf(resource: Resource, { state, written, waiting, resumption, expiresAt }: MovedOutbox, stanzas: StanzaUnpacker): Outbox {
+  const outbox = new Outbox();
+  outbox.state = unpackState(stepAcknowledged, state);
+  outbox.resumption = resumption;
+  outbox.written = written.map((each) => stanzas.unpack(resource, each));
+  outbox.waiting = waiting.map((each) => stanzas.unpack(resource, each));
+  outbox.length = [...written, ...waiting].reduce((sum, { xml }) => sum + xml.length, 0);
+  const { sent, acked } = outbox.state.context;
+  invariant(outbox.isDetached && Number.isFinite(expiresAt) && (acked + written.length) % MODULUS === sent, 'a session moves with its time, and all that it has not acknowledged');
+  return outbox;
+}

@@ -1,0 +1,26 @@
+/** What a home remembers beside its sessions and rooms, on its way to the next one. Not here: how the format may change (luggage.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Kernel } from '../kernel.ts';
+import { refill } from '../moved.ts';
+import type { Entries } from '../moved.ts';
+import { audienceOf } from '../pubsub/audience.ts';
+import type { MovedAudience } from '../pubsub/audience.ts';
+
+export interface MovedShard {
+  readonly lastUnavailable: Entries<number>;
+  readonly lastLogin: Entries<number>;
+  readonly departures: readonly BareJid[];
+  readonly audience: MovedAudience;
+}
+
+export const packShard = (kernel: Kernel): MovedShard =>
+  ({ lastUnavailable: kernel.lastUnavailable.entries(), lastLogin: kernel.lastLogin.entries(), departures: kernel.departures.accounts, audience: audienceOf(kernel).pack() });
+
+/** Behind the sessions.
+ *  @param isFresh little can have happened since it was packed */
+export function unpackShard(kernel: Kernel, { lastUnavailable, lastLogin, departures, audience }: MovedShard, isFresh: boolean): void {
+  refill(kernel.lastUnavailable, lastUnavailable);
+  refill(kernel.lastLogin, lastLogin);
+  if (isFresh) for (const account of departures) kernel.noteDeparture(account);
+  audienceOf(kernel).unpack(audience);
+}

@@ -1,0 +1,84 @@
+/** Stanzas that no client has acknowledged, on their way to the next home, with what is to happen if none ever does: a message is decided about once more, and
+ *  once for all clients that were to have it; a request is refused. Spec: XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
+import { parse } from 'ltx';
+import { returnError } from '../destination.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { aboutOf, sharedReceipts } from '../messages/deliver.ts';
+import { copyFor } from '../messages/offline.ts';
+import { packJid, unpackJid } from '../moved.ts';
+import type { OwedMessage, Parcel, Receipt } from '../outbox.ts';
+import type { Account, Resource } from '../resources.ts';
+
+export interface MovedStanza {
+  readonly xml: string;
+  readonly isRead?: true;
+  /** The place among the account's messages of the one that this is, or is a copy of. */
+  readonly message?: number;
+}
+
+export interface MovedMessage {
+  readonly xml: string;
+  readonly to: string;
+  readonly at: number;
+  readonly isForAside: boolean;
+}
+
+/** For one account. */
+export class StanzaPacker {
+  readonly messages: MovedMessage[] = [];
+  readonly #places = new Map<OwedMessage, number>();
+
+  pack({ xml, receipt, isRead }: Parcel): MovedStanza {
+    const owed = receipt?.message;
+    return { xml, ...(isRead && { isRead }), ...(owed !== undefined && owed.isReceived !== true && { message: this.#placeOf(owed) }) };
+  }
+
+  #placeOf(owed: OwedMessage): number {
+    const { xml, to, at, isForAside = false } = owed;
+    const place = this.#places.get(owed) ?? this.messages.push({ xml, to: packJid(to), at, isForAside }) - 1;
+    this.#places.set(owed, place);
+    return place;
+  }
+}
+
+/** For one account. */
+export class StanzaUnpacker {
+  readonly #kernel: Kernel;
+  readonly #messages: readonly { readonly message: MovedMessage; readonly parcels: Map<Resource, Parcel> }[];
+
+  constructor(kernel: Kernel, messages: readonly MovedMessage[]) {
+    this.#kernel = kernel;
+    this.#messages = messages.map((message) => ({ message, parcels: new Map() }));
+  }
+
+  /** One of a message has no receipt before {@link finish}. */
+  unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
+    const parcel = { xml, receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined, ...(isRead && { isRead }) };
+    if (message === undefined) return parcel;
+    const known = this.#messages[message];
+    invariant(known !== undefined, 'a message moves with its copies');
+    known.parcels.set(resource, parcel);
+    return parcel;
+  }
+
+  finish(account: Account): void {
+    const kernel = this.#kernel;
+    for (const { message: { xml, to: address, at, isForAside }, parcels } of this.#messages) {
+      const [element, to, holders] = [parse(xml), unpackJid(address), [...parcels.keys()]];
+      const receiptOf = sharedReceipts(kernel, holders, { xml, to, at, about: aboutOf(kernel, element, to) }, isForAside ? copyFor(kernel, account, element, holders) : undefined);
+      for (const [resource, parcel] of parcels) parcel.receipt = receiptOf(resource);
+    }
+  }
+
+  #refusalOf({ unanswered }: Resource, xml: string): Receipt | undefined {
+    if (unanswered === undefined || unanswered.size === 0) return undefined;
+    const iq = parse(xml);
+    const { type, from, id } = iq.attrs;
+    if (from === undefined || (type !== 'get' && type !== 'set')) return undefined;
+    const key = `${packJid(unpackJid(from))} ${id}`;
+    return (isReceived) => {
+      if (unanswered.delete(key) && !isReceived) returnError(this.#kernel, iq, 'service-unavailable');
+    };
+  }
+}

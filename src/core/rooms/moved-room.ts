@@ -1,0 +1,85 @@
+/** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format may change (homes/luggage.ts). @module */
+import { stepOccupant } from '../../../machines/occupant.ts';
+import { stepRoom } from '../../../machines/room.ts';
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import { invariant } from '../invariant.ts';
+import { mapEntries, packJid, packState, refill, unpackJid, unpackState } from '../moved.ts';
+import type { Entries, MovedState, NoneUndecided } from '../moved.ts';
+import type { RoomRecord } from '../store.ts';
+import { pack, unpack } from '../xml/packed.ts';
+import type { Packed } from '../xml/packed.ts';
+import { historyLimitsOf } from './history.ts';
+import type { Said } from './history.ts';
+import { show, strangerOf } from './occupants.ts';
+import { recordOf, restoreRoom } from './record.ts';
+import type { Occupant, Room, Surroundings } from './room.ts';
+
+interface MovedOccupant {
+  readonly nick: string;
+  readonly user: BareJid;
+  readonly state: MovedState;
+  readonly sessions: Entries<readonly Packed[]>;
+  readonly isShown: boolean;
+  readonly requests: Entries<{ readonly asker: string; readonly asked: FullJid }>;
+}
+
+export interface MovedRoom {
+  readonly record: RoomRecord;
+  readonly state: MovedState;
+  readonly occupants: Entries<MovedOccupant>;
+  readonly history: readonly Said[];
+  readonly privates: Entries<true>;
+  readonly invitations: Entries<string>;
+  readonly underWay: Entries<string>;
+  readonly waiting: Room['waiting'];
+  readonly identified: number;
+}
+
+type InRecord = 'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subject' | 'card';
+type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
+type NothingAtRest = 'unkept';
+export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;
+export type OccupantFields = NoneUndecided<Exclude<keyof Occupant, keyof MovedOccupant | 'id'>>;
+
+export function packRoom(room: Room): MovedRoom {
+  const { state, occupants, history, privates, invitations, underWay, waiting, identified } = room;
+  return {
+    record: recordOf(room), state: packState(state), waiting, identified,
+    occupants: mapEntries(occupants, packOccupant),
+    history: history.select(historyLimitsOf(undefined, 0), Infinity),
+    privates: privates.entries(),
+    invitations: mapEntries(invitations.entries(), packJid),
+    underWay: mapEntries(underWay.entries(), packJid),
+  };
+}
+
+const packOccupant = ({ nick, user, state, sessions, isShown, requests }: Occupant): MovedOccupant => ({
+  nick, user, isShown, state: packState(state),
+  sessions: mapEntries(sessions, ({ content }) => content.map(pack)),
+  requests: mapEntries(requests.entries(), ({ asker, asked }) => ({ asker: packJid(asker), asked })),
+});
+
+/** A room that no service has yet. */
+export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
+  const room = restoreRoom(moved.record, surroundings);
+  invariant(room !== undefined, 'a room that has moved has an address');
+  room.state = unpackState(stepRoom, moved.state);
+  room.waiting = moved.waiting;
+  room.identified = moved.identified;
+  for (const [key, occupant] of moved.occupants) room.occupants.set(key, unpackOccupant(room, occupant));
+  for (const said of moved.history) room.history.add(said);
+  refill(room.privates, moved.privates);
+  refill(room.invitations, mapEntries(moved.invitations, unpackJid));
+  refill(room.underWay, mapEntries(moved.underWay, unpackJid));
+  return room;
+}
+
+function unpackOccupant(room: Room, { nick, user, state, sessions, isShown, requests }: MovedOccupant): Occupant {
+  const occupant = { ...strangerOf(room, nick, user), state: unpackState(stepOccupant, state), isShown };
+  for (const [address, content] of sessions) {
+    show(occupant, { jid: unpackJid(address), content: content.map((each) => unpack(each)) });
+    room.sessions.set(address, occupant);
+  }
+  refill(occupant.requests, mapEntries(requests, ({ asker, asked }) => ({ asker: unpackJid(asker), asked })));
+  return occupant;
+}
