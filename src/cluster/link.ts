@@ -16,6 +16,8 @@ export class Link {
   /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under way. */
   readonly #texts: string[] = [];
   #acknowledged = 0;
+  /** The first text goes on from one that is acknowledged. */
+  #beginsAmid = false;
   #sent = 0;
   #length = 0;
   #sentLength = 0;
@@ -35,6 +37,12 @@ export class Link {
     this.#cut();
     const last = this.#acknowledged + this.#texts.length;
     return () => this.#acknowledged >= last;
+  }
+
+  /** The parcels that the other node is not known to have, nor a part of. */
+  unacknowledged(): readonly Parcel[] {
+    const wholes = this.#texts.map((text) => text.slice(1) + (text.startsWith('.') ? '\n' : '')).join('').split('\n');
+    return [...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Parcel[]), ...this.#parcels];
   }
 
   /** Whether it needs no ticks. */
@@ -101,6 +109,7 @@ export class Link {
 
   #forget(count: number): void {
     if (count <= 0 || count > this.#texts.length) return;
+    this.#beginsAmid = this.#texts[count - 1]?.startsWith('+') === true;
     const length = this.#texts.splice(0, count).reduce((sum, text) => sum + text.length, 0);
     this.#acknowledged += count;
     this.#length -= length;

@@ -231,9 +231,10 @@ export class Node implements Core {
       for (const { address: { shard, epoch } } of this.#tenants.values()) if (shard !== DOOR) this.#board.send(name, ['taken', shard, epoch]);
     }
     for (const name of [...links.keys()].filter((each) => !names.includes(each))) {
+      const unsent = links.get(name)?.unacknowledged() ?? [];
       links.delete(name);
       this.#edge.abandon(({ node }) => node === name);
-      for (const tenant of this.#tenants.values()) tenant.mourn(name);
+      for (const tenant of this.#tenants.values()) tenant.mourn(name, unsent);
     }
     this.#edge.relieve();
   }

@@ -13,7 +13,7 @@ import { Doorstep } from './doorstep.ts';
 import type { Edge } from './edge.ts';
 import { stepHome } from './lifecycle.ts';
 import type { HomeEvent, HomeState } from './lifecycle.ts';
-import type { Address, FromEdge, FromHome, Post, StreamEffect, ToEdge } from './parcel.ts';
+import type { Address, FromEdge, FromHome, Parcel, Post, StreamEffect, ToEdge } from './parcel.ts';
 
 type Asking = Extract<Effect, { type: 'store' }>;
 
@@ -103,8 +103,13 @@ export class Tenant {
     for (const timer of this.#timers) this.#post.cancelTimer(timer);
   }
 
-  /** A node is dead, and so are its sockets. */
-  mourn(node: string): void {
+  /** A node is dead, and so are its sockets. It may have been so for as long as a lease, and a client that acknowledges nothing is not to lose what came meanwhile.
+   *  @param unsent what the node has not acknowledged */
+  mourn(node: string, unsent: readonly Parcel[]): void {
+    const written = unsent.flatMap((parcel) => (parcel[0] === 'edge' && parcel[1] === this.address.shard && parcel[3].type === 'send' ? parcel[3] : []));
+    for (const [stream, all] of Map.groupBy(written, (effect) => effect.stream)) {
+      this.hear(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas: all.map(({ xml }) => xml) } });
+    }
     const early = this.#early.flatMap(([from, said]) => (from === node && 'stream' in said ? said.stream : []));
     const streams = [...this.#guests.values()].flatMap((guest) => (guest.node === node ? guest.stream : []));
     for (const stream of new Set([...early, ...streams])) this.hear(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });

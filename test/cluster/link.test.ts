@@ -65,3 +65,14 @@ test.each(['', 'hello', '0 1 0 .[]'])('%j is refused in a sentence, and the line
   expect(() => link.receive(frame)).toThrow('a node has sent a frame that this release can\'t read');
   expect(link.receive('1 1 0 .[["taken",0,1]]')).toEqual([['taken', 0, 1]]);
 });
+
+test('what is unacknowledged is told in whole parcels', () => {
+  const [a, b] = [new Link(), new Link()];
+  a.send(parcelOf('x'.repeat(100_000)));
+  b.receive(a.flush()[0] ?? '');
+  for (const frame of b.flush()) a.receive(frame);
+  a.send(parcelOf('under way'));
+  a.flush();
+  a.send(parcelOf('waiting'));
+  expect(a.unacknowledged()).toEqual([parcelOf('under way'), parcelOf('waiting')]);
+});

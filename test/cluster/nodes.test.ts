@@ -47,6 +47,20 @@ const archived = async ({ store }: Clustered, name: string): Promise<number> =>
   ((await store.perform({ op: 'archive.read', owner: `${name}@localhost`, isLast: false, limit: 100, maxLength: 1e6 } as never)) as { messages: readonly unknown[] }).messages.length;
 
 describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
+  test('what was written to a dead node is kept for a client that acknowledges nothing', async () => {
+    const { world, a, b } = await twoPeople();
+    b.close();
+    world.edge = 'n2';
+    (await world.connect(recipient, 'plain')).send('<presence/>');
+    await world.settle();
+    world.isLost = (_, to) => to === 'n2';
+    a.send(chat('short') + chat('long', 'x'.repeat(100_000)));
+    await world.settle();
+    await world.kill('n2');
+    world.edge = 'n3';
+    expect((await all(await comeBack(world, recipient))).filter(({ name }) => name === 'message').map(({ attrs }) => attrs.id)).toEqual(['short', 'long']);
+  });
+
   test('none is acknowledged before the home of its recipient has it', async () => {
     const { world, a, b } = await twoPeople();
     world.isLost = (_, to) => to === 'n1';
