@@ -30,6 +30,8 @@ export interface Cluster {
   readonly secret: string;
   /** Whether the lease holds at this moment, by a monotonic clock. Asked before every step: a member that finds it over deposes itself, and waits for `join`. */
   hasLease(): boolean;
+  /** By how many milliseconds the clock of this process is ahead of the time that the store gives to messages; 0 unless given. */
+  readonly aheadMs?: number;
   /** Carries a frame to another member, at most once. It has at most 100,000 UTF-16 code units, and no half of a surrogate pair or line feed. */
   send(to: string, frame: string): void;
   /** The ports are open. Settles once the member has joined. */

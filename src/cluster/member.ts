@@ -30,7 +30,9 @@ export class RunningMember implements Member {
     this.node = new Node({ shards: cluster.shards, coreOf });
   }
 
-  step(input: Input | Order, at: number): readonly Effect[] {
+  step(input: Input | Order, now: number): readonly Effect[] {
+    // Notes and errands name times in the archive.
+    const at = now - (this.#cluster.aheadMs ?? 0);
     if (!this.#isFlushDue) setImmediate(() => this.#flush());
     this.#isFlushDue = true;
     const told = input === wake ? this.#told.shift() ?? input : input;

@@ -51,6 +51,10 @@ export class Membership implements Cluster {
     }
   }
 
+  get aheadMs(): number {
+    return Math.max(0, this.#lasting.clock.aheadMs);
+  }
+
   hasLease(): boolean {
     return this.#life.hasLease();
   }
