@@ -185,7 +185,7 @@ export class Node implements Core {
         case 'taken': return this.#learn({ node: from, shard: parcel[1], epoch: parcel[2] });
         case 'barred':
           this.#edge.bar(parcel[1]);
-          return this.#tenants.get(DOOR)?.run({ type: 'account.bar', account: parcel[1], isRemoved: parcel[2] === true });
+          return this.#tenants.get(DOOR)?.run({ type: 'account.bar', account: parcel[1], outcome: parcel[2] ?? undefined });
       }
     } catch (error) {
       this.#board.perform({ type: 'report', stream: undefined, error });

@@ -5,6 +5,7 @@ import type { Effect } from '../core/effect.ts';
 import type { Errand, Newcomer } from '../core/errand.ts';
 import type { Input, Order, StreamId } from '../core/input.ts';
 import type { Packed } from '../core/xml/packed.ts';
+import type { Removal } from '../core/observer.ts';
 
 /** One home: no other has had this shard in this epoch. */
 export interface Address {
@@ -49,7 +50,7 @@ export type Parcel =
   | readonly ['edge', shard: number, epoch: number, ToEdge]
   /** The sender has this home from now on. */
   | readonly ['taken', shard: number, epoch: number]
-  | readonly ['barred', account: BareJid, isRemoved?: boolean];
+  | readonly ['barred', account: BareJid, outcome?: Removal['outcome'] | null];
 
 /** A node as its parts see it. */
 export interface Post {

@@ -266,7 +266,7 @@ export class Tenant {
     const fail = (): void => this.#reply(request, undefined);
     switch (operation.op) {
       case 'home.ask': return this.courier.ask(request, operation.shard, operation.errand) ? undefined : fail;
-      case 'home.bar': return this.#post.sendToAll(['barred', operation.account, operation.isRemoved === true]);
+      case 'home.bar': return this.#post.sendToAll(['barred', operation.account, operation.outcome ?? null]);
       case 'home.pass':
         this.#guests.delete(operation.stream);
         return this.#edge.pass(operation);

@@ -6,6 +6,7 @@ import type { Channel, Input, StreamId } from './input.ts';
 import type { NoteOperations } from './shards.ts';
 import type { Packed } from './xml/packed.ts';
 import type { Credentials, RoomListing } from './store.ts';
+import type { Removal } from './observer.ts';
 
 /** A stream at the moment when SASL has found out whose it is. */
 export interface Newcomer {
@@ -127,8 +128,8 @@ export interface Errands extends AccountErrands, FeatureErrands {
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };
   /** Ends the sessions of an account that has another password; at a door, the log-ins that may have seen the old one.
-   *  `isRemoved`: the door tells whoever watches its node that the account is no more. */
-  'account.bar': { request: { readonly account: BareJid; readonly isRemoved?: boolean }; reply: null };
+   *  `outcome`: of its removal, for whoever watches the door's node. */
+  'account.bar': { request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined }; reply: null };
   /** From its node, before all else: settles what the former home has left. */
   'home.open': { request: object; reply: null };
   /** From its node, after all else. */
@@ -153,7 +154,7 @@ export type Word =
   /** A door has let go of a stream. `queue`: what the client has sent meanwhile. */
   | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: Newcomer; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
   /** Every door is to get `account.bar`. */
-  | { readonly op: 'home.bar'; readonly account: BareJid; readonly isRemoved?: boolean };
+  | { readonly op: 'home.bar'; readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
 
 /** What a home asks and waits for, beside what every core does. */
 export interface HomeOperations extends NoteOperations {

@@ -71,8 +71,8 @@ export class Desk {
     } else if (told.type === 'account.removing') {
       const { account } = told;
       const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
-      // Of a removal every door hears, whoever has asked for it.
-      kernel.run(removal, (isRemoved) => void (isRemoved || kernel.onRemoval?.({ account, outcome: 'unknown' })), () => kernel.onRemoval?.({ account, outcome: 'failed' }));
+      // The home tells every door what has come of it, unless the errand can't be sent.
+      kernel.run(removal, () => {}, () => kernel.onRemoval?.({ account, outcome: 'failed' }));
     } else if (told.type === 'password.changed') kernel.run(home.ask(shardOf(told.account, shards), { type: 'account.bar', account: told.account }));
     else if (told.type === 'groups.changed' && told.groups === undefined) regroupAll(kernel);
     else if (told.type === 'stanza.submitted') {

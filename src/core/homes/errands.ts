@@ -67,14 +67,16 @@ export const errands: { readonly [K in Exclude<keyof Errands, Copying['type']>]:
   'presence.gone': (kernel, { addresses }) => addresses.filter((address) => hasGone(kernel, address)),
   'rooms.survey': (_, { creator }, { rooms }) => rooms?.survey(creator) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
-  *'account.remove'(kernel, { account }) {
-    const isRemoved = yield* removeAccount(kernel, account);
+  *'account.remove'(kernel, { account, doubtedSince }) {
+    // The former home may have died between the store's removal and its word to the others.
+    const isDone = doubtedSince !== undefined && !(yield* ask({ op: 'account.read', account })).exists;
+    const isRemoved = isDone || (yield* removeAccount(kernel, account));
     if (isRemoved) kernel.expel(account);
     return isRemoved;
   },
-  'account.bar'(kernel, { account, isRemoved }) {
+  'account.bar'(kernel, { account, outcome }) {
     endSessions(kernel, account, outdated);
-    if (isRemoved === true) kernel.onRemoval?.({ account, outcome: 'removed' });
+    if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
   'contact.leave': (kernel, { from, to, kind: type }) => receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
   'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),

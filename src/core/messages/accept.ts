@@ -8,7 +8,7 @@ import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../archive/operations.ts';
 import { Whispers } from '../archive/whispers.ts';
 import type { Whisper } from '../archive/whispers.ts';
-import { isLocal } from '../destination.ts';
+import { isLocal, isOfDomain } from '../destination.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Account } from '../resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -28,7 +28,7 @@ import { watchOver } from './unreceived.ts';
  *  @param author where an account of this server has sent it */
 export function accept(kernel: Kernel, message: Element, to: Jid, author?: Author): Task | undefined {
   const isHere = isLocal(kernel, to);
-  if (isHere) dropClaims(message, to.bare);
+  if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));

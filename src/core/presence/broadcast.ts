@@ -19,14 +19,16 @@ import { advanceAllDirected } from './directed.ts';
 import { countSeers, isSharedWith, noteSeen, probe, show } from './subscribers.ts';
 import { isWithdrawn, noteShown } from './told.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { probeHomes, shareWithHomes } from './neighbours.ts';
+import { forgetNeighbours, probeHomes, shareWithHomes } from './neighbours.ts';
 
 /** Advances a resource's presence by one event and carries out what follows.
  *  @param stanza the presence that the client has sent, `from` stamped, without `to` */
 export function advancePresence(kernel: Kernel, resource: Resource, event: PresenceEvent, stanza?: Element): void {
   const wasShown = resource.isShown;
   const { state, effects } = kernel.transit('presence', resource.jid, stepPresence, resource.presence, event);
+  const hadHeard = resource.hearsPresence;
   resource.presence = state;
+  if (hadHeard && !resource.hearsPresence) forgetNeighbours(resource);
   const said = stanza ?? unavailableFrom(resource);
   for (const effect of effects) {
     switch (effect.type) {

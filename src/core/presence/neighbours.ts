@@ -13,6 +13,10 @@ import type { Packed } from '../xml/packed.ts';
 import { deliverPresence, writerOf } from './deliver.ts';
 import { isShownTo } from './subscribers.ts';
 import { isTold } from './told.ts';
+import { isLocal } from '../destination.ts';
+import { outdate } from '../messages/coming.ts';
+import { put } from '../messages/held.ts';
+import { admits } from '../privacy/filter.ts';
 
 const resourceAt = (kernel: Kernel, jid: Jid | undefined): Resource | undefined => (jid?.resource === undefined ? undefined : kernel.accounts.get(jid.bare)?.resources.get(jid.resource));
 
@@ -25,10 +29,30 @@ export function shareWithHomes(home: Home, broadcast: Element, subscribers: read
 /** @returns delivers presence that another home has sent */
 export function presenceCopier(kernel: Kernel, { stanza: packed, manner }: Errand<'presence.copy'>): (recipients: readonly Jid[]) => undefined {
   const stanza = unpack(packed);
+  const { from = '', type } = stanza.attrs;
   const write = writerOf(stanza);
   return (recipients) => {
-    for (const to of recipients) if (manner !== 'parting' || mayBelieve(kernel, to, stanza.attrs.from ?? '')) deliverPresence(kernel, to, stanza, write, manner !== 'shared');
+    for (const to of recipients) {
+      if (manner === 'shared' && type === 'unavailable' && to.full === undefined && isLocal(kernel, to)) deliverGoodbye(kernel, to, stanza, write(to.bare));
+      else if (manner !== 'parting' || mayBelieve(kernel, to, from)) deliverPresence(kernel, to, stanza, write, manner !== 'shared');
+    }
   };
+}
+
+/** A goodbye may cross a probe: a resource that has not been shown its sender hears none. */
+function deliverGoodbye(kernel: Kernel, { bare }: Jid, stanza: Element, xml: string): void {
+  const { from = '' } = stanza.attrs;
+  for (const resource of kernel.accounts.get(bare)?.resources.values() ?? []) {
+    const { hearsPresence, neighbours } = resource;
+    const hasBelieved = (hearsPresence || neighbours?.get(from) === false) && neighbours?.delete(from) === true;
+    if (!hearsPresence) outdate(resource, from);
+    else if (hasBelieved && admits(kernel, resource, stanza)) put(kernel, resource, xml);
+  }
+}
+
+/** A resource that hears no broadcasts any more believes only in those who have named it. */
+export function forgetNeighbours({ neighbours }: Resource): void {
+  for (const [address, isNamed] of neighbours ?? []) if (!isNamed) neighbours?.delete(address);
 }
 
 /** False for a resource that hears broadcasts, and has heard last that the other is unavailable. */
@@ -38,7 +62,9 @@ export function mayBelieve(kernel: Kernel, jid: Jid | undefined, other: string):
 }
 
 /** Asks for the presence of accounts or resources of other homes, for one resource. */
-export function probeHomes(home: Home, { jid: from }: Resource, neighbours: readonly Jid[]): void {
+export function probeHomes(home: Home, { jid: from, neighbours: known }: Resource, neighbours: readonly Jid[]): void {
+  // It believes in them again when the answer has come.
+  for (const { full = '' } of neighbours) if (known?.get(full) === false) known.delete(full);
   for (const [shard, contacts] of home.byShard(neighbours)) home.send(shard, { type: 'presence.probe', from, contacts });
 }
 

@@ -6,6 +6,7 @@ import { endDirected } from '../presence/directed.ts';
 import type { Stream } from '../resources.ts';
 import { DOOR } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import type { Removal } from '../observer.ts';
 
 /** What is said to the sessions of an account that is no more. */
 export const removed: StreamErrorContent = { condition: 'not-authorized', text: 'The account is no more.' };
@@ -46,10 +47,14 @@ export function expel(kernel: Kernel, account: BareJid): void {
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);
-  if (home === undefined) return kernel.onRemoval?.({ account, outcome: 'removed' });
-  home.sendToOthers({ type: 'account.gone', account });
-  // Any node may be taking a file of the account.
-  home.tell({ op: 'home.bar', account, isRemoved: true });
+  home?.sendToOthers({ type: 'account.gone', account });
+  reportRemoval(kernel, { account, outcome: 'removed' });
+}
+
+/** Tells whoever watches; in a cluster at every node, since any may have asked for it, or be taking a file of the account. */
+export function reportRemoval(kernel: Kernel, removal: Removal): void {
+  if (kernel.home === undefined) kernel.onRemoval?.(removal);
+  else kernel.home.tell({ op: 'home.bar', ...removal });
 }
 
 /** Ends what other users and extensions have of an account that is no more. */

@@ -10,7 +10,7 @@ import { forgetPerson } from '../pubsub/nodes.ts';
 import type { Account, Resource } from '../resources.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import { endSessions, partFrom, removed } from './expel.ts';
+import { endSessions, partFrom, removed, reportRemoval } from './expel.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 /** Removes an account. When that is done, and whoever has asked for it is answered, it is to be expelled (expel.ts).
@@ -23,7 +23,7 @@ export function* removeAccount(kernel: Kernel, jid: BareJid, requester?: Resourc
     if (account.isLeaving) return false;
     account.isLeaving = account.exists === true;
     if (account.isLeaving) yield* remove(kernel, account, requester);
-    else kernel.onRemoval?.({ account: jid, outcome: 'unknown' });
+    else reportRemoval(kernel, { account: jid, outcome: 'unknown' });
     return account.isLeaving;
   } catch (failure) {
     if (account !== undefined) {
@@ -31,7 +31,7 @@ export function* removeAccount(kernel: Kernel, jid: BareJid, requester?: Resourc
       account.roster = undefined;
       regroupAll(kernel);
     }
-    kernel.onRemoval?.({ account: jid, outcome: 'failed' });
+    reportRemoval(kernel, { account: jid, outcome: 'failed' });
     throw failure;
   } finally {
     if (account !== undefined) release(kernel, account);
