@@ -6,7 +6,8 @@ export const frameVersion = { written: 1, oldestRead: 1 } as const;
 
 /** A process as its cluster sees it. */
 export interface Member {
-  /** Begins a life without shards, under a name that no member has had or will have: letters, digits, `-`, `_`. What is left of a former life ends as by `depose`. */
+  /** Begins a life without shards, under a name that no member has had or will have: letters, digits, `-`, `_`. What is left of a former life ends as by `depose`.
+   *  Operators see the part before the last `-`. */
   join(name: string): void;
   /** The lease is over: every home is dropped without a word, and every client is disconnected. */
   depose(): void;

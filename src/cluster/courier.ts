@@ -45,6 +45,10 @@ export class Courier {
     return this.#byId.size;
   }
 
+  openFor(shard: number): number {
+    return this.#byShard.get(shard)?.asked.size ?? 0;
+  }
+
   /** @returns false when too much waits for the shard */
   ask(id: number, shard: number, errand: Errand): boolean {
     const round = this.#byShard.get(shard) ?? { asked: new Map(), length: 0 };

@@ -28,6 +28,11 @@ export class Link {
   /** Of the frames that have come since the last was sent. */
   #owedLength = 0;
 
+  /** How many frames are not acknowledged. */
+  get waiting(): number {
+    return this.#texts.length;
+  }
+
   get isCongested(): boolean {
     return this.#length > congestedLength;
   }

@@ -3,6 +3,7 @@ import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { Observer } from '../core/observer.ts';
 import type { Cluster, Member } from './cluster.ts';
+import { Inquiries } from './inquiries.ts';
 import { Node } from './node.ts';
 import type { NodeOptions, NodeOrder } from './node.ts';
 
@@ -15,6 +16,7 @@ const partingMs = 1_000;
 
 export class RunningMember implements Member {
   readonly node: Node;
+  readonly inquiries = new Inquiries({ survey: () => this.node.survey(), send: (to, inquiry) => this.#tell({ type: 'inquiry.sent', to, inquiry }) });
   /** Feeds the driver that steps this; set before the cluster begins. */
   feed: (input: Input) => void = () => {};
   readonly #cluster: Cluster;
@@ -27,7 +29,7 @@ export class RunningMember implements Member {
   constructor(cluster: Cluster, coreOf: NodeOptions['coreOf'], drainMs: number) {
     this.#cluster = cluster;
     this.#drainMs = drainMs;
-    this.node = new Node({ shards: cluster.shards, coreOf });
+    this.node = new Node({ shards: cluster.shards, coreOf, onInquiry: (from, inquiry) => queueMicrotask(() => this.inquiries.hear(from, inquiry)) });
   }
 
   step(input: Input | Order, now: number): readonly Effect[] {

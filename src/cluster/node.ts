@@ -10,7 +10,7 @@ import { parseJid } from '../core/stanzas/jid.ts';
 import { Edge } from './edge.ts';
 import type { HomeState } from './lifecycle.ts';
 import { Link } from './link.ts';
-import type { Address, Parcel } from './parcel.ts';
+import type { Address, Inquiry, Parcel } from './parcel.ts';
 import { Switchboard } from './switchboard.ts';
 import { Tenant } from './tenant.ts';
 
@@ -24,12 +24,25 @@ export type NodeOrder =
   | { readonly type: 'shard.closing'; readonly shard: number }
   /** It has not closed in time, and ends as if it had died. */
   | { readonly type: 'shard.dropped'; readonly shard: number }
+  | { readonly type: 'inquiry.sent'; readonly to: string; readonly inquiry: Inquiry }
   | { readonly type: 'frame.received'; readonly from: string; readonly frame: string };
 
 export interface NodeOptions {
   readonly shards: number;
   /** Makes a core that has this for `home` in its configuration. */
   readonly coreOf: (home: HomeConfig) => Core;
+  /** Called in the middle of a step. */
+  readonly onInquiry?: (from: string, inquiry: Inquiry) => void;
+}
+
+/** What a node has, for its operator. */
+export interface Survey {
+  readonly name: string;
+  readonly others: readonly string[];
+  readonly tenants: readonly Pick<Tenant, 'address' | 'state' | 'core' | 'courier'>[];
+  /** How many have no answer yet. */
+  readonly requests: number;
+  readonly frames: number;
 }
 
 /** Between two ticks of the links. */
@@ -61,6 +74,11 @@ export class Node implements Core {
     const { links } = this.#board;
     const all = [...links].map(([name, link]) => ({ name, hasArrived: link.sentSoFar() }));
     return () => all.every(({ name, hasArrived }) => !links.has(name) || hasArrived());
+  }
+
+  survey(): Survey {
+    const { name, links, requests } = this.#board;
+    return { name, requests, others: [...links.keys()], tenants: [...this.#tenants.values()], frames: [...links.values()].reduce((sum, link) => sum + link.waiting, 0) };
   }
 
   stateOf(shard: number): HomeState {
@@ -139,6 +157,7 @@ export class Node implements Core {
     switch (told.type) {
       case 'timer.fired': return board.fire(told.timer);
       case 'frame.received': return this.#receive(told.from, told.frame);
+      case 'inquiry.sent': return board.send(told.to, ['inquiry', told.inquiry]);
       case 'node.deposed': return this.#depose();
       case 'node.joined':
         this.#depose();
@@ -182,6 +201,7 @@ export class Node implements Core {
           return void (tenant?.address.epoch === parcel[2] && tenant.hear(from, parcel[3]));
         }
         case 'edge': return this.#edge.hear(parcel[1], parcel[2], parcel[3]);
+        case 'inquiry': return this.#options.onInquiry?.(from, parcel[1]);
         case 'taken': return this.#learn({ node: from, shard: parcel[1], epoch: parcel[2] });
         case 'barred':
           this.#edge.bar(parcel[1]);

@@ -43,6 +43,11 @@ export type ToEdge =
   | { readonly type: 'flush'; readonly stream: StreamId; readonly request: number }
   | StreamEffect;
 
+/** A question for an operator, or what has come of one (inquiries.ts). */
+export type Inquiry =
+  | { readonly id: number; readonly question: string; readonly given: unknown }
+  | { readonly id: number; readonly answer?: unknown };
+
 export type Parcel =
   /** For the receiver's home of this shard, in this epoch and no other. */
   | readonly ['home', shard: number, epoch: number, FromEdge | FromHome]
@@ -50,6 +55,7 @@ export type Parcel =
   | readonly ['edge', shard: number, epoch: number, ToEdge]
   /** The sender has this home from now on. */
   | readonly ['taken', shard: number, epoch: number]
+  | readonly ['inquiry', Inquiry]
   | readonly ['barred', account: BareJid, outcome?: Removal['outcome'] | null];
 
 /** A node as its parts see it. */

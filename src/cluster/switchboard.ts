@@ -20,6 +20,11 @@ export class Switchboard implements Post {
   readonly #requests = new Map<number, (input: Answer) => void>();
   #lastRequest = 0;
 
+  /** How many have no answer yet. */
+  get requests(): number {
+    return this.#requests.size;
+  }
+
   send(node: string, parcel: Parcel): void {
     if (node === this.name) this.own.push(parcel);
     else this.links.get(node)?.send(parcel);
