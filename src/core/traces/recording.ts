@@ -9,6 +9,7 @@ import type { Order, Input } from '../input.ts';
 import type { Decision, Transition } from '../observer.ts';
 import { redacted } from '../watching/redaction.ts';
 import type { Redaction } from '../watching/redaction.ts';
+import { isSealed, REDACTED } from '../watching/sealed.ts';
 import type { Core } from '../server.ts';
 import { TraceError } from './trace.ts';
 import type { TraceStep } from './trace.ts';
@@ -34,6 +35,8 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
   let decisions: Decision[] = [];
   let steps = 0;
   let isOver = false;
+  /** A reply does not say what it answers. */
+  const sealedRequests = new Set<number>();
   const leave = core.observe({
     onTransition: (transition) => void transitions.push(redacted(transition, redaction) as Transition),
     onDecision: (decision) => void decisions.push(redacted(decision, redaction) as Decision),
@@ -41,9 +44,11 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
   const take = (told: Told, at: number): readonly Effect[] => {
     if (isOver) return tell(core, told, at);
     // Before the step: the core stamps what it is given (RFC 6120 §8.1.2.1).
-    const before = redacted(told, redaction);
+    const isReplySealed = 'request' in told && sealedRequests.delete(told.request) && 'reply' in told;
+    const before = redacted(isReplySealed ? { ...told, reply: REDACTED } : told, redaction);
     const label = labelOf(told);
     const effects = tell(core, told, at);
+    for (const effect of effects) if (effect.type === 'store' && isSealed(effect.operation)) sealedRequests.add(effect.request);
     steps += 1;
     const shown = effects.map((effect) => shownOf(redacted(effect, redaction) as Effect));
     const begun = begunWith(transitions, core);

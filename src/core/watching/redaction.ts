@@ -4,12 +4,11 @@
  *  fed redacted inputs orders effects that, redacted, are the recorded ones. Not here: the log, which
  *  has rules of its own (src/cli/log.ts). @module */
 import { Element, parse } from 'ltx';
-import { LUGGAGE } from '../shards.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
+import { isSealed, REDACTED, sealed } from './sealed.ts';
 
-/** What stands for a secret. */
-export const REDACTED = 'redacted';
+export { REDACTED };
 
 /** How much is left out. */
 export interface Redaction {
@@ -52,7 +51,8 @@ export function redacted(value: unknown, redaction: Redaction): unknown {
   if (value instanceof Element) return serialize(redactedElement(value, redaction));
   if (value instanceof Error) return `${value.name}: ${value.message}`;
   if (Array.isArray(value)) return value.map((item: unknown) => redacted(item, redaction));
-  const fields = Object.entries('key' in value && value.key === LUGGAGE && 'text' in value ? { ...value, text: REDACTED } : value) as [string, unknown][];
+  if (isSealed(value)) return sealed(value);
+  const fields = Object.entries(value) as [string, unknown][];
   return Object.fromEntries(fields.map(([name, field]) => [name, redactedField(name, field, redaction)]));
 }
 
