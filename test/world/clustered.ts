@@ -6,9 +6,11 @@ import type { Effect } from '../../src/core/effect.ts';
 import type { Feature } from '../../src/core/feature.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { Input, Order, StreamId } from '../../src/core/input.ts';
-import { createCore } from '../../src/core/server.ts';
-import { shardOf } from '../../src/core/shards.ts';
+import { createCore, type Core } from '../../src/core/server.ts';
+import { DOOR, shardOf } from '../../src/core/shards.ts';
 import type { Store } from '../../src/core/store.ts';
+import { tell } from '../../src/core/traces/recording.ts';
+import { Monitors } from '../../src/monitors/monitors.ts';
 import { MemoryNotes, isForNotes } from '../../src/stores/memory-notes.ts';
 import { memoryStore } from '../../src/stores/memory.ts';
 import { InProcess, worldConfig } from './in-process.ts';
@@ -18,18 +20,28 @@ export interface ClusterOptions {
   readonly shards?: number;
   readonly config?: Partial<CoreConfig>;
   readonly features?: readonly Feature[];
+  /** What is driven in the place of each core; unless given, a home that breaks a theorem fails the test. */
+  readonly around?: (core: Core, shard: number) => Core;
 }
 
 /** What the world feeds for that which it has no input for. */
 const wake = { type: 'timer.fired', timer: 'cluster' } as const;
 
-function withNotes(store: Store, notes: MemoryNotes): Store {
+export function withNotes(store: Store, notes: MemoryNotes): Store {
   // Behind a request that means nothing, so that replies keep their order.
   const perform = (request: Parameters<Store['perform']>[0]): Promise<unknown> => {
     const reply = isForNotes(request) ? notes.perform(request) : undefined;
     return store.perform(reply === undefined ? request : { op: 'room.list', domain: '' }).then((other) => (reply === undefined ? other : reply));
   };
   return { perform: perform as Store['perform'], close: () => store.close() };
+}
+
+function monitored(inner: Core, shard: number): Core {
+  if (shard === DOOR) return inner;
+  const { core, violations } = new Monitors(inner);
+  const step = (told: Input | Order, at: number): readonly Effect[] =>
+    [...tell(core, told, at), ...violations.splice(0).map(({ sentence }): Effect => ({ type: 'report', stream: undefined, error: new Error(`a theorem is broken: ${sentence}`) }))];
+  return { ...core, step, order: step };
 }
 
 export class Clustered extends InProcess {
@@ -46,14 +58,14 @@ export class Clustered extends InProcess {
   readonly #told: (readonly [string, Input | Order | NodeOrder])[] = [];
   #epoch = 0;
 
-  constructor({ nodes = 3, shards = 12, config = {}, features = standardFeatures }: ClusterOptions = {}) {
+  constructor({ nodes = 3, shards = 12, config = {}, features = standardFeatures, around = monitored }: ClusterOptions = {}) {
     const notes = new MemoryNotes();
     const step = (told: Input | Order): readonly Effect[] => this.#step(told);
     super({ config, store: withNotes(memoryStore(), notes), around: (core) => ({ ...core, step, order: step }) });
     this.notes = notes;
     const names = Array.from({ length: nodes }, (_, index) => `n${index}`);
     for (const name of names) {
-      this.nodes.set(name, new Node({ shards, coreOf: (home) => createCore({ ...worldConfig, ...config, home }, features) }));
+      this.nodes.set(name, new Node({ shards, coreOf: (home) => around(createCore({ ...worldConfig, ...config, home }, features), home.shard) }));
       this.tell(name, { type: 'node.joined', name });
       this.tell(name, { type: 'nodes.met', names });
     }
