@@ -25,7 +25,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
   ['src/cluster', 'src/core', 'machines'],
   ['src/monitors', 'src/core', 'machines'],
-  ['src/inspector', 'src/core', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
+  ['src/inspector', 'src/core', 'src/cluster/inquiries.ts', 'src/cluster/status.ts', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/cli', 'src', 'machines', 'properties'],

@@ -15,12 +15,15 @@ import { chosenOf } from './stately.ts';
 import type { Stately } from './stately.ts';
 import { queryOf } from './view.ts';
 
+type Pages = Pick<Feed, 'hasRoom' | 'join' | 'stop'>;
+
 /** Who is told while something happens: pages, and other inspectors. */
 export interface Live {
-  readonly feed: Feed;
+  readonly feed: Pages;
   /** Tells of simulated people instead. */
   readonly demo: () => Feed;
-  readonly stately: Stately;
+  /** A cluster has none. */
+  readonly stately?: Stately;
   /** Who takes in programs that tell of their actors. */
   readonly reported?: Reported;
 }
@@ -31,12 +34,12 @@ export type LookCheck = (request: IncomingMessage) => boolean | Promise<boolean>
 /** Lets in who may look: who has the token, on this machine; or whom the program lets in, wherever that is. */
 export class Door {
   readonly #gate: Gate;
-  readonly #site: Site;
+  readonly #site: Pick<Site, 'find'>;
   readonly #live: Live | undefined;
   readonly #path: string;
   readonly #mayLook: LookCheck | undefined;
 
-  constructor(gate: Gate, site: Site, live: Live | undefined, path: string, mayLook?: LookCheck) {
+  constructor(gate: Gate, site: Pick<Site, 'find'>, live: Live | undefined, path: string, mayLook?: LookCheck) {
     this.#gate = gate;
     this.#site = site;
     this.#live = live;
@@ -125,12 +128,13 @@ export class Door {
     join();
   }
 
-  #joinFeed(feed: Feed, request: IncomingMessage, socket: Duplex, head: Buffer, { searchParams }: URL): void {
+  #joinFeed(feed: Pages, request: IncomingMessage, socket: Duplex, head: Buffer, { searchParams }: URL): void {
     if (!feed.hasRoom) return refuseUpgrade(socket, 503, tooMany);
     webSocketLine(request, socket, head, (line) => feed.join(line, queryOf(searchParams)));
   }
 
-  #joinStately(stately: Stately, request: IncomingMessage, socket: Duplex, head: Buffer, url: URL): void {
+  #joinStately(stately: Stately | undefined, request: IncomingMessage, socket: Duplex, head: Buffer, url: URL): void {
+    if (stately === undefined) return refuseUpgrade(socket, 501, 'Other inspectors can connect only to a server that is one process.');
     const chosen = chosenOf(url.searchParams);
     if (chosen === undefined) return refuseUpgrade(socket, 400, 'Name at most 32 sessions: ?session=c1, or a full JID.');
     if (!stately.hasRoom) return refuseUpgrade(socket, 503, 'Too many other inspectors are connected.');
@@ -164,9 +168,9 @@ const addressOf = ({ url = '' }: IncomingMessage): string => url.replace(/^https
 
 const tooMany = 'Too many pages of the inspector are open.';
 
-const feedOf = ({ feed, demo }: Live, { searchParams }: URL): Feed => (searchParams.has('demo') ? demo() : feed);
+const feedOf = ({ feed, demo }: Live, { searchParams }: URL): Pages => (searchParams.has('demo') ? demo() : feed);
 
-function join(feed: Feed, response: ServerResponse, params: URLSearchParams, isHead: boolean): void {
+function join(feed: Pages, response: ServerResponse, params: URLSearchParams, isHead: boolean): void {
   if (!feed.hasRoom) return refuse(response, 503, tooMany);
   response.writeHead(200, { 'Content-Type': 'text/event-stream; charset=utf-8' });
   if (isHead) response.end();

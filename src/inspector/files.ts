@@ -18,9 +18,9 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml',
 };
 
-/** What a page can look at: a server, also with actors beside it; the actors of the program that has the inspector; those that other programs report;
+/** What a page can look at: a server, also with actors beside it; a cluster; the actors of the program that has the inspector; those that other programs report;
  *  or nothing that lives. */
-export type LiveKind = 'server' | 'actors' | 'reports' | 'none';
+export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
 
 /** Reads the folder of the page, and the sources of the machines.
  *  @param live what is looked at: the page knows it from its first line

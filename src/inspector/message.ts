@@ -17,6 +17,8 @@ export interface MessageRow {
   readonly why: readonly Reason[];
   /** Who had a part in it and can be opened: the sender's session, those that it was delivered to, a room, a link. */
   readonly stops: readonly Stop[];
+  /** In a cluster, the shard and node where it had this fate. */
+  readonly place?: string;
 }
 
 /** Somebody who can be opened. */

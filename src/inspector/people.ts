@@ -1,6 +1,7 @@
 /** Two people, of whom one sees the other online or not: who can be asked about, and what is answered. Not here: the
  *  words of the answer (sight.ts), the facts (src/core/watching/sight.ts). @module */
 import type { Core } from '../core/server.ts';
+import type { Sight } from '../core/watching/sight.ts';
 import type { Recorder } from './recorder.ts';
 import { visibilityOf } from './sight.ts';
 import type { LastSent, Visibility } from './sight.ts';
@@ -11,7 +12,18 @@ const most = 20;
 const longest = 3 * 1024;
 
 /** The answer about two addresses; undefined where one is none. */
-export function seenBy({ core, roll }: Recorder, watcher: string, contact: string): Visibility | undefined {
+export function seenBy(recorder: Recorder, watcher: string, contact: string): Visibility | undefined {
+  const known = sighted(recorder, watcher, contact);
+  return known && visibilityOf(known.sight, known.sent);
+}
+
+/** What one core and its recorder know of two addresses. */
+export interface Sighted {
+  readonly sight: Sight;
+  readonly sent: LastSent;
+}
+
+export function sighted({ core, roll }: Recorder, watcher: string, contact: string): Sighted | undefined {
   if (watcher.length > longest || contact.length > longest) return undefined;
   const sight = core.sight(watcher, contact);
   if (sight === undefined) return undefined;
@@ -27,7 +39,7 @@ export function seenBy({ core, roll }: Recorder, watcher: string, contact: strin
       if (isTold && entry.at >= (sent?.at ?? 0)) sent = { at: entry.at, what: type === undefined ? 'available' : 'unavailable' };
     }
   }
-  return visibilityOf(sight, sent?.what);
+  return { sight, sent: sent?.what };
 }
 
 const attributeOf = (attributes: string, name: string): string | undefined => new RegExp(`\\s${name}=["']([^"']*)`).exec(attributes)?.[1];
@@ -40,17 +52,22 @@ export interface Watcher {
 }
 
 /** Who of those that are known here may see a contact online: its contacts by its roster, and who was told by directed presence. */
-export function watchersOf(recorder: Recorder, contact: string): readonly Watcher[] {
+export function peersOf(core: Core, contact: string): readonly string[] {
   const bare = contact.split('/', 1)[0] ?? contact;
   const found = new Set<string>();
-  for (const { machine, of } of recorder.core.places()) {
+  for (const { machine, of } of core.places()) {
     const space = of.indexOf(' ');
     // A resourcepart may have spaces, an account and whom it has to do with have none.
     const peer = machine === 'subscription' && of.slice(0, space) === bare ? of.slice(space + 1) : machine === 'directed-presence' && of.startsWith(`${bare}/`) ? of.slice(of.lastIndexOf(' ') + 1) : undefined;
     if (peer !== undefined) found.add(peer);
     if (found.size >= most) break;
   }
-  return [...found].flatMap((jid) => {
+  return [...found];
+}
+
+/** The same, and whether they do. */
+export function watchersOf(recorder: Recorder, contact: string): readonly Watcher[] {
+  return peersOf(recorder.core, contact).flatMap((jid) => {
     const { answer, text } = seenBy(recorder, jid, contact) ?? {};
     return answer === undefined || text === undefined ? [] : [{ jid, answer, text }];
   });

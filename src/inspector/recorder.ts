@@ -178,7 +178,14 @@ export class Recorder {
     if (streams.size > 0 && input.type === 'stream.element' && streams.has(input.stream)) this.#safely(() => this.#noteStanza(input.stream, 'in', input.element));
     const effects = tell(this.#inner, input, at);
     if (streams.size > 0) for (const effect of effects) if (effect.type === 'send' && streams.has(effect.stream)) this.#safely(() => this.#noteStanza(effect.stream, 'out', effect.xml));
+    if (input.type === 'sasl.succeeded') this.#notePassing(input.stream, effects);
     return effects;
+  }
+
+  /** A stream that a door has passed on is not over: its home shows it. */
+  #notePassing(stream: string, effects: readonly Effect[]): void {
+    const subject = this.roll.session(stream);
+    if (subject !== undefined && effects.some((effect) => effect.type === 'store' && String(effect.operation.op) === 'home.pass')) this.roll.forget(subject);
   }
 
   /** In a rush a decision is put into words only where it will be kept. */

@@ -115,6 +115,13 @@ export class Roll {
     if (this.#ended.size > this.#limits.ended) this.#leave();
   }
 
+  forget(subject: Subject): void {
+    this.#ended.delete(subject);
+    this.#subjects.delete(subject.key);
+    if (subject.kind === 'session') this.#streams.delete(subject.key.slice('session '.length));
+    if (this.#sessions.get(subject.name) === subject) this.#sessions.delete(subject.name);
+  }
+
   /** A resourcepart may have spaces: the longest full JID that is known is meant. */
   #ownerByJid(of: string): Owner | undefined {
     for (let end = of.length; end > 0; end = of.lastIndexOf(' ', end - 1)) {
@@ -148,10 +155,7 @@ export class Roll {
   #leave(): boolean {
     const [oldest] = this.#ended;
     if (oldest === undefined) return false;
-    this.#ended.delete(oldest);
-    this.#subjects.delete(oldest.key);
-    if (oldest.kind === 'session') this.#streams.delete(oldest.key.slice('session '.length));
-    if (this.#sessions.get(oldest.name) === oldest) this.#sessions.delete(oldest.name);
+    this.forget(oldest);
     return true;
   }
 }

@@ -91,7 +91,7 @@ export function inspectorBehind(gate: Gate, options: SharedInspectorOptions): Sh
     answer: (request, response) => door.answer(request, response),
     upgrade: (request, socket, head) => door.upgrade(request, socket, head),
     stop: () => {
-      live?.stately.stop();
+      live?.stately?.stop();
       live?.reported?.stop();
       live?.feed.stop();
       live?.stop();
@@ -115,13 +115,19 @@ export async function startInspector(options: InspectorOptions): Promise<Inspect
 
 function liveOf(recorder: Recorder, clock: () => number, lingerMs: number | undefined): Live & { readonly stop: () => void } {
   const feed = new Feed({ recorder, clock, ...(lingerMs !== undefined && { lingerMs }) });
+  return { feed, ...demoOnDemand(clock), stately: new Stately({ recorder, look: () => feed.look(), clock }) };
+}
+
+/** Simulated people, who are made when a page first asks for them.
+ *  @internal */
+export function demoOnDemand(clock: () => number): Pick<Live, 'demo'> & { readonly stop: () => void } {
   let demo: Demo | undefined;
   const demoFeed = (): Feed => {
     demo ??= new Demo(clock);
     demo.go();
     return demo.feed;
   };
-  return { feed, demo: demoFeed, stately: new Stately({ recorder, look: () => feed.look(), clock }), stop: () => demo?.stop() };
+  return { demo: demoFeed, stop: () => demo?.stop() };
 }
 
 function kindOf({ recorder, actors }: SharedInspectorOptions): LiveKind {

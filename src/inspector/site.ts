@@ -98,6 +98,6 @@ function answersOf(recorder: Recorder): readonly (readonly [string, Answer])[] {
   ];
 }
 
-function found(text: string | undefined, type: string): Found {
+export function found(text: string | undefined, type: string): Found {
   return text === undefined ? nothing : { type, body: Buffer.from(text) };
 }

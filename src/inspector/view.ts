@@ -43,6 +43,8 @@ export interface Row {
   readonly isOver: boolean;
   /** How many stanzas wait for it. */
   readonly waiting: number;
+  /** In a cluster, its shard and node. */
+  readonly place?: string;
 }
 
 export interface List {
@@ -75,7 +77,7 @@ export interface Opened {
 /** An entry with its section and its name in the diagram, where it is a transition of the definition. */
 export type CitedEntry = Entry & { readonly spec?: readonly string[]; readonly transition?: string };
 
-const most = { rows: 200, entries: 200, messages: 20, words: 8, text: 200, states: 12 };
+export const most = { rows: 200, entries: 200, messages: 20, words: 8, text: 200, states: 12 };
 const sorts = ['recent', 'oldest', 'busiest', 'waiting'] as const;
 
 /** Reads a query; what makes no sense in it is as if it were not there. */
@@ -123,7 +125,7 @@ export function listOf(recorder: Recorder, query: Query): List {
   return {
     counts,
     matched: kind === 'message' ? messages.length : found.length,
-    rows: firstOf(found, orderOf(sort, recorder), offset + limit).slice(offset).map((subject) => rowOf(subject, recorder)),
+    rows: firstOf(found, orderOf<Subject>(sort, (subject) => recorder.waiting.get(subject) ?? 0), offset + limit).slice(offset).map((subject) => rowOf(subject, recorder)),
     messages: messages.toReversed().slice(offset, offset + limit).map((entry) => messageOf(entry, roll)),
     facets: facets.all,
     ...messageOpen(recorder, open),
@@ -141,17 +143,20 @@ function messageOpen({ fates, roll }: Recorder, open = ''): Pick<List, 'message'
 
 /** The subject that is open, with what is new of it. */
 export function openedOf(recorder: Recorder, key: string, since: number): Opened | undefined {
-  const { roll, fates } = recorder;
-  const subject = roll.get(key);
+  const subject = recorder.roll.get(key);
   if (subject === undefined) return undefined;
   const { items, missed } = subject.log.since(since, most.entries);
-  const concerned = fates.items.filter(({ fate }) => concerns(subject, fate));
   return {
     row: rowOf(subject, recorder), entries: items.map(cited), missed, last: subject.log.last,
-    messages: concerned.slice(-most.messages).reverse().map((entry) => messageOf(entry, roll)),
+    messages: messagesOf(recorder, subject),
     closing: closingOf(subject),
     ...(subject.kind === 'actor' && described(recorder, key)),
   };
+}
+
+/** The last messages that concern somebody, the newest first. */
+export function messagesOf({ roll, fates }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): readonly MessageRow[] {
+  return fates.items.filter(({ fate }) => concerns(subject, fate)).slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
 }
 
 function described(recorder: Recorder, key: string): { readonly described?: Described } {
@@ -161,14 +166,14 @@ function described(recorder: Recorder, key: string): { readonly described?: Desc
 
 const has = (subject: Subject, words: readonly string[]): boolean => words.length === 0 || allIn(subject.text, words);
 const allIn = (text: string, words: readonly string[]): boolean => words.every((word) => text.includes(word));
-type Order = (a: Subject, b: Subject) => number;
+type Order<T> = (a: T, b: T) => number;
 
-function orderOf(sort: Query['sort'], { waiting }: Recorder): Order {
-  const orders: Readonly<Record<Query['sort'], Order>> = {
+export function orderOf<T extends Pick<Row, 'last' | 'since' | 'transitions' | 'messages'>>(sort: Query['sort'], waitingFor: (each: T) => number): Order<T> {
+  const orders: Readonly<Record<Query['sort'], Order<T>>> = {
     recent: (a, b) => b.last - a.last,
     oldest: (a, b) => a.since - b.since,
     busiest: (a, b) => b.transitions + b.messages - a.transitions - a.messages,
-    waiting: (a, b) => (waiting.get(b) ?? 0) - (waiting.get(a) ?? 0) || b.last - a.last,
+    waiting: (a, b) => waitingFor(b) - waitingFor(a) || b.last - a.last,
   };
   return orders[sort];
 }
@@ -179,7 +184,7 @@ function rowOf(subject: Subject, { waiting }: Recorder): Row {
 }
 
 /** Whether a message is from a session or a room, to it, or for its account; or goes between the two domains of a link. */
-function concerns({ name, kind }: Subject, { from, to, routes }: FateEntry['fate']): boolean {
+function concerns({ name, kind }: Pick<Subject, 'name' | 'kind'>, { from, to, routes }: FateEntry['fate']): boolean {
   if (kind === 'actor') return false;
   if (kind === 'link') {
     const ends = name.split(' → ');

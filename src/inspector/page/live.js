@@ -14,7 +14,7 @@ import { rowOf } from './row.js';
 /** @import { List, Opened } from '../view.ts' */
 
 /** What the server tells, some times a second.
- *  @typedef {{ at: number, list: List, opened?: Opened | null, skipped: number }} Told */
+ *  @typedef {{ at: number, list: List, opened?: Opened | null, skipped: number, silent?: readonly string[] }} Told */
 
 /** What can be listed, and what it says where there is none.
  *  @type {Readonly<Record<string, { readonly name: string, readonly nothing: string, readonly hint: string }>>} */
@@ -41,7 +41,7 @@ export function showLive(main, part, tell) {
     return {};
   }
   const live = document.documentElement.dataset['live'] ?? 'server';
-  const hasServer = live === 'server';
+  const hasServer = live === 'server' || live === 'cluster';
   const asked = { kind: 'session', q: '', sort: 'recent', offset: 0 };
   /** Whether simulated people are shown instead of the server. */
   let isDemo = false;
@@ -63,6 +63,7 @@ export function showLive(main, part, tell) {
   const facets = facetRow(() => { asked.offset = 0; again(); });
   const rows = h('ul.rows', {});
   const note = h('p.hint', {});
+  const missing = h('p.fault', { role: 'status', hidden: true });
   const earlier = h('button', { type: 'button', click: () => turn(-pageSize) }, 'Back');
   const later = h('button', { type: 'button', click: () => turn(pageSize) }, 'More');
   const close = () => (location.hash = '#/live');
@@ -72,9 +73,9 @@ export function showLive(main, part, tell) {
   const demoText = h('span', {}, '');
   const demoButton = h('button', { type: 'button', click: () => { isDemo = !isDemo; close(); again(); } }, '');
   const demo = h('p.hint.demo', { hidden: true }, demoText, ' ', demoButton);
-  const begin = beginPanel(live);
+  const begin = beginPanel(hasServer ? 'server' : live);
   const layout = h('div.live', {},
-    h('section.list', { 'aria-label': 'List' }, demo, bar, h('div.tools', {}, search, sort, pause), facets.element, rows, note, h('p.turn', {}, earlier, later)), begin, opened.element, messageSide);
+    h('section.list', { 'aria-label': 'List' }, missing, demo, bar, h('div.tools', {}, search, sort, pause), facets.element, rows, note, h('p.turn', {}, earlier, later)), begin, opened.element, messageSide);
   main.append(layout);
 
   function connect() {
@@ -110,7 +111,9 @@ export function showLive(main, part, tell) {
   };
 
   /** @param {Told} told */
-  function show({ at, list, opened: open, skipped }) {
+  function show({ at, list, opened: open, skipped, silent = [] }) {
+    missing.hidden = silent.length === 0;
+    setText(missing, missing.hidden ? '' : `No answer from ${silent.join(', ')}: the list is incomplete.`);
     lastAt = at;
     for (const button of buttons) if (button.lastElementChild !== null) setText(button.lastElementChild, String(/** @type {Record<string, number>} */ (list.counts)[button.dataset['kind'] ?? '']));
     const isEmpty = Object.values(list.counts).every((count) => count === 0);

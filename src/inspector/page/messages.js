@@ -33,7 +33,7 @@ const wayOf = (from, to) => h('span.way', {}, h('span.jid', {}, from || 'the ser
 const fateOf = (fate) => h('span', { class: `fate ${fate}` }, fate);
 
 /** @param {MessageRow} message */
-const aboutOf = ({ type, id }) => h('p.hint', {}, type, id !== '' && ', id ', id !== '' && h('code', {}, id));
+const aboutOf = ({ type, id, place }) => h('p.hint', {}, type, id !== '' && ', id ', id !== '' && h('code', {}, id), place !== undefined && `, at ${place}`);
 
 /** @param {readonly Stop[]} stops
  *  @param {...Node} others */

@@ -72,7 +72,7 @@ export function openedView({ close }) {
    *  @param {number} at */
   function show(opened, at) {
     if (opened === null) {
-      setText(about, 'It has ended, and the inspector has dropped it.');
+      setText(about, document.documentElement.dataset['live'] === 'cluster' ? 'It has ended, or its shard has a new home. Look for it in the list.' : 'It has ended, and the inspector has dropped it.');
       return;
     }
     if (opened.last < last) entries = []; // the server has forgotten, and counts anew
@@ -91,7 +91,7 @@ export function openedView({ close }) {
     const { row, messages: own, described } = opened;
     waiting = undefined;
     setText(title, row.name);
-    setText(about, `${row.isOver ? 'Ended. ' : ''}Seen for ${age(at - row.since)}, ${row.transitions} steps.`);
+    setText(about, `${row.isOver ? 'Ended. ' : ''}Seen for ${age(at - row.since)}, ${row.transitions} steps.${row.place === undefined ? '' : ` At ${row.place}.`}`);
     closing.show(opened);
     const theirs = new Map(described?.machines.map((machine) => [machine.name, machine]));
     keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {

@@ -25,7 +25,7 @@ export function rowOf(item, now) {
   const states = h('span.chips', {});
   const facts = h('span.facts', {});
   const waiting = h('span.waiting', { hidden: true });
-  const row = h('li.row', { 'data-key': item.key }, name, h('span.aside', {}, waiting, facts), states);
+  const row = h('li.row', { 'data-key': item.key }, name, h('span.aside', {}, waiting, facts), states, item.place !== undefined && h('small', {}, item.place));
   let { since, transitions, messages } = item;
   const grow = () => setText(facts, [age(now() - since), plural(transitions, 'step'), ...(messages > 0 ? [plural(messages, 'message')] : [])].join(' · '));
   return Object.assign(row, {

@@ -96,7 +96,7 @@ function menuOf({ groups, controls, tallies }) {
   const ways = Map.groupBy(groups, ({ way }) => way);
   return h('nav', { 'aria-label': 'Groups of theorems' }, h('ul.menu.counted', {},
     item('', 'Overview', ''),
-    ...(document.documentElement.dataset['live'] === undefined ? [item('live', 'on this server', 'live')] : []),
+    ...([undefined, 'cluster'].includes(document.documentElement.dataset['live']) ? [item('live', 'on this server', 'live')] : []),
     ...[...ways].flatMap(([way, of]) => [heading(way), ...of.map(({ name, theorems }) => item(name, name, theorems.length, hueOf(name.split(' alone', 1)[0] ?? '')))]),
     heading('Checks of the checks'),
     item('servers', 'wrong servers', controls.length),

@@ -1,0 +1,47 @@
+/** What the inspector of one node asks all nodes, and how each answers for its homes. Only what a recorder has redacted leaves a node. @module */
+import { peopleLike, peersOf, sighted } from '../people.ts';
+import type { Sighted } from '../people.ts';
+import { scenarioOf } from '../scenario.ts';
+import type { Subject } from '../subject.ts';
+import { watchedTrace } from '../watched.ts';
+import type { Lookout } from './lookout.ts';
+import { merged } from './views.ts';
+import type { View, ViewQuery } from './views.ts';
+
+/** Two addresses, and the shard that is asked about them. */
+export interface Pair {
+  readonly shard: number;
+  readonly watcher: string;
+  readonly contact: string;
+}
+
+/** What the monitors of a node have found. */
+export interface Verdicts {
+  readonly lights: readonly { readonly name: string; readonly premises: number; readonly violations: number }[];
+  readonly violations: readonly { readonly at: number }[];
+}
+
+/** A node that has nothing to say gives an empty list. */
+export interface Questions {
+  'inspector.view'(asked: ViewQuery): View;
+  'inspector.scenario'(key: string): readonly string[];
+  'inspector.trace'(key: string): readonly string[];
+  'inspector.people'(part: string): readonly string[];
+  'inspector.peers'(contact: string): readonly string[];
+  'inspector.sight'(pair: Pair): readonly Sighted[];
+  'inspector.verdicts'(given: null): readonly Verdicts[];
+}
+
+/** @param lookouts those of the homes that the node has at the moment */
+export function answerersOf(lookouts: () => readonly Lookout[], verdicts: () => readonly Verdicts[]): Questions {
+  const subjects = (key: string): readonly Subject[] => lookouts().flatMap((lookout) => lookout.subject(key) ?? []);
+  return {
+    'inspector.view': (asked) => merged(lookouts().map((lookout) => lookout.view(asked)), asked.query),
+    'inspector.scenario': (key) => subjects(key).flatMap((subject) => scenarioOf(subject) ?? []),
+    'inspector.trace': (key) => subjects(key).map(watchedTrace),
+    'inspector.people': (part) => lookouts().flatMap(({ recorder }) => peopleLike(recorder.core, part)),
+    'inspector.peers': (contact) => lookouts().flatMap(({ recorder }) => peersOf(recorder.core, contact)),
+    'inspector.sight': ({ shard, watcher, contact }) => lookouts().filter(({ home }) => home.shard === shard).flatMap(({ recorder }) => sighted(recorder, watcher, contact) ?? []),
+    'inspector.verdicts': verdicts,
+  };
+}
