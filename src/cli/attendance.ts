@@ -1,4 +1,4 @@
-/** What a server that has a data directory does for its operator beside serving: the account commands reach it and find it, and accounts that it
+/** What a server that has a data directory does for its operator beside serving: the commands `account` and `status` reach it and find it, and accounts that it
  *  doesn't serve are named. Not here: the commands (account.ts). @module */
 import { existsSync } from 'node:fs';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -11,13 +11,22 @@ import { removeAbsent, sendUnsent } from './absent-server.ts';
 import { accountsOf } from './accounts.ts';
 import type { Config } from './config.ts';
 import { openControl } from './control.ts';
+import type { Engine } from './engine.ts';
 import { appear } from './neighbours.ts';
 import { domainsOf, type OpenedStore } from './store.ts';
+
+/** The server that is attended. */
+interface Attended {
+  readonly server: RunningServer;
+  readonly engine: Engine;
+  readonly store: OpenedStore;
+  readonly log: Log;
+}
 
 /** Begins with it.
  *  @param address where clients connect
  *  @returns ends it, before the server stops */
-export async function attend({ data, domain, store: { url } }: Config, server: RunningServer, store: OpenedStore, address: string | undefined, log: Log): Promise<() => Promise<void>> {
+export async function attend({ data, domain, store: { url } }: Config, { server, engine, store, log }: Attended, address: string | undefined): Promise<() => Promise<void>> {
   const domains = await domainsOf(store, data);
   nameOthers(domains, url === undefined ? 'data directory' : 'database', domain, log);
   if (url !== undefined && domains.length === 0 && existsSync(databaseFile(data))) {
@@ -30,7 +39,7 @@ export async function attend({ data, domain, store: { url } }: Config, server: R
     setGroups: () => server.setGroups(),
     removeAccount: (account) => (isServed(account) ? server.removeAccount(account) : removeAbsent(account, store, data, log)),
   });
-  const control = await openControl(accounts, data).catch((error: unknown) => {
+  const control = await openControl({ ...(engine.accounts?.(accounts) ?? accounts), status: () => engine.status() }, data).catch((error: unknown) => {
     log.warn({ err: error }, 'the account commands can\'t reach this server');
     return undefined;
   });

@@ -29,6 +29,7 @@ export function banner(config: Config, addresses: Addresses & { readonly inspect
     ['Components', addresses.component && `${addresses.component} (XEP-0114)`],
     ['Rooms', config.rooms.domain],
     ['Inspector', addresses.inspector],
+    ['Health', addresses.health && `http://${addresses.health}/health, /ready, /metrics`],
     ['Certificate', config.tls.certFile ?? 'self-signed: your client asks once whether to trust it'],
     ['Stored in', config.memory ? 'memory: all data is lost when the server stops' : placeOf(config)],
     ['Files in', !config.memory && config.store.url !== undefined && config.data],

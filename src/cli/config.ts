@@ -170,6 +170,7 @@ function combine(sources: readonly ConfigSource[]): Config {
   refuseInsecurePlain(complete, sources);
   refuseTwoSecrets(complete, sources);
   refuseNoMechanism(complete, sources);
+  refuseRecordOfCluster(complete, sources);
   return complete;
 }
 
@@ -216,6 +217,12 @@ function refuseNoMechanism({ auth, insecurePlain, ports, webSocket }: Config, so
   const usable = auth.mechanisms.filter((name) => !name.endsWith('-PLUS') && (name !== 'PLAIN' || webSocket.behindProxy || insecurePlain));
   if (usable.length > 0) return;
   conflict(source, ['auth', 'mechanisms'], 'has no mechanism that the server can offer on ports.http, the only open port', 'Add SCRAM-SHA-256, or open another port.');
+}
+
+/** A trace is replayed on one core, and what homes tell each other is never written down. */
+function refuseRecordOfCluster({ workers = 1, nodes }: Config, sources: readonly ConfigSource[]): void {
+  const source = sources.findLast(({ value }) => isObject(value['record']) && 'directory' in value['record']);
+  if (source !== undefined && (workers !== 1 || nodes !== undefined)) conflict(source, ['record', 'directory'], `needs one process, and contradicts ${nodes === undefined ? 'workers' : 'nodes'}`, 'Keep one of them.');
 }
 
 function refuseTwoSecrets({ calls }: Config, sources: readonly ConfigSource[]): void {

@@ -1,4 +1,4 @@
-/** How the account commands reach the server that has their data directory: a Unix socket that its user alone can open, a named pipe on Windows. A
+/** How `account` and `status` reach the server that has their data directory: a Unix socket that its user alone can open, a named pipe on Windows. A
  *  connection is one call: a line of JSON with its name and arguments, and a line with what came of it. Nothing of it is logged, and a password
  *  never travels, only what is kept of one. Not here: what can be called (accounts.ts). @module */
 import { randomUUID } from 'node:crypto';
@@ -8,6 +8,7 @@ import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Status } from '../cluster/status.ts';
 import { parseBare } from '../core/stanzas/jid.ts';
 import type { Accounts } from './accounts.ts';
 
@@ -18,19 +19,23 @@ export interface Control {
   close(): Promise<void>;
 }
 
+type Calls = Accounts & { status?(): Promise<Status> };
+
 /** What comes back. */
 type Answer = { readonly result: unknown } | { readonly error: string };
 
 /** What a call may take: characters, and time until it is there. */
 const mostCharacters = 65_536;
 const mostSilenceMs = 10_000;
+/** Longer than a server waits for the other nodes. */
+const statusMs = 20_000;
 
 /** Takes calls.
  *  @param directory where the socket is to be; where that can't have one, such as a path of more than some hundred bytes or a file system of
  *    another machine's, it is in a directory of its own for temporary files
  *  @throws (rejects) when there can be one nowhere */
-export async function openControl(accounts: Accounts, directory: string): Promise<Control> {
-  const server = createServer((socket) => void answer(accounts, socket));
+export async function openControl(calls: Calls, directory: string): Promise<Control> {
+  const server = createServer((socket) => void answer(calls, socket));
   const path = process.platform === 'win32' ? await listening(server, `\\\\.\\pipe\\waystate-${randomUUID()}`)
     : await inFolder(server, () => emptied(join(directory, 'control'))).catch(() => inFolder(server, () => mkdtemp(join(tmpdir(), 'waystate-'))));
   return {
@@ -65,21 +70,21 @@ async function listening(server: Server, path: string): Promise<string> {
   return path;
 }
 
-async function answer(accounts: Accounts, socket: Socket): Promise<void> {
+async function answer(calls: Calls, socket: Socket): Promise<void> {
   socket.setTimeout(mostSilenceMs, () => socket.destroy());
   const line = await lineOf(socket, mostCharacters);
   if (line === undefined) return;
   // What is under way may take its time.
   socket.setTimeout(0);
-  socket.end(`${JSON.stringify(await carriedOut(accounts, line))}\n`);
+  socket.end(`${JSON.stringify(await carriedOut(calls, line))}\n`);
 }
 
-async function carriedOut(accounts: Accounts, line: string): Promise<Answer> {
+async function carriedOut(calls: Calls, line: string): Promise<Answer> {
   try {
-    const { call, given } = JSON.parse(line) as { readonly call: keyof Accounts; readonly given: readonly unknown[] };
-    if (!Object.hasOwn(accounts, call)) return { error: `the server does not know the call ${call}; it may be another release` };
-    if (call !== 'list' && parseBare(String(given[0])) !== given[0]) return { error: 'this is not the address of an account' };
-    const carryOut = accounts[call] as (...given: readonly unknown[]) => Promise<unknown>;
+    const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
+    if (!Object.hasOwn(calls, call)) return { error: `the server does not know the call ${call}; it may be another release` };
+    if (call !== 'list' && call !== 'status' && parseBare(String(given[0])) !== given[0]) return { error: 'this is not the address of an account' };
+    const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };
   } catch (error) {
     return { error: error instanceof Error ? error.message : String(error) };
@@ -104,16 +109,21 @@ function lineOf(socket: Socket, most = Infinity): Promise<string | undefined> {
  *  @example
  *  await accountsAt(path).add(account, credentials); */
 export function accountsAt(path: string): Accounts {
-  const call = <Name extends keyof Accounts>(name: Name) => async (...given: Parameters<Accounts[Name]>): Promise<never> => {
-    const socket = connect(path);
-    await once(socket, 'connect');
-    socket.write(`${JSON.stringify({ call: name, given })}\n`);
-    const line = await lineOf(socket);
-    socket.destroy();
-    if (line === undefined) throw new Error('the server stopped before it answered');
-    const answer = JSON.parse(line) as Answer;
-    if ('error' in answer) throw new Error(answer.error);
-    return answer.result as never;
-  };
+  const call = (name: keyof Accounts) => (...given: readonly unknown[]): Promise<never> => callAt(path, name, given);
   return { list: call('list'), add: call('add'), changePassword: call('changePassword'), remove: call('remove') };
+}
+
+/** How a server that runs stands. One that hangs is not waited for. */
+export const statusAt = (path: string): Promise<Status> => callAt(path, 'status', [], AbortSignal.timeout(statusMs));
+
+async function callAt(path: string, call: keyof Calls, given: readonly unknown[], signal?: AbortSignal): Promise<never> {
+  const socket = connect({ path, signal });
+  await once(socket, 'connect');
+  socket.write(`${JSON.stringify({ call, given })}\n`);
+  const line = await lineOf(socket);
+  socket.destroy();
+  if (line === undefined) throw new Error(signal?.aborted === true ? 'the server does not answer' : 'the server stopped before it answered');
+  const answer = JSON.parse(line) as Answer;
+  if ('error' in answer) throw new Error(answer.error);
+  return answer.result as never;
 }

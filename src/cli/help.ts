@@ -38,6 +38,15 @@ An option overrides the same key in the configuration file. A port is a number,
 SIGTERM and SIGINT close all sessions and stop the server; a second signal stops
 it at once. SIGHUP reloads the certificate files.`;
 
+/** Under the help of `status`. */
+export const statusText = `
+Run the command on the machine of any node, as the user of the server. The exit code
+is 0 only if every node answers and every shard is served.
+
+Examples:
+  waystate status
+  waystate status --config /etc/waystate.json --json`;
+
 /** Under the help of `replay`. */
 export const replayText = `
 On a terminal, the replay pauses after each step. Press Enter for the next step, a for

@@ -8,7 +8,7 @@ import { ConfigError } from './config-error.ts';
 import { loadConfig, type ConfigArguments } from './config.ts';
 import type { CopyOptions } from './copy.ts';
 import type { ExportOptions } from './export.ts';
-import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, verifyText } from './help.ts';
+import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, statusText, verifyText } from './help.ts';
 import { answerFrom } from './keys.ts';
 import type { moveAccounts } from './move.ts';
 import { LogFile } from './log-file.ts';
@@ -17,6 +17,7 @@ import { addConfigOptions, configArguments } from './options.ts';
 import { failed, misused, type Outcome } from './outcome.ts';
 import { isWorker, startProcesses } from './processes.ts';
 import { serve, type Addresses } from './serve.ts';
+import { showStatus } from './status.ts';
 import type { VerifyOptions } from './verify.ts';
 import { version } from '../version.ts';
 
@@ -41,6 +42,11 @@ const program = new Command('waystate')
 addConfigOptions(program.command('serve').summary('run the server').description('Runs the server until a signal ends it.'))
   .addHelpText('after', serveText)
   .action((_options, command: Command) => report(runServer(configArguments(command))));
+
+addConfigOptions(program.command('status').summary('show how the running server and its cluster stand').description('Shows the nodes, shards and sessions of the running server, and what waits.'), ['data'])
+  .option('--json', 'Print the status as JSON.')
+  .addHelpText('after', statusText)
+  .action(({ json = false }: { readonly json?: boolean }, command: Command) => report(showStatus(loadConfig(configArguments(command)), json)));
 
 /** The keys that say which store a command is about. */
 const storeKeys = ['data', 'store.url', 'store.passwordFile'];

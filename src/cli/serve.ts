@@ -16,6 +16,7 @@ export interface Addresses {
   readonly s2s?: string;
   readonly s2sTls?: string;
   readonly component?: string;
+  readonly health?: string;
 }
 
 /** A server that listens. */

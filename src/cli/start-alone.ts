@@ -1,4 +1,6 @@
 /** A server that is one process: one core, inside what records it, monitors it and shows it. Not here: one process of several (start-member.ts). @module */
+import { hostname } from 'node:os';
+import type { NodeState, Status } from '../cluster/status.ts';
 import type { CoreConfig } from '../core/config.ts';
 import { createCore } from '../core/server.ts';
 import type { Core } from '../core/server.ts';
@@ -8,20 +10,34 @@ import type { Gate } from '../inspector/gate.ts';
 import type { Inspector, SharedInspector } from '../inspector/port.ts';
 import type { Monitors } from '../monitors/monitors.ts';
 import type { Log } from '../runtime/log.ts';
+import { version } from '../version.ts';
 import type { Config } from './config.ts';
-import type { Engine, EngineParts } from './engine.ts';
+import { isCounted, isMonitored, type Engine, type EngineParts } from './engine.ts';
 import { openRecord, type RecordFile } from './record.ts';
 import { featuresOf, registrationOf } from './start-core.ts';
 
-export async function startAlone(config: Config, { coreConfig, log, atStop }: EngineParts): Promise<Engine> {
+export async function startAlone(config: Config, { coreConfig, log, phase, atStop }: EngineParts): Promise<Engine> {
   const record = openRecordOf(config, coreConfig, log);
   atStop(() => record?.close());
   const inner = createCore(coreConfig, featuresOf(config));
   const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
-  const monitors = config.monitors ?? config.inspector.port !== false ? await monitored(watched, log) : undefined;
+  const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
   const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors);
   atStop(() => inspector?.stop());
-  return { driven: { core }, inspector: inspector?.address };
+  const metrics = isCounted(config) ? new (await import('../runtime/metrics.ts')).Metrics(core, monitors) : undefined;
+  return {
+    driven: { core, ...(metrics && { metrics }) },
+    inspector: inspector?.address,
+    state: phase,
+    status: async () => statusOf(config, core, phase()),
+    metrics: async () => metrics?.values() ?? [],
+  };
+}
+
+function statusOf({ domain }: Config, core: Core, state: NodeState): Status {
+  const { streams, peers, resources, requests } = core.census();
+  const node = { name: hostname(), release: version, state, connections: streams + peers, sessions: resources, waiting: { requests, errands: 0, frames: 0 } };
+  return { domain, problems: [], nodes: [node], silent: [], shards: [] };
 }
 
 /** Holds the theorems against a core; a broken one is a line of the log. */

@@ -49,11 +49,13 @@ function listenersOf({ host, componentHost, ports }: Config): readonly ListenerA
   });
 }
 
+export const hostAndPort = (host: string, port: number): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+
 /** The first address of each kind. */
 export function addressesOf(listening: readonly ListenerAddress[]): Addresses {
   const first = (kind: ListenerKind): Partial<Record<ListenerKind, string>> => {
     const found = listening.find((address) => address.kind === kind);
-    return found === undefined ? {} : { [kind]: `${isIPv6(found.host) ? `[${found.host}]` : found.host}:${found.port}` };
+    return found === undefined ? {} : { [kind]: hostAndPort(found.host, found.port) };
   };
   return Object.assign({}, ...kinds.map(first)) as Addresses;
 }

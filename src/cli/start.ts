@@ -9,9 +9,10 @@ import { attend } from './attendance.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from './config.ts';
 import { endAll } from './endings.ts';
-import type { Engine, EngineParts } from './engine.ts';
+import type { Engine, EngineParts, Phase } from './engine.ts';
 import { Files } from './files.ts';
 import { GroupsKeeper } from './groups.ts';
+import type { Health } from './health.ts';
 import { isExposed } from './secret.ts';
 import type { RunningServer } from './serve.ts';
 import { startAlone } from './start-alone.ts';
@@ -44,9 +45,15 @@ export interface Surroundings {
 export async function startServer(config: Config, surroundings: Surroundings): Promise<RunningServer> {
   const store = await (surroundings.store ?? openStore(config, surroundings.log));
   const endings: (() => unknown)[] = [() => store.close()];
-  const stop = (): Promise<void> => endAll(...endings);
+  let phase: Phase = 'starting';
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => {
+    phase = 'stopping';
+    return (stopping ??= endAll(...endings));
+  };
   try {
-    const server = await startParts(config, surroundings, store, (end) => endings.unshift(end));
+    const server = await startParts(config, surroundings, store, { phase: () => phase, atStop: (end) => endings.unshift(end) });
+    phase = 'serving';
     return { ...server, stop, ...(store.failure && { failure: store.failure }) };
   } catch (error) {
     await stop().catch(() => {});
@@ -54,12 +61,14 @@ export async function startServer(config: Config, surroundings: Surroundings): P
   }
 }
 
-async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, atStop: EngineParts['atStop']): Promise<Omit<RunningServer, 'stop'>> {
+async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
   const { log, observer, cluster, isAttended = true, fileStorage, ownCertificate } = surroundings;
   const files = Files.of(config, log);
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
-  if (isAttended && !config.memory && config.nodes === undefined && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
-  const engine = await startEngine(config, cluster, { coreConfig, log, isAttended, atStop });
+  if (isAttended && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
+  const engine = await startEngine(config, cluster, { coreConfig, log, isAttended, phase, atStop });
+  const health = isAttended ? await startHealth(config, engine) : undefined;
+  atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
 
   const { secret } = coreConfig;
@@ -79,9 +88,9 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   collectAfterStart(() => server.streams === 0);
 
   const addresses = addressesOf(server.addresses);
-  if (isAttended && !config.memory) atStop(await attend(config, server, store, addresses.c2s ?? Object.values(addresses)[0], log));
+  if (isAttended && !config.memory) atStop(await attend(config, { server, engine, store, log }, addresses.c2s ?? Object.values(addresses)[0]));
   return {
-    addresses,
+    addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
     renewCertificates: async () => server.renew(await certificates.read(), (await authoritiesOf(config)).authorities),
     readGroups: () => groups.look(),
@@ -91,4 +100,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
 async function startEngine(config: Config, cluster: Cluster | undefined, parts: EngineParts): Promise<Engine> {
   // Loaded only here: one process needs nothing of a cluster.
   return cluster === undefined ? startAlone(config, parts) : (await import('./start-member.ts')).startMember(config, cluster, parts);
+}
+
+async function startHealth({ health }: Config, engine: Engine): Promise<Health | undefined> {
+  return health === undefined || health.port === false ? undefined : (await import('./health.ts')).openHealth(health.host, health.port, engine);
 }

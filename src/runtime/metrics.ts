@@ -95,7 +95,7 @@ export class Metrics {
 
   /** The same in Prometheus' text format, version 0.0.4: `Content-Type: text/plain; version=0.0.4`. */
   text(): string {
-    return this.values().map(({ name, help, type, samples }) => `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${samples.map((sample) => lineOf(name, sample)).join('')}`).join('');
+    return textOfMetrics(this.values());
   }
 
   /** A connection was kept out.
@@ -159,6 +159,11 @@ export class Metrics {
 
 /** Peers can make up names; there are as many labels as kinds of stanza, and one for the rest. */
 const kindOf = (name: string): string => (name === 'message' || name === 'presence' || name === 'iq' ? name : 'other');
+
+/** Prometheus' text format.
+ *  @internal */
+export const textOfMetrics = (metrics: readonly Metric[]): string =>
+  metrics.map(({ name, help, type, samples }) => `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${samples.map((sample) => lineOf(name, sample)).join('')}`).join('');
 
 function lineOf(name: string, { labels, value }: Sample): string {
   const pairs = Object.entries(labels).map(([label, text]) => `${label}="${text.replaceAll(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`);

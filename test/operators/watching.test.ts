@@ -1,0 +1,47 @@
+/** Homes under watch: what a trace shows of errands and notes, and what monitors find. @module */
+import { expect, test } from 'vitest';
+import type { Core } from '../../src/core/server.ts';
+import { recorded } from '../../src/core/traces/recording.ts';
+import { redacted } from '../../src/core/watching/redaction.ts';
+import { HomeMonitors } from '../../src/monitors/homes.ts';
+import { Clustered } from '../world/clustered.ts';
+import { juliet, romeo } from './pair.ts';
+
+/** One writes to the other, whose home then dies. */
+async function meet(around: (core: Core, shard: number) => Core): Promise<void> {
+  const world = new Clustered({ nodes: 2, shards: 2, config: { archive: {} }, around });
+  for (const name of [juliet, romeo]) await world.account(name);
+  const [she, he] = [await world.connect(juliet, 'balcony'), await world.connect(romeo, 'orchard')];
+  he.send(`<presence to="${juliet}@localhost"><status>nightingale</status></presence>`);
+  for (const id of ['1', '2']) she.send(`<message id="${id}" to="${romeo}@localhost" type="chat"><body>nightingale</body></message>`);
+  await world.settle();
+  await world.kill('n1');
+  await world.dispose();
+}
+
+test('the trace of a home names errands and notes, and shows nothing that is in them', async () => {
+  const steps: unknown[] = [];
+  await meet((core) => recorded(core, (step) => steps.push(step) > 0, { keepBodies: false }));
+  const text = JSON.stringify(steps).replaceAll('\\', '');
+  for (const kind of ['home.ask', 'home.pass', 'stream.admit', 'stanza.route', 'note.write', 'note.list']) expect(text).toContain(kind);
+  expect(text).not.toMatch(/nightingale|"newcomer":\{|"text":"\{/);
+});
+
+test.each([
+  [{ type: 'errand.arrived', id: 1, errand: { type: 'of.tomorrow', proof: 'lark', pin: 1234, to: ['lark'], more: { type: 'lark' } } }],
+  [{ type: 'store', request: 1, operation: { op: 'home.ask', shard: 1, errand: { type: 'of.tomorrow', proof: 'lark' } } }],
+  [{ type: 'store', request: 0, operation: { op: 'home.tomorrow', reply: 'lark' } }],
+  [{ type: 'store', request: 1, operation: { op: 'note.tomorrow', key: 'lark', text: 'lark' } }],
+])('kinds and fields that a later release adds are hidden, also where bodies are kept: %j', (value) => {
+  const text = JSON.stringify(redacted(value, { keepBodies: true }));
+  expect(text).toContain('tomorrow');
+  expect(text).not.toMatch(/lark|1234/);
+});
+
+test('a message from another home that has two fates is found, and that outlives its home (THEOREMS T3)', async () => {
+  const monitors = new HomeMonitors(() => {});
+  const twice = (core: Core): Core => ({ ...core, observe: (observer) => core.observe({ ...observer, onFate: (fate) => [fate, fate].forEach((each) => observer.onFate?.(each)) }) });
+  await meet((core, shard) => monitors.watch(twice(core), shard));
+  expect(monitors.violations[0]?.sentence).toBe(`shard 1: message 1 to ${romeo}@localhost is delivered, and had a fate already`);
+  expect(monitors.lights().filter(({ violations }) => violations > 0).map(({ name }) => name)).toEqual(['every message has one fate']);
+});
