@@ -163,7 +163,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
   const logFile = new LogFile(2);
   return serve(config, {
-    startServer: (given, { log }) => startProcesses(given, { log, logFile, showInspector: (address) => print(process.stdout, `  Inspector  ${address}`) }),
+    startServer: (given, { log }) => startProcesses(given, { log, logFile, showInspector: (address) => print(process.stdout, `  Inspector   ${address}`) }),
     log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile }),
     announce: (addresses: Addresses, inspector) => print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
     signals: process,

@@ -41,7 +41,9 @@ export class SharedFiles {
       async readFile(id, day, first, last) {
         const file = await storage.find(id, day);
         if (file === undefined) throw new Error('the file has been removed');
-        return Buffer.concat(await Array.fromAsync(file.read(first, last), (piece) => Buffer.from(piece)));
+        const pieces = [];
+        for await (const piece of file.read(first, last)) pieces.push(Buffer.from(piece));
+        return Buffer.concat(pieces);
       },
       forgetFiles: (account) => storage.forget(account),
       // All workers ask at the same time, and each would miss what another has just removed.

@@ -41,7 +41,9 @@ export class SharedStore {
     const calls: StoreCalls = {
       perform: (batch) => {
         const outcome = this.#performAll(batch);
-        return (last = last.then(() => outcome));
+        const answer = last.then(() => outcome);
+        last = answer;
+        return answer;
       },
       domains: this.#domains,
       lock: (account) => new Promise((granted) => void this.#locks.run(account, async () => {

@@ -78,11 +78,11 @@ export class Supervisor<W extends Worker> {
    *  @param deadlineMs after which those are killed that have not ended */
   async stop(deadlineMs: number): Promise<void> {
     this.#state = 'waiting to stop';
+    const deadline = setTimeout(() => this.kill(), deadlineMs);
     for (const end of this.#pauses) end();
     // A replacement that is on its way has yet to do what the notes of its shard say.
     await Promise.allSettled(this.workers.map(({ started }) => started));
     this.#state = 'stopping';
-    const deadline = setTimeout(() => this.kill(), deadlineMs);
     for (const worker of this.workers) worker.stop().catch(ignore);
     await Promise.all(this.#keepers);
     clearTimeout(deadline);
@@ -107,7 +107,7 @@ export class Supervisor<W extends Worker> {
       const since = performance.now();
       // From the clock, so that what a client has kept from before a restart names no home of today.
       epoch = Math.max(epoch + 1, Date.now());
-      await this.#live({ name: `w${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
+      await this.#live({ name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
         if (!hasServed) throw error;
         log.error({ worker: shard }, `a worker could not be replaced, which is tried again: ${error.message}`);
       });

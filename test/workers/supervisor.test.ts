@@ -6,7 +6,7 @@ import { Supervisor } from '../../src/workers/supervisor.ts';
 function workerOf(seat: Seat, calls: MemberCalls) {
   const { promise: ended, resolve: end } = Promise.withResolvers<string>();
   const started = Promise.resolve().then(() => (canStart ? calls.join() : Promise.reject(new Error('No port.'))));
-  const answering = () => vi.fn(async (_?: unknown) => {});
+  const answering = () => vi.fn<(told?: unknown) => Promise<void>>(async () => {});
   return { seat, calls, pid: 0, started, ended, kill: () => end('SIGKILL'), release: answering(), meet: answering(), ping: answering(), stop: answering() };
 }
 
