@@ -5,6 +5,7 @@ import { parseJid } from '../core/stanzas/jid.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Log } from '../runtime/log.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
+import { DatabaseFailure } from '../stores/postgres/failure.ts';
 import type { Accounts } from './accounts.ts';
 import type { Config } from './config.ts';
 import { neighbours } from './neighbours.ts';
@@ -115,6 +116,8 @@ async function within(config: Config, work: (accounts: Accounts) => Promise<Outc
   try {
     return await withAccounts(config, silent, work);
   } catch (error) {
+    const isNodeDown = config.nodes !== undefined && error instanceof DatabaseFailure && error.matter === 'owner';
+    if (isNodeDown) return failed(`${error.message} This node is not running: start it, or run the command on a node that is.`);
     return failed(explainStore(error, config) ?? (error instanceof Error ? error.message : String(error)));
   }
 }
