@@ -4,7 +4,8 @@ import { createCore } from '../../src/core/server.ts';
 import { Lookout } from '../../src/inspector/cluster/lookout.ts';
 import { Recorder } from '../../src/inspector/recorder.ts';
 import { queryOf, type List, type Opened } from '../../src/inspector/view.ts';
-import { ask, cookieOf, Listening, person } from '../inspector/looking.ts';
+import { ask, cookieOf, Listening, password, person } from '../inspector/looking.ts';
+import { Connection } from '../world/connection.ts';
 import { worldConfig } from '../world/in-process.ts';
 import { juliet, nameAt, pair, patience, romeo, type Seat } from './pair.ts';
 
@@ -62,6 +63,22 @@ test('sessions, rooms and messages of all nodes are listed with their homes, and
 
   east.cluster.send = () => {};
   await expect.poll(() => lastOf(sessions), patience).toMatchObject({ silent: ['west'], list: { matched: 1 } });
+});
+
+test('a page follows a shard that moves, and finds the resumed session at its new home', async () => {
+  const { east, west } = await pair();
+  const sessions = await (await browserAt(west)).listen({ q: romeo });
+  const he = await person(west.server, romeo, 'orchard');
+  await he.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>").hears('resume="true"');
+  await sessions.tells('shard 1 on west');
+  await west.member.drain(1, true);
+  await west.member.close(1);
+  east.member.take(1, 8);
+  const again = await Connection.open(west.server.addresses.c2s, 'plain');
+  onTestFinished(() => again.drop());
+  await again.authenticate(romeo, password);
+  expect((await again.ask(`<resume xmlns='urn:xmpp:sm:3' h='0' previd='${/<enabled[^>]* id="([^"]+)/.exec(he.text)?.[1]}'/>`)).name).toBe('resumed');
+  await expect.poll(() => rowsOf(sessions), patience).toEqual([`${romeo}@localhost/orchard, shard 1 on east`]);
 });
 
 test('why one sees another is answered from the homes of both', async () => {
