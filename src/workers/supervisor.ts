@@ -83,7 +83,7 @@ export class Supervisor<W extends Worker> {
     // A replacement that is on its way has yet to do what the notes of its shard say.
     await Promise.allSettled(this.workers.map(({ started }) => started));
     this.#state = 'stopping';
-    for (const worker of this.workers) worker.stop().catch(ignore);
+    for (const { worker, state } of this.#lives) if (state === 'serving') worker.stop().catch(ignore);
     await Promise.all(this.#keepers);
     clearTimeout(deadline);
     clearInterval(this.#timer);
