@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Accounts, Job, Outcome } from './load/job.ts';
 import type { Sizes } from './plan.ts';
 import { spawnChild, start } from './server.ts';
-import type { Pin, Recipe, Running, Terms } from './server.ts';
+import type { Ensemble, Pin, Recipe, Running, Terms } from './server.ts';
 
 const GENERATOR = fileURLToPath(new URL('load/main.ts', import.meta.url));
 const DEADLINE_MS = 600_000;
@@ -13,13 +13,13 @@ const DEADLINE_MS = 600_000;
 /** A server that is started when it is needed and keeps its folder until the end. */
 export class Contestant {
   readonly name: string;
-  readonly #recipe: Recipe;
+  readonly #recipe: Recipe | Ensemble;
   readonly #directory: string;
   readonly #pin: Pin;
   readonly #terms: Terms;
-  #running: Running | undefined;
+  #running: Running<number | readonly number[]> | undefined;
 
-  constructor(recipe: Recipe, folder: string, pin: Pin, terms: Terms = {}) {
+  constructor(recipe: Recipe | Ensemble, folder: string, pin: Pin, terms: Terms = {}) {
     this.name = recipe.name;
     this.#recipe = recipe;
     this.#directory = join(folder, recipe.name);
@@ -28,8 +28,9 @@ export class Contestant {
   }
 
   /** Starts the server unless it runs. */
-  async start(): Promise<Running> {
-    this.#running ??= await start(this.#recipe, this.#directory, this.#pin, this.#terms);
+  async start(): Promise<Running<number | readonly number[]>> {
+    const where = [this.#directory, this.#pin, this.#terms] as const;
+    this.#running ??= await ('start' in this.#recipe ? this.#recipe.start(...where) : start(this.#recipe, ...where));
     return this.#running;
   }
 

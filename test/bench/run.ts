@@ -14,9 +14,10 @@ import { summarize } from './profile.ts';
 import { comparison, indications, show } from './report.ts';
 import type { Result } from './report.ts';
 import { killAll, pinning } from './server.ts';
-import type { Pin, Recipe, Terms } from './server.ts';
+import type { Ensemble, Pin, Recipe, Terms } from './server.ts';
 import { ejabberd } from './servers/ejabberd.ts';
 import { least } from './servers/least.ts';
+import { nodes } from './servers/nodes.ts';
 import { prosody } from './servers/prosody.ts';
 import { waystate } from './servers/waystate.ts';
 
@@ -30,6 +31,8 @@ const USAGE = `node test/bench/run.ts [options]
   --memory          Waystate keeps accounts in memory instead of SQLite
   --servers LIST    of waystate, prosody, ejabberd, least (default waystate,prosody)
   --ejabberd        measure ejabberd as well
+  --workers N       measure Waystate with N workers as well
+  --nodes N         measure Waystate as N nodes as well, with PostgreSQL and NATS
   --before DIR      measure the Waystate of another checkout as well, one of before a change
   --json FILE       write all results
   --profile         only Waystate, with a CPU profile of each scenario
@@ -40,6 +43,7 @@ const settings = {
   full: { type: 'boolean', default: false }, memory: { type: 'boolean', default: false },
   servers: { type: 'string', default: 'waystate,prosody' }, ejabberd: { type: 'boolean', default: false },
   tls: { type: 'boolean', default: false }, archive: { type: 'boolean', default: false }, before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false }, help: { type: 'boolean', default: false },
+  workers: { type: 'string' }, nodes: { type: 'string' },
 } as const;
 
 interface Bench {
@@ -71,15 +75,24 @@ function temporaryFolder(): string {
   return folder;
 }
 
+/** Waystate in several processes, where the options ask for it. */
+function spread(options: { readonly workers?: string; readonly nodes?: string; readonly memory: boolean }): (Recipe | Ensemble)[] {
+  const withWorkers = (workers: number): Recipe => ({ ...waystate({ memory: options.memory, name: `${workers} workers`, settings: { workers } }), cores: workers });
+  return [
+    ...(options.workers === undefined ? [] : [withWorkers(atLeast(2, 'workers', options.workers))]),
+    ...(options.nodes === undefined ? [] : [nodes(atLeast(1, 'nodes', options.nodes))]),
+  ];
+}
+
 /** The servers of a list that can run here; says of the others why they can't. */
-function usable(names: readonly string[], memory: boolean, before = ''): Recipe[] {
+function usable(names: readonly string[], more: readonly (Recipe | Ensemble)[], memory: boolean, before = ''): (Recipe | Ensemble)[] {
   const known: Readonly<Record<string, Recipe>> = { waystate: waystate({ memory }), before: waystate({ memory, name: 'Before', root: before }), prosody, ejabberd, least };
   const recipes = names.map((name) => {
     const recipe = known[name];
     if (recipe === undefined) throw new Error(`no such server: ${name}; there are ${Object.keys(known).join(', ')}`);
     return recipe;
   });
-  const found = recipes.filter((recipe) => {
+  const found = [...recipes, ...more].filter((recipe) => {
     const missing = recipe.missing();
     if (missing !== undefined) say(`left out: ${missing}`);
     return missing === undefined;
@@ -110,7 +123,7 @@ async function prepare(contestant: Contestant, work: string, sizes: Sizes): Prom
 
 /** Runs every scenario on every server, alternating. `forgetful` names the servers whose accounts end with
  *  their process. */
-async function compare(bench: Bench, recipes: readonly Recipe[], forgetful: readonly string[]): Promise<Result[]> {
+async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], forgetful: readonly string[]): Promise<Result[]> {
   const { chosen, sizes, accounts, runs, folder, pin, terms } = bench;
   const contestants = recipes.map((recipe) => new Contestant(recipe, folder, pin, terms));
   for (const contestant of contestants) {
@@ -158,7 +171,7 @@ async function main(): Promise<void> {
   const chosen = chosenScenarios(options.only, options.tls);
   const sizes: Sizes = { seconds: atLeast(0.5, 'seconds', options.seconds), idleSteps: options.full ? [2000, 5000] : [1000, 3000] };
   const runs = atLeast(1, 'runs', options.runs);
-  const recipes = usable(options.profile ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], options.memory, options.before);
+  const recipes = usable(options.profile ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
   const folder = temporaryFolder();
@@ -166,7 +179,8 @@ async function main(): Promise<void> {
   const terms: Terms = { archive: options.archive, ...(options.tls && { certificate: await selfSignedCertificate({ directory: join(folder, 'certificate'), domain: 'localhost' }) }) };
   const bench: Bench = { chosen, sizes, accounts: accountsFor(chosen, sizes), runs, folder, pin, terms };
   if (options.profile) return profile(bench);
-  const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before'] : []);
+  const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
+    .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);
   process.stdout.write(`\n${comparison(chosen, servers, results, !options.tls)}\n\n${indications(chosen, servers, results)}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ node: process.version, sizes, results }, null, 2)}\n`);

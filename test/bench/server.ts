@@ -14,11 +14,20 @@ const STOP_MS = 20_000;
 /** How to start one server. */
 export interface Recipe {
   readonly name: string;
+  /** How many cores it can use; one unless given. */
+  readonly cores?: number;
   /** Why it cannot run here; undefined when it can. */
   missing(): string | undefined;
   /** Writes its configuration into an own folder and tells the command that serves `localhost` on a
    *  port of loopback; accounts in the folder survive a restart. */
   prepare(directory: string, port: number, terms: Terms): Command;
+}
+
+/** A server of several commands, which starts them itself. */
+export interface Ensemble extends Pick<Recipe, 'name' | 'missing'> {
+  start(directory: string, pin: Pin, terms: Terms): Promise<Running<readonly number[]>>;
+  /** Ends what outlasts a restart. */
+  dispose(): Promise<void>;
 }
 
 /** What all servers of a run have, or have not. */
@@ -38,9 +47,9 @@ export interface Command {
 }
 
 /** A server that runs. */
-export interface Running {
-  readonly pid: number;
-  readonly port: number;
+export interface Running<Numbers = number> {
+  readonly pid: Numbers;
+  readonly port: Numbers;
   /** From the command until it accepted a connection. */
   readonly startMs: number;
   /** Ends it, in order unless the signal says otherwise, and waits for its end. */
@@ -48,7 +57,7 @@ export interface Running {
 }
 
 /** The prefix that pins a command to a core; empty when it cannot be pinned. */
-export type Pin = (core: 'server' | 'generator') => readonly string[];
+export type Pin = (core: 'server' | 'generator', cores?: number) => readonly string[];
 
 /** What this run has started and not yet seen end. */
 const alive = new Set<number>();
@@ -83,13 +92,15 @@ export function installed(command: string): boolean {
   return spawnSync('sh', ['-c', `command -v "$0"`, command]).status === 0;
 }
 
-/** Finds two cores, one for the server and one for the generator. */
+/** Finds two cores, one for the server and one for the generator. A server that can use more gets all others, and that of the generator, too,
+ *  where they are too few. */
 export function pinning(): { readonly pin: Pin; readonly warning?: string } {
   const cores = allowedCores();
   const [server, generator] = cores;
   if (!installed('taskset')) return { pin: () => [], warning: 'taskset is not installed (Debian: util-linux): nothing is pinned to a core, so figures will scatter' };
   if (server === undefined || generator === undefined) return { pin: () => [], warning: 'only one core may be used: server and generator share it, so rates and latencies mean little' };
-  return { pin: (core) => ['taskset', '-c', core === 'server' ? server : generator] };
+  const ofServer = (wanted: number): string => (wanted === 1 ? server : cores.filter((core) => core !== generator || cores.length <= wanted).join(','));
+  return { pin: (core, wanted = 1) => ['taskset', '-c', core === 'server' ? ofServer(wanted) : generator] };
 }
 
 /** The cores that this process may use, from a list such as `0-1,4`. */
@@ -110,7 +121,7 @@ export async function start(recipe: Recipe, directory: string, pin: Pin, terms: 
   const output = join(directory, 'output.txt');
   const file = openSync(output, 'a');
   const began = performance.now();
-  const child = spawnChild([...pin('server'), ...argv], { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
+  const child = spawnChild([...pin('server', recipe.cores), ...argv], { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
   closeSync(file);
   let failure: string | undefined;
   child.once('error', (error) => { failure = error.message; });

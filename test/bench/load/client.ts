@@ -5,7 +5,7 @@ import { connect as connectSecurely } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { Framer } from './framer.ts';
 import { INFO } from './interest.ts';
-import { PASSWORD } from './job.ts';
+import { PASSWORD, nextPort } from './job.ts';
 import type { Place } from './job.ts';
 import { clientFinal, clientFirst } from './scram.ts';
 
@@ -174,8 +174,8 @@ export class Client {
         else this.onBytes(bytes);
         return true;
       };
-      const { port, tls, domain } = this.#place;
-      const options = { host: '127.0.0.1', port, noDelay: true, onread: { buffer: received, callback: read } };
+      const { tls, domain } = this.#place;
+      const options = { host: '127.0.0.1', port: nextPort(this.#place), noDelay: true, onread: { buffer: received, callback: read } };
       const socket = tls ? this.#secured({ ...options, servername: domain }, resolve) : net.connect(options, resolve);
       this.#socket = socket;
       socket.once('error', (error) => {

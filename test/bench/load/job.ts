@@ -1,19 +1,21 @@
 /** What the benchmark asks of its load generator and what it gets back, as plain data: the generator
  *  is a process of its own, so that it can have a core of its own. Which scenarios there are, and what
  *  is expected of them, is in ../plan.ts. @module */
+import type { Processes } from './process.ts';
 
 /** One order to the generator. */
 export interface Job {
   /** A scenario of main.ts, or `register`, which creates the accounts. */
   readonly scenario: string;
-  readonly port: number;
+  /** Of several, each connection takes the next. */
+  readonly port: number | readonly number[];
   readonly domain: string;
   /** Whether connections begin with TLS (XEP-0368); plain TCP otherwise. */
   readonly tls: boolean;
   /** Whether the server archives messages (XEP-0313). */
   readonly archive?: boolean;
-  /** The process of the server, whose CPU time and memory are read. */
-  readonly pid: number;
+  /** The processes of the server, whose CPU time and memory are read. */
+  readonly pid: Processes;
   /** How long a scenario measures; those that count instead of timing scale with it. */
   readonly seconds: number;
   /** Numbers of sessions at which the memory is read, ascending. */
@@ -26,6 +28,11 @@ export interface Job {
 
 /** Where the server is, and how it is spoken to. */
 export type Place = Pick<Job, 'port' | 'domain' | 'tls'>;
+
+let connections = 0;
+
+/** The port for one more connection. */
+export const nextPort = ({ port }: Place): number => (typeof port === 'number' ? port : port[connections++ % port.length] ?? 0);
 
 /** Numbers of accounts by the beginning of their localparts: `{ user: 2 }` is `user0` and `user1`. */
 export type Accounts = Readonly<Record<string, number>>;

@@ -1,8 +1,8 @@
 /** Measures a steady flow of stanzas: a warm-up, the measured time, then the wait for what is still
  *  under way, because a stanza that never arrives makes the whole measurement void. @module */
 import type { Measure } from './job.ts';
-import { startWatch } from './process.ts';
-import type { Reading } from './process.ts';
+import { cpuMicros, startWatch } from './process.ts';
+import type { Processes, Reading } from './process.ts';
 
 const BUCKETS_PER_MS = 100;
 const LONGEST_MS = 10_000;
@@ -49,7 +49,7 @@ export class Measurement {
   /** Settled when the time is over and all that was sent has arrived. */
   readonly done: Promise<Measure>;
   readonly #finish: (measure: Measure) => void;
-  readonly #pid: number;
+  readonly #pid: Processes;
   readonly #latencies = new Latencies();
   readonly #warmUntil: number;
   readonly #until: number;
@@ -62,11 +62,13 @@ export class Measurement {
   #measure: Measure | undefined;
   #closedAt = 0;
 
-  constructor(pid: number, seconds: number) {
+  constructor(pid: Processes, seconds: number) {
     const { promise, resolve } = Promise.withResolvers<Measure>();
     this.done = promise;
     this.#finish = resolve;
     this.#pid = pid;
+    // The first reading is slow, and would show as latency.
+    cpuMicros(pid);
     this.#warmUntil = performance.now() + seconds * 250;
     this.#until = this.#warmUntil + seconds * 1000;
     this.#stallTimer = setInterval(() => this.#look(), STALLED_MS);

@@ -1,5 +1,5 @@
 /** CPU time and resident size of a server, from Linux's /proc. @module */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** The length of a tick in /proc/stat: USER_HZ is 100 on Linux. */
@@ -14,26 +14,54 @@ export interface Reading {
   readonly othersBusy: number;
 }
 
-/** CPU time of all living threads of a process so far. Read from the scheduler, which counts in
- *  nanoseconds, because /proc/PID/stat counts in ticks of 10 ms. */
-export function cpuMicros(pid: number): number {
-  let nanoseconds = 0;
-  for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    try {
-      nanoseconds += Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ', 1)[0]);
-    } catch (error) {
-      // A thread that ended since the folder was read is no failure; a process that ended is.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT' && (error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
+/** The process of a server, or several. Their descendants count with them. */
+export type Processes = number | readonly number[];
+
+/** A process or thread that ended since its folder was listed is no failure. */
+function unlessEnded<T>(read: () => T[]): T[] {
+  try {
+    return read();
+  } catch (error) {
+    if (!['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    return [];
   }
-  return nanoseconds / 1000;
 }
 
-/** Resident size of a process, in KiB. */
-export function residentKiB(pid: number): number {
-  const size = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
-  if (size === undefined) throw new Error(`process ${pid} has no resident size: has it ended?`);
-  return Number(size);
+const wordsIn = (file: string): string[] => unlessEnded(() => readFileSync(file, 'utf8').split(/\s+/));
+
+/** The parent of each process of the machine. Not every kernel lists the children of a process. */
+function parents(): (readonly [pid: number, parent: number])[] {
+  return readdirSync('/proc').filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => unlessEnded(() => [[Number(pid), Number(/^.*\) \S (\d+)/s.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1])] as const]));
+}
+
+/** The processes that one has started. */
+export const childrenOf = (pid: number, all = parents()): number[] => all.filter(([, parent]) => parent === pid).map(([child]) => child);
+
+/** Looked up once: that takes too long to be done amid a measurement again and again. */
+const families = new Map<number, readonly number[]>();
+
+/** @throws when one of the processes themselves has ended */
+function withDescendants(processes: Processes): number[] {
+  return [processes].flat().flatMap((pid) => {
+    if (!existsSync(`/proc/${pid}`)) throw new Error(`process ${pid} has ended`);
+    if (!families.has(pid)) families.set(pid, familyOf(pid, parents()));
+    return families.get(pid) ?? [];
+  });
+}
+
+const familyOf = (pid: number, all: ReturnType<typeof parents>): number[] => [pid, ...childrenOf(pid, all).flatMap((child) => familyOf(child, all))];
+
+/** CPU time of all living threads so far. Read from the scheduler, which counts in
+ *  nanoseconds, because /proc/PID/stat counts in ticks of 10 ms. */
+export function cpuMicros(processes: Processes): number {
+  const threads = withDescendants(processes).flatMap((pid) => unlessEnded(() => readdirSync(`/proc/${pid}/task`)).map((thread) => `/proc/${pid}/task/${thread}`));
+  return threads.reduce((nanoseconds, thread) => nanoseconds + Number(wordsIn(`${thread}/schedstat`)[0] ?? 0), 0) / 1000;
+}
+
+/** Resident size in KiB. What processes share counts in each of them. */
+export function residentKiB(processes: Processes): number {
+  return withDescendants(processes).reduce((sum, pid) => sum + Number(/VmRSS: (\d+)/.exec(wordsIn(`/proc/${pid}/status`).join(' '))?.[1] ?? 0), 0);
 }
 
 /** Busy time of the whole machine. */
@@ -45,10 +73,10 @@ function machineMicros(): number {
 
 /** Starts a stopwatch over wall time, the server's CPU and the generator's own; reading it does not
  *  stop it. */
-export function startWatch(pid: number): () => Reading {
+export function startWatch(pid: Processes): () => Reading {
+  const cpu = cpuMicros(pid);
   const machine = machineMicros();
   const own = process.cpuUsage();
-  const cpu = cpuMicros(pid);
   const start = performance.now();
   return () => {
     const seconds = (performance.now() - start) / 1000;
@@ -68,7 +96,7 @@ export function startWatch(pid: number): () => Reading {
 
 /** Waits until the server has used less than a tenth of its core for 300 ms: whatever it still had to
  *  write or to collect is done. */
-export async function atRest(pid: number): Promise<void> {
+export async function atRest(pid: Processes): Promise<void> {
   for (let calm = 0; calm < 3; ) {
     const before = cpuMicros(pid);
     await sleep(100);
