@@ -154,7 +154,11 @@ const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveO
 /** Sends on what is archived, or could not be.
  *  @param arrival `outcome`: of the recipient's entry */
 function* hasArrived(kernel: Kernel, message: Element, to: Jid, xml: string, { outcome, onward, turn }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Onward; readonly turn: number | undefined }): Task {
-  if (outcome === 'no-owner') return refuseUnknown(kernel, message, to);
+  if (outcome === 'no-owner') {
+    // An anonymous user has sessions, and no archive (XEP-0175 §3).
+    const account = kernel.accounts.get(to.bare);
+    return account?.exists === false && account.resources.size > 0 ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn }) : refuseUnknown(kernel, message, to);
+  }
   if (outcome === 'guarded') return yield* acceptAtHand(kernel, message, to);
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
   if (outcome?.waits !== undefined) return hasBeenStored(kernel, message, to);
