@@ -24,6 +24,8 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/stores', 'src/core', 'machines'],
   ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
   ['src/cluster', 'src/core', 'machines'],
+  ['src/workers', 'src/cluster', 'src/core', 'src/stores', 'src/runtime', 'machines'],
+  ['src/nodes', 'src/cluster', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/monitors', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/cluster/inquiries.ts', 'src/cluster/status.ts', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
