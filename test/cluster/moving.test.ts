@@ -161,6 +161,17 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     expect(she.stanzas.filter((stanza) => stanza.getChild('event')).map(({ attrs }) => attrs.from)).toEqual([`${juliet}@localhost`, `${romeo}@localhost`]);
   });
 
+  test('keeps its carbons, its active list and its interest in the roster', async () => {
+    const { town, she, he } = await verona();
+    const privacy = (what: string): string => set(`<query xmlns="jabber:iq:privacy">${what}</query>`);
+    await town.does(she, carbons, privacy(`<list name="l"><item type="jid" value="${romeo}@localhost" action="deny" order="1"><message/></item></list>`), privacy('<active name="l"/>'));
+    await town.forget();
+    await town.moveOn(1);
+    await town.does(he, chat(she.jid, 'denied'));
+    await town.come(juliet, 'chamber', chat(nurse, 'copied'), set(`<query xmlns="jabber:iq:roster"><item jid="${nurse}@localhost"/></query>`));
+    expect(she.stanzas.map((stanza) => stanza.getChildElements()[0]?.attrs.xmlns)).toEqual(['urn:xmpp:carbons:2', 'jabber:iq:roster']);
+  });
+
   test('is woken while it is away (XEP-0357 §7)', async () => {
     const { town, she, he } = await verona({ push: true, components: [{ domain: 'push.localhost', secret: 'secret' }] });
     const service = new Component(town, 'push.localhost', 'secret');
@@ -236,6 +247,32 @@ describe('a move', () => {
     expect(town.stateOf(0)).toBe('closed');
     town.give(0, 'n1');
     expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(['1']);
+  });
+
+  test('ends while others go on writing to the shard', async () => {
+    const { town, she, he } = await verona();
+    let sent = 0;
+    do {
+      he.send(chat(juliet, String(sent++)));
+      if (sent === 20) town.leave(1);
+      await Promise.resolve();
+    } while (town.stateOf(1) !== 'closed' && sent < 60);
+    expect(town.stateOf(1)).toBe('closed');
+    town.give(1, 'n0');
+    await town.rest();
+    expect(messages(she)).toEqual(ids(sent));
+  });
+
+  test('does not wait for another that waits for it', async () => {
+    const { town, she, he } = await verona();
+    she.send(chat(romeo, 'hers'));
+    he.send(chat(juliet, 'his'));
+    for (const shard of [1, 2]) town.leave(shard);
+    await town.settle();
+    expect([town.stateOf(1), town.stateOf(2)]).toEqual(['closed', 'closed']);
+    for (const shard of [1, 2]) town.give(shard, 'n0');
+    await town.rest();
+    expect([messages(she), messages(he)]).toEqual([['his'], ['hers']]);
   });
 
   test('goes on from a home that is still opening', async () => {
@@ -419,6 +456,8 @@ describe('moves at arbitrary points', () => {
     for (const id of ids(40)) {
       const [client, stanza] = [pick(town.clients), deed(pick, id, pick(town.clients).jid)];
       client.send(stanza);
+      // While a client is away, what is for its bare JID goes to the next best as well (machines/which.ts).
+      if (/^<message [^>]*@localhost"/.test(stanza)) await town.rest();
       if (isMoving) await stir(town, fate, true);
       await calm(town, fate);
       all.push([client.jid, stanza, ...town.clients.map(({ stanzas, failure }) => failure ?? stanzas.sort((a, b) => senderOf(a).localeCompare(senderOf(b))).map(String))]);
