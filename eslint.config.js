@@ -23,7 +23,7 @@ const exceptions = [
   'src/cli/config.ts',
   'src/cli/log.ts',
   'src/cli/printable.ts',
-  'src/cli/start.ts',
+  'src/cli/start-core.ts',
   'src/core/features/roster.ts',
   'src/core/federation/component.ts',
   'src/core/index.ts',
