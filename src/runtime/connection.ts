@@ -359,6 +359,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
 
   #awaitPeer(): void {
     clearTimeout(this.#deadline);
-    this.#deadline = setTimeout(() => this.destroy(), this.surroundings.limits.closeTimeoutMs);
+    // In a process that was held up, the time can be over before the end of the turn, at which the last words are written.
+    this.#deadline = setTimeout(() => setImmediate(() => this.destroy()), this.surroundings.limits.closeTimeoutMs);
   }
 }

@@ -76,6 +76,7 @@ it.concurrent('fuzz: an honest dialogue with some bytes wrong disturbs nobody, a
   await fc.assert(fc.asyncProperty(fc.array(mutation, { minLength: 1, maxLength: 3 }), cuts, async (mutations, at) => {
     const client = await siege.connect();
     await recite(client, mutated(dialogue, mutations), [...steps, ...at]);
+    await client.hears('<stream:stream');
     expectSense(client);
     await leave(client);
   }), { seed, numRuns: runs(450) });

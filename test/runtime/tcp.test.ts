@@ -204,6 +204,17 @@ describe('tcp: ending', () => {
     expect(core.all('stream.ended')).toHaveLength(1);
   });
 
+  it('tcp: the last words are written though the process was held up for longer than the peer has to close (RFC 6120 §4.4)', async () => {
+    const { port, core } = await running((input) => input.type === 'stream.header' ? [{ type: 'send', stream: input.stream, xml: '<adieu/>' }, { type: 'close', stream: input.stream }] : undefined);
+    const peer = await Peer.connect(port('c2s'));
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
+    peer.send(header);
+    await core.next('stream.header');
+    vi.runOnlyPendingTimers().useRealTimers();
+    await peer.ended;
+    expect(peer.text).toContain('<adieu/>');
+  });
+
   it('tcp: a peer that never closes its stream is not waited for for ever (RFC 6120 §4.4 rule 3)', async () => {
     const { port, core } = await running((input) => input.type === 'stream.header' ? [{ type: 'close', stream: input.stream }] : undefined, { limits: { closeTimeoutMs: 20 } });
     const peer = await Peer.connect(port('c2s'));
