@@ -7,23 +7,25 @@ import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type { FullStore, ItemPage } from '../../src/core/pubsub/operations.ts';
 
-type Victim = ChildProcessByStdio<null, Readable, null>;
+type Victim = ChildProcessByStdio<null, Readable, Readable>;
 
 /** @param place a data directory, or the URL of a database */
 export function start(task: 'write' | 'migrate', place: string, round = 0): Victim {
   const script = fileURLToPath(new URL('victim.ts', import.meta.url));
-  return spawn(process.execPath, [script, task, place, `${round}`], { stdio: ['ignore', 'pipe', 'inherit'] });
+  return spawn(process.execPath, [script, task, place, `${round}`], { stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
 /** Kills a process some milliseconds after it has told so many lines; returns all that it told. */
 export async function killed(victim: Victim, lines: number, afterMs: number): Promise<string[]> {
   let told = '';
   victim.stdout.setEncoding('utf8').on('data', (text: string) => (told += text));
+  let complaint = '';
+  victim.stderr.setEncoding('utf8').on('data', (text: string) => (complaint += text));
   const gone = once(victim, 'close');
-  while (told.split('\n').length <= lines) await once(victim.stdout, 'data');
+  while (told.split('\n').length <= lines && victim.stdout.readable) await Promise.race([once(victim.stdout, 'data'), gone]);
   await new Promise((resolve) => setTimeout(resolve, afterMs));
   victim.kill('SIGKILL');
-  expect(await gone).toEqual([null, 'SIGKILL']);
+  expect(await gone, complaint).toEqual([null, 'SIGKILL']);
   // What follows the last line feed was cut off by the kill.
   return told.split('\n').slice(0, -1);
 }

@@ -5,7 +5,7 @@ import { writeSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { migrate, migrations } from '../../src/stores/schema.ts';
-import { databaseFile } from '../../src/stores/sqlite-database.ts';
+import { databaseFile, pause } from '../../src/stores/sqlite-database.ts';
 import { sqliteStore } from '../../src/stores/sqlite.ts';
 import { create, jid } from './fixtures.ts';
 
@@ -14,8 +14,17 @@ const mostItems = 30;
 
 const [task, place = '', round = ''] = process.argv.slice(2);
 
-/** One line, handed to the system before anything else happens. */
-const tell = (line: string): void => void writeSync(1, `${line}\n`);
+/** One line, handed to the system before anything else happens. The pipe doesn't block: while the reader is behind, it refuses. */
+function tell(line: string): void {
+  for (;;) {
+    try {
+      return void writeSync(1, `${line}\n`);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      pause(1);
+    }
+  }
+}
 
 async function write(): Promise<void> {
   const store = await (place.startsWith('postgres:') ? postgresStore({ url: place, busyTimeoutMs: 50_000 }) : sqliteStore({ directory: place }));
