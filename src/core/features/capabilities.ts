@@ -15,6 +15,9 @@ interface Announced {
 
 /** By core: what the server says of itself stays the same. */
 const announced = new WeakMap<Host['features'], Announced>();
+/** By what is said, and where: checks make cores by the thousand, and these hashes would be the most that each of them costs. */
+const hashed = new Map<string, Announced>();
+const MOST_HASHED = 16;
 
 /** XEP-0115, and its successor. */
 export const capabilities: Feature = {
@@ -43,6 +46,14 @@ function announce(host: Host): Announced {
   const info = serverInfo(host);
   // The address of the server tells it from others, where the hash does not do so already.
   const node = `xmpp:${host.config.domain}`;
+  const key = `${node} ${serialize(info)}`;
+  const known = hashed.get(key) ?? hashesOf(info, node);
+  if (hashed.size === MOST_HASHED) hashed.clear();
+  hashed.set(key, known);
+  return known;
+}
+
+function hashesOf(info: Element, node: string): Announced {
   const [ver, hash] = [verificationOf(info, 'sha-1'), capabilityHashOf(info, 'sha-256')];
   const older = ver === undefined ? '' : serialize(new Element('c', { xmlns: NS.caps, hash: 'sha-1', node, ver }));
   return { offer: `${older}<c xmlns="${NS.caps2}"><hash xmlns="${NS.hashes}" algo="sha-256">${hash}</hash></c>`, nodes: [`${node}#${ver}`, `${NS.caps2}#sha-256.${hash}`] };
