@@ -17,6 +17,7 @@ import { Resources } from './resource.ts';
 import type { ResourceMove } from './resource.ts';
 import { nameOf } from './scope.ts';
 import type { Scope } from './scope.ts';
+import { copy } from './state-set.ts';
 import { namings } from './symmetry.ts';
 import type { Naming } from './symmetry.ts';
 import { viewOf } from './view.ts';
@@ -57,6 +58,7 @@ export class Composed implements System {
   readonly #variant: Variant;
   readonly #count: number;
   readonly #scratch: Uint8Array;
+  readonly #renaming: Uint8Array;
   readonly #names: readonly string[];
   readonly #namings: readonly Naming[];
   readonly #standings: Standing[] = [];
@@ -74,6 +76,7 @@ export class Composed implements System {
     this.#namings = namings(scope);
     this.initial = new Uint8Array(this.#count * WIDTH + REMOTE_WIDTH);
     this.#scratch = this.initial.slice();
+    this.#renaming = this.initial.slice();
     if (scope.symmetry) this.canonical = (state) => this.#toCanonical(state);
   }
 
@@ -190,16 +193,14 @@ export class Composed implements System {
     if (move.kind === 'drop') remote = this.remote.drop(remote);
     else if (move.kind === 'message') remote = this.remote.note(remote);
     move.times += 1;
-    const next = this.#scratch;
-    next.set(state);
+    const next = copy(state, this.#scratch);
     writeNumber(next, r * WIDTH, WIDTH, move.next);
     writeNumber(next, this.#count * WIDTH, REMOTE_WIDTH, remote);
     visit({ label, state: next, shown, broken });
   }
 
   #visitRemote(state: Uint8Array, remote: number, visit: (move: Move) => void, label: string): void {
-    const next = this.#scratch;
-    next.set(state);
+    const next = copy(state, this.#scratch);
     writeNumber(next, this.#count * WIDTH, REMOTE_WIDTH, remote);
     visit({ label, state: next, shown: '', broken: NOTHING });
   }
@@ -224,11 +225,12 @@ export class Composed implements System {
       least = naming;
       leastRemote = renamed;
     }
-    if (least !== undefined && least !== this.#namings[0]) state.set(this.#renamed(state, least));
+    if (least !== undefined && least !== this.#namings[0]) copy(this.#renamed(state, least), state);
   }
 
+  /** Good until the next call. */
   #renamed(state: Uint8Array, { names, key }: Naming): Uint8Array {
-    const renamed = state.slice();
+    const renamed = this.#renaming;
     names.forEach((name, r) => writeNumber(renamed, name * WIDTH, WIDTH, resourceOf(state, r)));
     writeNumber(renamed, this.#count * WIDTH, REMOTE_WIDTH, this.remote.renamed(this.#remoteOf(state), names, key));
     return renamed;
@@ -240,6 +242,6 @@ function resourceOf(state: Uint8Array, r: number): number {
 }
 
 function writeNumber(state: Uint8Array, at: number, width: number, number: number): void {
-  if (number >= 2 ** (8 * width)) throw new RangeError(`${number} states of one part are more than fit into ${width} bytes`);
+  if (number >= 1 << (8 * width)) throw new RangeError(`${number} states of one part are more than fit into ${width} bytes`);
   for (let i = 0; i < width; i += 1) state[at + i] = number >>> (8 * i);
 }

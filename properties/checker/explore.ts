@@ -2,7 +2,7 @@
  *  found on the shortest way to it. Not here: the systems (composed.ts and others), what must hold of them
  *  (the systems say so themselves, step by step). @module */
 import type { Transition } from '../../src/core/observer.ts';
-import { StateSet } from './state-set.ts';
+import { StateSet, copy } from './state-set.ts';
 
 /** One step of a system: its name, the state that it leads to, and what is wrong with it. */
 export interface Move {
@@ -100,9 +100,8 @@ export function explore(system: System, { limit = Infinity, until, visit, progre
       isAtRest = false;
       transitions += 1;
       for (const name of move.broken) if (!broken.has(name)) (found ??= new Set()).add(name);
-      next.set(move.state);
-      system.canonical?.(next);
-      if (seen.add(next) >= 0) parents.push(number);
+      system.canonical?.(copy(move.state, next));
+      if (seen.add(system.canonical === undefined ? move.state : next) >= 0) parents.push(number);
     });
     for (const name of found ?? []) broken.set(name, wayTo(system, seen, parents, number, name));
     if (isAtRest) {

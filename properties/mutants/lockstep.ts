@@ -10,28 +10,38 @@ export class Lockstep implements System {
   readonly initial: Uint8Array;
   readonly #one: System;
   readonly #other: System;
+  readonly #next: Uint8Array;
 
   constructor(one: System, other: System) {
     this.#one = one;
     this.#other = other;
     this.initial = Uint8Array.of(...one.initial, ...other.initial);
+    this.#next = this.initial.slice();
   }
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
     const [here, there] = this.#parts(state);
     const expected = movesOf(this.#one, here);
-    for (const [label, move] of movesOf(this.#other, there)) {
+    this.#other.moves(there, (move) => {
+      const { label } = move;
       const match = expected.get(label);
       const isSame = match?.shown === move.shown;
-      visit({ label, state: Uint8Array.of(...(match?.state ?? here), ...move.state), shown: move.shown, broken: isSame ? [] : [DIFFERS] });
+      visit({ label, state: this.#joined(match?.state ?? here, move.state), shown: move.shown, broken: isSame ? [] : [DIFFERS] });
       expected.delete(label);
-    }
-    for (const [label, move] of expected) visit({ label, state: Uint8Array.of(...move.state, ...there), shown: move.shown, broken: [DIFFERS] });
+    });
+    for (const [label, move] of expected) visit({ label, state: this.#joined(move.state, there), shown: move.shown, broken: [DIFFERS] });
   }
 
   atRest(state: Uint8Array): readonly string[] {
     const [here, there] = this.#parts(state);
     return this.#one.atRest(here).toSorted().join() === this.#other.atRest(there).toSorted().join() ? [] : [DIFFERS];
+  }
+
+  /** Good until the next call. */
+  #joined(here: Uint8Array, there: Uint8Array): Uint8Array {
+    this.#next.set(here);
+    this.#next.set(there, here.length);
+    return this.#next;
   }
 
   #parts(state: Uint8Array): readonly [here: Uint8Array, there: Uint8Array] {

@@ -116,12 +116,14 @@ export class Alone<F extends string, S extends string> implements System {
   readonly #setting: Setting<F, S>;
   readonly #table: MachineTable<AnyStateMachine>;
   readonly #fields: readonly F[];
+  readonly #rules: readonly [S, (seen: Seen<F>) => boolean][];
   readonly #initialEffects: readonly Effect[];
 
   constructor(setting: Setting<F, S>, step: Stepper<AnyStateMachine>) {
     this.#setting = setting;
     this.#table = new MachineTable(step);
     this.#fields = Object.keys(setting.memory) as F[];
+    this.#rules = Object.entries(setting.always ?? {}) as [S, (seen: Seen<F>) => boolean][];
     this.#initialEffects = step.initialEffects as readonly Effect[];
     this.initial = this.#encode(NOT_BEGUN, setting.memory);
   }
@@ -191,8 +193,7 @@ export class Alone<F extends string, S extends string> implements System {
   }
 
   #brokenAlways(seen: Seen<F>): readonly S[] {
-    const rules = Object.entries(this.#setting.always ?? {}) as [S, (seen: Seen<F>) => boolean][];
-    return rules.filter(([, holds]) => !holds(seen)).map(([name]) => name);
+    return this.#rules.filter(([, holds]) => !holds(seen)).map(([name]) => name);
   }
 
   #shown({ occurrence, before, orders, reads }: Seen<F>, effects: readonly Effect[]): string {

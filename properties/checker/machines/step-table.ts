@@ -32,20 +32,24 @@ export function isFollowed(state: SnapshotFrom<AnyStateMachine>): boolean {
 export function stepTableOf(step: Stepper<AnyStateMachine>, alphabet: Alphabet): StepTable {
   const numbers = new Map<string, number>();
   const states: SnapshotFrom<AnyStateMachine>[] = [];
+  /** Many steps end in one and the same object. */
+  const met = new Map<object, number>();
   const numberOf = (state: SnapshotFrom<AnyStateMachine>): number => {
-    const key = JSON.stringify([state.value, state.context]);
-    const known = numbers.get(key);
+    const known = met.get(state);
     if (known !== undefined) return known;
-    numbers.set(key, states.length);
-    return states.push(state) - 1;
+    const key = JSON.stringify([state.value, state.context]);
+    const number = numbers.get(key) ?? states.push(state) - 1;
+    numbers.set(key, number);
+    met.set(state, number);
+    return number;
   };
   numberOf(step.initial);
   const rows: Row[] = [];
   for (let state = states[0]; state !== undefined; state = states[rows.length]) {
-    const at = state;
+    const [at, number] = [state, rows.length];
     const cells = isFollowed(at) ? alphabet.map((event) => {
       const { state: next, effects, ignored } = step(at, event as never);
-      return { next: numberOf(next), shown: ignored ? 'ignored' : JSON.stringify(effects) };
+      return { next: next === at ? number : numberOf(next), shown: ignored ? 'ignored' : JSON.stringify(effects) };
     }) : [];
     rows.push({ state, cells });
   }
@@ -55,20 +59,22 @@ export function stepTableOf(step: Stepper<AnyStateMachine>, alphabet: Alphabet):
 /** For each row the number of its class: rows of one class can't be told apart from outside. A machine
  *  that has ended keeps nothing. */
 export function classesOf({ rows }: StepTable): readonly number[] {
-  let classes: readonly number[] = rows.map(() => 0);
-  for (let count = 0; ;) {
-    const numbers = new Map<string, number>();
-    const finer = rows.map(({ state, cells }, index) => {
-      const kept = state.status === 'done' ? '' : JSON.stringify(state.context);
-      const key = [classes[index], state.status, kept, ...cells.map(({ next, shown }) => `${shown}→${classes[next]}`)].join('\n');
-      const number = numbers.get(key) ?? numbers.size;
-      numbers.set(key, number);
-      return number;
-    });
+  let classes = numbered(rows.map(({ state, cells }) => [state.status, state.status === 'done' ? '' : JSON.stringify(state.context), ...cells.map(({ shown }) => shown)].join('\n')));
+  for (;;) {
+    const finer = numbered(rows.map(({ cells }, index) => `${classes[index]} ${cells.map(({ next }) => classes[next]).join()}`));
+    if (finer.every((number, index) => number === classes[index])) return classes;
     classes = finer;
-    if (numbers.size === count) return classes;
-    count = numbers.size;
   }
+}
+
+/** The same number for the same text, in the order in which they come. */
+function numbered(texts: readonly string[]): readonly number[] {
+  const numbers = new Map<string, number>();
+  return texts.map((text) => {
+    const number = numbers.get(text) ?? numbers.size;
+    numbers.set(text, number);
+    return number;
+  });
 }
 
 /** A table in a form that is the same for tables that can't be told apart. */

@@ -26,10 +26,16 @@ export interface Claims {
   readonly pendingIn: boolean;
 }
 
+const claimsByName = new Map<string, Claims>();
+
 /** Reads the nine states (RFC 6121 §A.1). */
 export function claimsOf(table: SubscriptionTable, number: number): Claims {
   const name = table.state(number).value;
-  return { to: name.startsWith('to') || name === 'both', from: name.startsWith('from') || name === 'both', pendingOut: name.includes('Out'), pendingIn: name.endsWith('In') };
+  const known = claimsByName.get(name);
+  if (known !== undefined) return known;
+  const claims = { to: name.startsWith('to') || name === 'both', from: name.startsWith('from') || name === 'both', pendingOut: name.includes('Out'), pendingIn: name.endsWith('In') };
+  claimsByName.set(name, claims);
+  return claims;
 }
 
 /** One step of a side's machine. */

@@ -61,6 +61,17 @@ const numberOf = (stanza: SubscriptionStanza): number => STANZAS.indexOf(stanza)
 const stanzaOf = (item: number): SubscriptionStanza => STANZAS[(item - 1) % ANSWER] ?? 'subscribe';
 const isRequest = (stanza: SubscriptionStanza): boolean => stanza === 'subscribe' || stanza === 'unsubscribe';
 
+const labelsOf = (name: string, other: string) => ({
+  sends: STANZAS.map((stanza) => ({ stanza, label: `${name} sends ${stanza}` })),
+  removes: `${name} removes ${other}`,
+  isTaken: STANZAS.map((stanza) => `${other} takes ${name}'s ${stanza}`),
+  isLost: STANZAS.map((stanza) => `${name}'s ${stanza} is lost`),
+  first: `${name}: `,
+  further: `, ${name}: `,
+});
+/** The words of each side, made once: there are millions of moves. */
+const LABELS = [labelsOf(NAMES[0], NAMES[1]), labelsOf(NAMES[1], NAMES[0])] as const;
+
 /** What a statement is about, so that none holds for want of it. */
 export type Witness = 'answer' | 'pre-approval used' | 'stanza lost' | 'contact removed' | 'both subscribed' | 'apart after a crossing' | 'apart after a loss';
 
@@ -75,7 +86,7 @@ export class Pair implements System {
   readonly #remedies: Remedies;
   readonly #state: Uint8Array;
   #broken: string[] = [];
-  #shown: string[] = [];
+  #shown = '';
   /** What the machines do, when somebody asks. */
   #did: Transition[] | undefined;
 
@@ -89,18 +100,17 @@ export class Pair implements System {
   }
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
-    const attempt = (label: string, act: () => void): void => this.#attempt(state, visit, label, act);
     for (const side of SIDES) {
-      const other = otherOf(side);
-      const [name, otherName] = [NAMES[side], NAMES[other]];
+      const { sends, removes, isTaken, isLost } = LABELS[side];
       if ((state[SENT + side] ?? 0) < this.#scope.sends) {
-        for (const stanza of STANZAS) attempt(`${name} sends ${stanza}`, () => this.#send(side, stanza));
+        for (const { stanza, label } of sends) this.#attempt(state, visit, label, () => this.#send(side, stanza));
       }
-      if ((state[REMOVALS] ?? 0) < this.#scope.removals && state[MACHINE + side] !== 0) attempt(`${name} removes ${otherName}`, () => this.#remove(side));
-      const first = this.#queued(state, side)[0];
-      if (first === undefined) continue;
-      attempt(`${otherName} takes ${name}'s ${stanzaOf(first)}`, () => this.#take(side));
-      if ((state[LOSSES] ?? 0) < this.#scope.losses) attempt(`${name}'s ${stanzaOf(first)} is lost`, () => this.#lose(side));
+      if ((state[REMOVALS] ?? 0) < this.#scope.removals && state[MACHINE + side] !== 0) this.#attempt(state, visit, removes, () => this.#remove(side));
+      const at = this.#queueOf(side);
+      if (state[at] === 0) continue;
+      const first = STANZAS.indexOf(stanzaOf(state[at + 1] ?? 0));
+      this.#attempt(state, visit, isTaken[first] ?? '', () => this.#take(side));
+      if ((state[LOSSES] ?? 0) < this.#scope.losses) this.#attempt(state, visit, isLost[first] ?? '', () => this.#lose(side));
     }
   }
 
@@ -122,12 +132,12 @@ export class Pair implements System {
   }
 
   #attempt(before: Uint8Array, visit: (move: Move) => void, label: string, act: () => void): void {
-    this.#state.set(before.subarray(0, this.#state.length));
+    this.#state.set(before);
     this.#broken = [];
-    this.#shown = [];
+    this.#shown = '';
     act();
-    if (SIDES.every((side) => this.#queued(this.#state, side).length === 0)) for (const side of SIDES) this.#settle(side);
-    visit({ label, state: this.#state, shown: this.#shown.join(', '), broken: this.#broken });
+    if (this.#state[this.#queueOf(0)] === 0 && this.#state[this.#queueOf(1)] === 0) for (const side of SIDES) this.#settle(side);
+    visit({ label, state: this.#state, shown: this.#shown, broken: this.#broken });
   }
 
   #send(side: Side, stanza: SubscriptionStanza): void {
@@ -148,7 +158,7 @@ export class Pair implements System {
     if (to || pendingOut) ended.push('unsubscribe');
     if (from || pendingIn) ended.push('unsubscribed');
     for (const stanza of ended) {
-      this.#shown.push(`${NAMES[side]}: ${stanza}`);
+      this.#show(side, stanza);
       this.#put(side, numberOf(stanza));
     }
     this.#count('contact removed');
@@ -173,7 +183,7 @@ export class Pair implements System {
     this.#did?.push(transitionOf(this.#table, before, event, NAMES[side]));
     this.#state[MACHINE + side] = next;
     for (const { type } of effects) {
-      this.#shown.push(`${NAMES[side]}: ${shownOf(this.#table, next, type)}`);
+      this.#show(side, shownOf(this.#table, next, type));
       if (type === 'routeStanza') this.#put(side, item);
       if (type === 'replySubscribed') this.#answer(side, 'subscribed', isAnswer);
       if (type === 'replyUnsubscribed') this.#answer(side, 'unsubscribed', isAnswer);
@@ -226,17 +236,21 @@ export class Pair implements System {
     return QUEUES + side * (1 + this.#capacity);
   }
 
-  #queued(state: Uint8Array, side: Side): Uint8Array {
+  #isOnItsWay(side: Side, stanza: SubscriptionStanza): boolean {
     const at = this.#queueOf(side);
-    return state.subarray(at + 1, at + 1 + (state[at] ?? 0));
+    for (let place = this.#state[at] ?? 0; place > 0; place -= 1) if (stanzaOf(this.#state[at + place] ?? 0) === stanza) return true;
+    return false;
+  }
+
+  #show(side: Side, what: string): void {
+    this.#shown += (this.#shown === '' ? LABELS[side].first : LABELS[side].further) + what;
   }
 
   /** Puts a stanza on a side's link, and notes when a request and the cancellation before it cross. */
   #put(side: Side, item: number): void {
     const stanza = stanzaOf(item);
-    const coming = [...this.#queued(this.#state, otherOf(side))].map(stanzaOf);
-    if (stanza === 'subscribe' && coming.includes('unsubscribed')) this.#state[CROSSED + side] = 1;
-    if (stanza === 'unsubscribed' && coming.includes('subscribe')) this.#state[CROSSED + otherOf(side)] = 1;
+    if (stanza === 'subscribe' && this.#isOnItsWay(otherOf(side), 'unsubscribed')) this.#state[CROSSED + side] = 1;
+    if (stanza === 'unsubscribed' && this.#isOnItsWay(otherOf(side), 'subscribe')) this.#state[CROSSED + otherOf(side)] = 1;
     const at = this.#queueOf(side);
     const length = this.#state[at] ?? 0;
     if (length === this.#capacity) {
@@ -251,7 +265,7 @@ export class Pair implements System {
     const at = this.#queueOf(side);
     const length = this.#state[at] ?? 0;
     const first = this.#state[at + 1] ?? 0;
-    this.#state.copyWithin(at + 1, at + 2, at + 1 + length);
+    for (let place = at + 1; place < at + length; place += 1) this.#state[place] = this.#state[place + 1] ?? 0;
     this.#state[at + length] = 0;
     this.#state[at] = length - 1;
     return first;
