@@ -4,7 +4,6 @@
  *  goes between the two. Not here: what two users tell each other directly and
  *  how their subscriptions change while they are blocked, which no filter on stanzas describes (the scenarios do), and
  *  lists that are no blocks (presence.property.ts). @module */
-import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { amongFriends, conversations, deedOf, histories } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
@@ -12,6 +11,7 @@ import { publications } from './arbitrary/publications.ts';
 import type { Theorem } from './theorem.ts';
 import { messageIn } from './world/copies.ts';
 import type { Heard } from './world/copies.ts';
+import { parse } from './world/parse.ts';
 import type { Run } from './world/run.ts';
 
 /** One act, and what the naive truth says of it. */

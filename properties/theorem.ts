@@ -68,11 +68,16 @@ export interface CheckOptions {
 export function check(theorem: Theorem, { runs, seed, path, makeCore, progress }: CheckOptions): Verdict {
   let premises = 0;
   let played = 0;
+  /** Shrinking comes to the same history again and again. Empty until it begins. */
+  const tried = new Map<string, string | undefined>();
   const faultOf = (history: History): string | undefined => {
+    const key = JSON.stringify(history);
+    if (tried.has(key)) return tried.get(key);
     played += 1;
     progress?.(played);
     const { run, fault } = judge(theorem, history, makeCore);
     if (run !== undefined) premises += theorem.witness(run, history);
+    if (fault !== undefined || tried.size > 0) tried.set(key, fault);
     return fault;
   };
   const outcome = fc.check(fc.property(theorem.given, (history) => faultOf(history) === undefined), { numRuns: runs, seed, ...(path === undefined ? {} : { path }) });

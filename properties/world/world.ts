@@ -1,6 +1,5 @@
 /** The real core in a simulated world: clients without sockets, a store that answers when told to, no
  *  clock but the one that counts steps. Nothing here is asynchronous: a history has one outcome. @module */
-import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { defaultConfig } from '../../src/core/config.ts';
@@ -19,6 +18,7 @@ import { contentsOf } from './contents.ts';
 import { NodeWatch } from './node-watch.ts';
 import { stanzasAtNodes } from './node-stanzas.ts';
 import { Refusal } from './nodes.ts';
+import { parse } from './parse.ts';
 import type { Run, SentMessage, Session, Shown } from './run.ts';
 import { stanzaOf } from './stanza.ts';
 

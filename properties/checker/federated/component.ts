@@ -2,10 +2,10 @@
  *  rooms say (room.ts), when (world.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import { parse } from 'ltx';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Channel } from '../../../src/core/input.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { parse } from '../../world/parse.ts';
 import { ModelRooms } from './room.ts';
 import { componentSecret } from './site.ts';
 import type { Site } from './site.ts';

@@ -1,5 +1,5 @@
 /** What the judges of two servers ask of a run. @module */
-import { parse } from 'ltx';
+import { parse } from '../../world/parse.ts';
 import { bareOf } from '../schedules/programme.ts';
 import type { Deed } from '../schedules/programme.ts';
 import type { Heard, Session } from '../schedules/run.ts';

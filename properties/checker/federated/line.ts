@@ -1,10 +1,10 @@
 /** One connection between two servers: a queue in each direction. What one side has written the other reads in that order, as late
  *  as a schedule wants; when the line breaks, what is on its way is lost. @module */
-import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Channel, Input, StreamId } from '../../../src/core/input.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { parse } from '../../world/parse.ts';
 
 /** One end of a line. */
 export interface End {

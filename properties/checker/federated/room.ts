@@ -1,8 +1,8 @@
 /** Rooms that are no part of this project: the second opinion on what a room says and in which
  *  order. They answer one stanza at a time, when their turn comes. Spec: XEP-0045 §7.2, §7.14. Not here: how a server
  *  has them (component.ts). @module */
-import { parse } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { parse } from '../../world/parse.ts';
 
 /** Rooms, and who is in them. */
 export class ModelRooms {

@@ -1,6 +1,6 @@
 /** What must hold of archives and copies in every schedule: T13. Not here: longer histories (archive.property.ts). @module */
-import { parse } from 'ltx';
 import { messageIn } from '../../world/copies.ts';
+import { parse } from '../../world/parse.ts';
 import { bareOf } from './programme.ts';
 import { fatesOf, sentIn } from './message-theorems.ts';
 import type { Heard, Run, Session } from './run.ts';

@@ -1,9 +1,9 @@
 /** The clients of one server in the hands of a schedule: what each says, and what it hears. Not here: whose turn it is
  *  (world.ts, ../federated/world.ts), what a client keeps for its return (returns.ts). @module */
-import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Channel, Input, StreamId } from '../../../src/core/input.ts';
 import { enableXml } from '../../world/acknowledging.ts';
+import { parse } from '../../world/parse.ts';
 import { bareOf, stanzaOf } from './programme.ts';
 import type { Client, Deed } from './programme.ts';
 import * as returns from './returns.ts';

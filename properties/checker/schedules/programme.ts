@@ -140,7 +140,7 @@ export const conceal = (of: string): Deed => ({ do: 'conceal', of });
 export const together = (...deeds: Deed[]): Deed => ({ do: 'together', deeds });
 
 /** The bare JID of a JID. */
-export const bareOf = (jid: string): string => jid.split('/')[0] ?? jid;
+export const bareOf = (jid: string): string => (jid.includes('/') ? jid.slice(0, jid.indexOf('/')) : jid);
 
 /** What a client sends for a deed; undefined for one that is no stanza.
  *  @param id names a message or an iq, and no other of the programme */

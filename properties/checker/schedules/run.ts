@@ -92,7 +92,7 @@ export interface Run {
   readonly steps: number;
 }
 
-const known = new Map<string, Omit<Heard, 'at'>>();
+const known = new Map<string, Heard>();
 
 /** What a client reads in a first-level element. Schedules repeat each other, so each is read once. */
 export function heardIn(xml: string, at: number): Heard {
@@ -100,7 +100,7 @@ export function heardIn(xml: string, at: number): Heard {
   if (heard === undefined) {
     const element = parse(xml.replace(/^<(stream:\w+)/, '<$1 xmlns:stream="http://etherx.jabber.org/streams"'));
     const { from = '', to = '', type, id = '' } = element.attrs;
-    heard = { name: element.name, from, to, type, id, isDelayed: element.getChild('delay') !== undefined, xml };
+    heard = { name: element.name, from, to, type, id, isDelayed: element.getChild('delay') !== undefined, xml, at };
     known.set(xml, heard);
   }
   return { ...heard, at };
