@@ -58,6 +58,8 @@ export interface Comparison {
 
 /** Enough states for the steps of a control's machines, well past its counterexample. */
 const CONTROL_STATES = 100_000;
+/** Fewer states are verified sooner than a compiler that optimises is done. */
+const MANY_STATES = 500_000;
 /** What the verifier may take. */
 const MEGABYTES = 8192;
 
@@ -115,12 +117,12 @@ interface CompareOptions {
 /** Explores a scope of the composed system twice.
  *  @example
  *  compareScope('a room', quietScope).outcome; // 'same' */
-export const compareScope = (name: string, scope: Scope, options?: CompareOptions): Comparison => compare(name, new Composed({ ...scope, symmetry: false }), { modelOf: promelaOf, level: '-O1' }, options);
+export const compareScope = (name: string, scope: Scope, options?: CompareOptions): Comparison => compare(name, new Composed({ ...scope, symmetry: false }), promelaOf, options);
 
-/** Explores two ends of a stream twice. Their model is large, and its states are few. */
-export const compareEnds = (name: string, scope: EndsScope, options?: CompareOptions): Comparison => compare(name, new Ends(scope), { modelOf: promelaOfEnds, level: '-O0' }, options);
+/** Explores two ends of a stream twice. */
+export const compareEnds = (name: string, scope: EndsScope, options?: CompareOptions): Comparison => compare(name, new Ends(scope), promelaOfEnds, options);
 
-function compare<S extends System>(name: string, system: S, { modelOf, level }: { readonly modelOf: (system: S) => string; readonly level: '-O0' | '-O1' }, { limit = Infinity, keep }: CompareOptions = {}): Comparison {
+function compare<S extends System>(name: string, system: S, modelOf: (system: S) => string, { limit = Infinity, keep }: CompareOptions = {}): Comparison {
   const began = performance.now();
   const { states, transitions, depth, atRest, broken, isComplete } = explore(system, { limit });
   const seconds = (performance.now() - began) / 1000;
@@ -128,7 +130,7 @@ function compare<S extends System>(name: string, system: S, { modelOf, level }: 
   if (!isComplete) return { name, outcome: 'too large', explorer, seconds: { explorer: seconds } };
   const model = modelOf(system);
   keep?.(model);
-  const found = verify(model, undefined, level);
+  const found = verify(model, undefined, states > MANY_STATES ? '-O1' : '-O0');
   const spin: Counts = { states: found.states, transitions: found.transitions - atRest - 1, depth: found.depth, holds: found.steps === undefined };
   // The verifier prints eight digits.
   const isSame = found.transitions === Number((transitions + atRest + 1).toPrecision(8)) && found.states === Number(states.toPrecision(8)) && spin.depth === depth && spin.holds && explorer.holds;
