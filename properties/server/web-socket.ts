@@ -16,6 +16,7 @@ export interface WebSocketServerOptions {
 const ns = { framing: 'urn:ietf:params:xml:ns:xmpp-framing', sasl: 'urn:ietf:params:xml:ns:xmpp-sasl', bind: 'urn:ietf:params:xml:ns:xmpp-bind' };
 /** What the server may take to answer. */
 const patienceMs = 10_000;
+const quietParts = 10;
 const open = `<open xmlns="${ns.framing}" to="localhost" version="1.0"/>`;
 const close = `<close xmlns="${ns.framing}"/>`;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -43,7 +44,8 @@ export function webSocketServer(url: string, { password, quietMs = 50 }: WebSock
     const quiet = async (): Promise<void> => {
       for (let heard = -1, now = 0; heard !== now; now = lines.reduce((sum, each) => sum + each.heard, 0)) {
         heard = now;
-        await sleep(quietMs);
+        // In parts, between which sockets are read: a process that was held up would take that for silence.
+        for (let part = 0; part < quietParts; part += 1) await sleep(quietMs / quietParts);
       }
     };
     for (const name of NAMES) await empty(await connect(`${name}@localhost/cleaner`, () => {}), quiet);
