@@ -11,7 +11,7 @@ import type { Check, CheckScope } from './checker/check.ts';
 import { Composed } from './checker/composed.ts';
 import { explore } from './checker/explore.ts';
 import { statements } from './checker/monitors.ts';
-import { checkFederated } from './checker/federated/check.ts';
+import { checkFederated, federatedTheorems } from './checker/federated/check.ts';
 import { federatedProgrammes } from './checker/federated/programmes.ts';
 import { wrongSites } from './checker/federated/wrong-sites.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
@@ -81,7 +81,12 @@ function checkCore(): void {
 
 function checkTwoCores(): void {
   console.log('\nTwo real cores and the lines between them: every schedule of each programme, but for the order of steps of different servers');
-  for (const programme of federatedProgrammes) reportSchedules('schedules of two cores', programme, checkFederated(programme));
+  const premises = federatedProgrammes.map((programme) => {
+    const found = checkFederated(programme);
+    reportSchedules('schedules of two cores', programme, found);
+    return found.premises;
+  });
+  for (const { name } of federatedTheorems) if (premises.every((times) => times[name] === 0)) fail(`${name} holds for want of its premise`);
   console.log('\nWrong servers: each must be refuted');
   for (const { name, programme: wanted, refutes, moves, make } of wrongSites) {
     const programme = federatedProgrammes.find((each) => each.name === wanted);

@@ -12,9 +12,11 @@ import { roomProgrammes } from '../../properties/checker/federated/room-programm
 import { FederatedWorld } from '../../properties/checker/federated/world.ts';
 import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
 import { schedulesOf } from '../../properties/checker/schedules/schedules.ts';
-import { isFull, isPlayed } from '../effort.ts';
+import { isFull } from '../effort.ts';
+import { isSmall } from './small.ts';
 
 const names = federatedTheorems.map(({ name }) => name);
+const isPlayed = (programme: FederatedProgramme): boolean => isFull || isSmall(programme);
 
 function programmeOf(wanted: string): FederatedProgramme {
   const programme = federatedProgrammes.find(({ name }) => name === wanted);
@@ -23,18 +25,11 @@ function programmeOf(wanted: string): FederatedProgramme {
 }
 
 describe('every schedule of two servers', () => {
-  const premises = new Map<string, number>();
-
-  test.each(federatedProgrammes.filter((programme) => programme.run === 'test' && isPlayed(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
-    const { schedules, steps, broken, ...found } = checkFederated(programme);
-    for (const [name, times] of Object.entries(found.premises)) premises.set(name, (premises.get(name) ?? 0) + times);
+  // That every premise occurs takes the larger programmes: `npm run explore` sees to it.
+  test.each(federatedProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
+    const { schedules, steps, broken } = checkFederated(programme);
     expect([...broken]).toEqual([]);
     expect([schedules, steps]).toEqual(programme.pinned);
-  });
-
-  // Two premises need one of the larger programmes.
-  if (isFull) test('the premise of every theorem has occurred, so none holds for want of it', () => {
-    expect(names.filter((name) => (premises.get(name) ?? 0) === 0)).toEqual([]);
   });
 
   test('no two programmes have one name', () => {

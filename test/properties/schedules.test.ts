@@ -5,14 +5,14 @@ import { describe, expect, test } from 'vitest';
 import { checkSchedules, scheduleTheorems } from '../../properties/checker/schedules/check.ts';
 import { programmes } from '../../properties/checker/schedules/programmes.ts';
 import { wrongCores } from '../../properties/checker/schedules/wrong-cores.ts';
-import { isPlayed } from '../effort.ts';
+import { isSmall } from './small.ts';
 
 const names = scheduleTheorems.map(({ name }) => name);
 
 describe('every schedule', () => {
   const premises = new Map<string, number>();
 
-  test.each(programmes.filter((programme) => programme.run === 'test' && isPlayed(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
+  test.each(programmes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6)', (programme) => {
     const { schedules, steps, broken, ...found } = checkSchedules(programme);
     for (const [name, times] of Object.entries(found.premises)) premises.set(name, (premises.get(name) ?? 0) + times);
     expect([...broken]).toEqual([]);

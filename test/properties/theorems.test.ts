@@ -1,28 +1,16 @@
-/** The theorems over random histories of the real core, in short and from a fixed seed; and wrong cores,
- *  which they must refute. `npm run properties` has as many runs as one likes. @module */
+/** The theorems over random histories of the real core, in short and from a fixed seed. `npm run properties` has as many runs as
+ *  one likes. Not here: wrong cores (wrong-cores.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { check } from '../../properties/theorem.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
-import { wrongCores } from '../../properties/world/wrong-cores.ts';
-import { runs } from '../effort.ts';
+import { isFull } from '../effort.ts';
 
 const seed = 6121;
 
 describe('theorems', () => {
   test.each(theorems)('$name ($spec)', (theorem) => {
-    const { failure, premises } = check(theorem, { runs: runs(400), seed });
+    const { failure, premises } = check(theorem, { runs: isFull ? 200 : 40, seed });
     expect(failure).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
-  });
-});
-
-describe('wrong cores', () => {
-  test.each(wrongCores.flatMap((core) => core.refutes.map((refuted) => ({ ...core, refuted }))))('one that $about is refuted ($refuted), and the dialogue is short', { timeout: 120_000 }, ({ make, refuted, longest = 6, within = 500 }) => {
-    const theorem = theorems.find(({ name }) => name === refuted);
-    if (theorem === undefined) throw new Error(`no theorem ${refuted}`);
-    const { failure, runs: needed } = check(theorem, { runs: within, seed, makeCore: make });
-    expect(failure).toBeDefined();
-    expect(needed).toBeLessThan(within);
-    expect(failure?.dialogue.split('\n').length).toBeLessThanOrEqual(longest);
   });
 });

@@ -1,0 +1,5 @@
+/** Which programmes the tests play themselves. `npm run explore` plays all, and is a test too (checks.long.test.ts). @module */
+import type { Programme } from '../../properties/checker/schedules/programme.ts';
+
+/** Whether a programme has few schedules. */
+export const isSmall = ({ pinned: [schedules] }: Pick<Programme, 'pinned'>): boolean => schedules < 100;
