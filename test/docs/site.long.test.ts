@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createContext, runInContext } from 'node:vm';
-import { chromium } from 'playwright-core';
 import { afterAll, describe, expect, test } from 'vitest';
 import { buildSite } from '../../docs/site.ts';
+import { isInstalled, launch } from '../inspector/chromium.ts';
 import { exportsOfPackage } from './exports.ts';
 import { root } from './pages.ts';
 
@@ -114,13 +114,11 @@ describe('site: search', () => {
   });
 });
 
-const executablePath = '/usr/bin/chromium';
-const isInstalled = existsSync(executablePath);
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a browser (skipped: Debian\'s chromium is not installed)', () => {
-  test('from a file: "drain" is found by keyboard and opened; the pages fit 390 px', { timeout: 60_000 }, async () => {
-    const browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+  test('from a file: "drain" is found by keyboard and opened; the pages fit 390 px', async () => {
+    const browser = await launch();
     try {
       for (const [name, width, colorScheme] of [['light', 1280, 'light'], ['dark', 1280, 'dark'], ['phone', 390, 'light']] as const) {
         const page = await browser.newPage({ viewport: { width, height: 860 }, colorScheme });

@@ -21,7 +21,7 @@ describe.runIf(isInstalled)('actors in a browser', () => {
       if (address !== '' && said.endsWith('\n')) return;
     }
     throw new Error(`it has ended: ${said}`);
-  }, 30_000);
+  });
   afterAll(async () => {
     const ended = once(program, 'exit');
     process.kill(-(program.pid ?? 0), 'SIGTERM');

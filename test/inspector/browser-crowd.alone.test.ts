@@ -1,37 +1,36 @@
-/** Five thousand sessions and two thousand messages a second, in a real browser: the page stays fluid and small, and a page
+/** Five thousand sessions and two thousand messages a second, in a real browser: the page does little and stays small, and a page
  *  that doesn't read costs the server nothing. Debian's Chromium, where it is installed. WAYSTATE_CROWD_SECONDS says how
- *  long the busy session is looked at: some seconds, unless it is set. @module */
-import { existsSync } from 'node:fs';
+ *  long the busy session is looked at: some seconds, unless it is set. Not here: times (test/bench/page.ts). @module */
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { chromium } from 'playwright-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isInstalled, launch } from './chromium.ts';
 import { startCrowd } from './crowd.ts';
 import type { CrowdProcess, CrowdReport } from './crowd.ts';
 import { cookieOf } from './looking.ts';
-import { median, PageWatch } from './page-watch.ts';
-import type { Second } from './page-watch.ts';
+import { PageWatch } from './page-watch.ts';
+import type { Work } from './page-watch.ts';
 
-const executablePath = '/usr/bin/chromium';
-const isInstalled = existsSync(executablePath);
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 const longSeconds = Number(process.env['WAYSTATE_CROWD_SECONDS'] ?? 3);
 const MB = 1_000_000;
 
-/** The time of its own thread says most of a page. Frames are the median second's; the worst may be one in which the machine did
- *  something else, and where it has more than twice as much to do as it has cores they say nothing of the page. */
-function expectFluid(seconds: readonly Second[]): void {
-  const frames = seconds.map((second) => Math.round(second.frames));
-  const work = seconds.map(({ workMs }) => Math.round(workMs));
-  expect(median(work), `ms of script, style and layout: ${work.join(' ')}`).toBeLessThan(400);
-  const [load = 0] = loadavg();
-  if (load > 2 * availableParallelism()) return;
-  expect(median(frames), `frames: ${frames.join(' ')}`).toBeGreaterThanOrEqual(30);
-  expect(Math.min(...frames), `frames: ${frames.join(' ')}`).toBeGreaterThanOrEqual(10);
+/** What the page has and does follows from what it shows, and not from the size of the crowd. */
+function expectBounded({ elements, added, layouts }: Work): void {
+  expect(elements, 'elements').toBeLessThan(8000);
+  expect(added, 'elements made for an update').toBeGreaterThan(0);
+  expect(added, 'elements made for an update').toBeLessThan(5000);
+  expect(layouts, 'layouts for an update').toBeLessThan(5);
+}
+
+/** How it is once so many more messages have gone through. */
+async function afterMessages(crowd: CrowdProcess, count: number): Promise<CrowdReport> {
+  await sleep(500);
+  const report = await crowd.report();
+  return report.messages >= count ? report : afterMessages(crowd, count - report.messages);
 }
 
 /** A page that asks, and doesn't read. */
@@ -72,45 +71,42 @@ describe.runIf(isInstalled)(isInstalled ? 'five thousand sessions at two thousan
   let stuck: IncomingMessage;
 
   beforeAll(async () => {
-    [browser, crowd] = await Promise.all([chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] }), startCrowd({ sessions: 5000, rate: 2000 })]);
+    [browser, crowd] = await Promise.all([launch(), startCrowd({ sessions: 5000, rate: 2000 })]);
     page = await browser.newPage({ viewport: { width: 1280, height: 860 } });
     page.on('pageerror', (error) => complaints.push(error.message));
-    await crowd.report();
-    await sleep(1000);
-    alone = await crowd.report();
+    alone = await afterMessages(crowd, 2000);
     stuck = await stuckAt(crowd.address, await cookieOf(crowd.address), 'kind=message&limit=200&open=session%20s4');
-  }, 60_000);
+  });
   afterAll(async () => {
     stuck.destroy();
     await browser.close();
     await crowd.stop();
   });
 
-  test('the page is fluid and does not grow: the list, a busy session, the messages', async () => {
+  test('the page does little for an update and does not grow: the list, a busy session, the messages', async () => {
+    const watch = await PageWatch.on(page);
     await page.goto(crowd.address);
     await page.locator('.row').first().waitFor();
-    const watch = await PageWatch.on(page);
-    const list = await watch.seconds(2);
+    const list = await watch.updates(8);
     await page.getByLabel('Search').fill('user3@localhost');
     await page.locator('.row a', { hasText: 'user3@localhost' }).click();
     await page.getByLabel('Search').fill('');
     await page.locator('.opened .entry.stanza').nth(100).waitFor();
     const small = await watch.heapBytes();
-    const busy = await watch.seconds(longSeconds);
+    const busy = await watch.updates(4 * longSeconds);
     const grown = await watch.heapBytes();
     if (pictures !== undefined) await page.screenshot({ path: join(pictures, 'crowd.png') });
     await page.getByRole('button', { name: /^Messages/ }).click();
     await page.locator('.rows .message').first().waitFor();
-    const messages = await watch.seconds(2);
-    for (const seconds of [list, busy, messages]) expectFluid(seconds);
+    const messages = await watch.updates(8);
+    for (const work of [list, busy, messages]) expectBounded(work);
     // What is shown is bounded, so the page has its full size when the log is full; before the collector's next round it may have more.
     expect(grown - small, `${grown} bytes after ${small}`).toBeLessThan(3 * MB);
     expect(grown).toBeLessThan(20 * MB);
-    const { messages: sent, medianMicros } = await crowd.report();
+    const { messages: sent } = await crowd.report();
     expect(sent, 'the crowd was at work').toBeGreaterThan(2000);
-    expect(medianMicros).toBeGreaterThan(0);
     expect(complaints).toEqual([]);
-  }, 40_000 + longSeconds * 1000);
+  }, 180_000 + longSeconds * 1000);
 
   test('a page that does not read holds one event, is told how much it missed, and no stanza waits for it', async () => {
     await page.goto('about:blank');
@@ -119,16 +115,14 @@ describe.runIf(isInstalled)(isInstalled ? 'five thousand sessions at two thousan
       await sleep(500);
       report = await crowd.report();
     }
-    await sleep(1500);
-    const later = await crowd.report();
+    // If stanzas waited for the page, these would never be sent.
+    const later = await afterMessages(crowd, 3000);
     expect(later.unreadBytes).toBe(report.unreadBytes);
     expect(later.unreadBytes).toBeLessThan(MB);
     expect(later.heapBytes - alone.heapBytes).toBeLessThan(40 * MB);
-    // The machine is shared, and twice of a few microseconds is nothing: one that waited would take milliseconds.
-    expect(later.medianMicros, `${alone.medianMicros} µs before`).toBeLessThan(3 * alone.medianMicros + 20);
     const told = await skippedOf(stuck);
     await page.routeWebSocket(/\/live\?/, (webSocket) => webSocket.send(JSON.stringify(told)));
     await page.goto(crowd.address);
     await page.getByText(`${told.skipped} updates skipped`).waitFor();
-  }, 60_000);
+  });
 });

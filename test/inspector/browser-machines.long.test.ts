@@ -160,7 +160,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     }
     expect(seen.size).toBeGreaterThan(80);
     expect(complaints).toEqual([]);
-  }, 120_000);
+  });
 
   test('the table has each event in each state, and leads from a cell to its transition', async () => {
     const page = await opened('#/machines/stream/matrix');

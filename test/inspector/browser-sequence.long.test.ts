@@ -1,18 +1,15 @@
 /** The steps of a session in a real browser: as a sequence diagram that follows, by keyboard, and taken along as a
  *  scenario and as a trace. With WAYSTATE_SCREENSHOTS naming a folder, pictures are left there. @module */
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../src/cli/serve.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import type { Peer } from '../runtime/peer.ts';
+import { isInstalled, launch } from './chromium.ts';
 import { lookedAt, person } from './looking.ts';
 
-const executablePath = '/usr/bin/chromium';
-const isInstalled = existsSync(executablePath);
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a browser (skipped: Debian\'s chromium is not installed)', () => {
@@ -24,8 +21,8 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
   let complaints: string[];
 
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
-  }, 60_000);
+    browser = await launch();
+  });
   afterAll(() => browser.close());
   beforeEach(async () => {
     ({ server } = await lookedAt());
@@ -107,7 +104,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     // Not all at once: of a rush not everything is kept.
     for (let round = 1; round <= 8; round += 1) {
       for (let n = 0; n < 8; n += 1) juliet.send("<presence><show>away</show></presence><presence/>");
-      await expect.poll(() => page.evaluate("document.querySelector('.sequence').scrollHeight"), { timeout: 10_000 }).toBeGreaterThan(750 * round);
+      await expect.poll(() => page.evaluate("document.querySelector('.sequence').scrollHeight")).toBeGreaterThan(750 * round);
     }
     expect(await page.locator('.arrow-row').count()).toBeLessThan(80);
     expect(await page.evaluate("document.querySelector('.sequence').scrollHeight - document.querySelector('.sequence').scrollTop - document.querySelector('.sequence').clientHeight")).toBeLessThan(2);

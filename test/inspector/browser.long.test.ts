@@ -1,16 +1,13 @@
 /** The inspector in a real browser: Debian's Chromium, where it is installed; where WAYSTATE_REQUIRE_ALL is set, as
  *  in CI, it is a failure that it is not. With WAYSTATE_SCREENSHOTS naming a folder, pictures of the views are left there.
  *  @module */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../src/cli/serve.ts';
+import { isInstalled, launch } from './chromium.ts';
 import { lookedAt, password, person } from './looking.ts';
 
-const executablePath = '/usr/bin/chromium';
-const isInstalled = existsSync(executablePath);
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('the browser is installed (WAYSTATE_REQUIRE_ALL)', () => {
@@ -26,8 +23,8 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
   const requests = new Set<string>();
 
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
-  }, 60_000);
+    browser = await launch();
+  });
   afterAll(() => browser.close());
   beforeEach(async () => {
     ({ server } = await lookedAt());

@@ -1,13 +1,11 @@
 /** A browser for the tests of the page: Debian's Chromium, one for a file of tests, and what each page complained of. @module */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll } from 'vitest';
+import { isInstalled, launch } from './chromium.ts';
 
-const executablePath = '/usr/bin/chromium';
-/** Whether there is one; where WAYSTATE_REQUIRE_ALL is set it is a failure that there is none (browser.long.test.ts). */
-export const isInstalled = existsSync(executablePath);
+export { isInstalled };
+
 const pictures = process.env['WAYSTATE_SCREENSHOTS'];
 
 /** What a test does with a browser. */
@@ -30,8 +28,8 @@ export function browsing(): Browsing {
   const complaints: string[] = [];
   const origins = new Set<string>();
   beforeAll(async () => {
-    browser = await chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
-  }, 60_000);
+    browser = await launch();
+  });
   afterAll(() => browser.close());
   afterEach(async () => {
     await Promise.all(pages.splice(0).map((page) => page.close()));

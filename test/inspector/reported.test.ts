@@ -66,18 +66,18 @@ describe('actors of other programs', () => {
   });
   afterEach(() => inspector.stop());
 
-  test('what @statelyai/inspect tells is shown: states, children, steps and what the states are', { timeout: 20_000 }, async () => {
+  test('what @statelyai/inspect tells is shown: states, children, steps and what the states are', async () => {
     const { list, recorder } = looking(reported);
     const { inspect, stop } = createWebSocketInspector({ url });
     const actor = createActor(door, { inspect: inspect as Observer<InspectionEvent> }).start();
     actor.send({ type: 'KNOCK' });
-    await expect.poll(() => list().rows[0]?.states, { timeout: 10_000 }).toEqual({ door: 'opened', 'bell front': 'rings' });
+    await expect.poll(() => list().rows[0]?.states).toEqual({ door: 'opened', 'bell front': 'rings' });
     const [row] = list().rows;
     const opened = openedOf(recorder, row?.key ?? '', 0);
     expect(opened?.entries.flatMap((entry) => ('machine' in entry ? [[entry.event.type, entry.from, entry.to]] : []))).toContainEqual(['KNOCK', 'closed', 'opened']);
     expect(opened?.described?.machines.find(({ name }) => name === 'door')?.states.map(({ path, description }) => [path, description])).toContainEqual(['opened', 'Come in!']);
     actor.send({ type: 'LEAVE' });
-    await expect.poll(() => list().rows[0]?.isOver, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => list().rows[0]?.isOver).toBe(true);
     stop();
   });
 
