@@ -1,10 +1,12 @@
 import { globSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 
 /** Files that take minutes. They begin first, or one worker is left alone with one of them at the end. */
-const longest = ['properties/checks.long.test.ts', 'verify/servers.long.test.ts', 'properties/prove.long.test.ts'];
+const longest = ['properties/checks.long.test.ts', 'verify/servers.long.test.ts', 'properties/prove.long.test.ts', 'package/install.long.test.ts', 'test/types.test.ts'];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -24,18 +26,23 @@ export default defineConfig(({ mode }) => {
   const isFull = mode === 'full' || mode === 'rest';
   const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts'];
   const common = {
-    testTimeout: isFull ? 60_000 : 30_000,
-    hookTimeout: 60_000,
+    // These end what hangs, and say nothing of speed: a slow machine that is busy must not reach them.
+    testTimeout: isFull ? 180_000 : 90_000,
+    hookTimeout: 180_000,
+    expect: { poll: { timeout: 25_000 } },
     pool: 'forks' as const,
-    env: { WAYSTATE_TESTS: isFull ? 'full' : 'short' },
+    // Without the cache each process and thread that a test starts strips the same sources of their types again.
+    env: { WAYSTATE_TESTS: isFull ? 'full' : 'short', NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/waystate/compiled') },
   };
+  // One worker only waits for the checks, which give way to all others (checks.long.test.ts).
+  const maxWorkers = availableParallelism() + (isFull ? 1 : 0);
   const alone = 'test/**/*.alone.test.ts';
   return {
     test: {
       sequence: { sequencer: LongestFirst },
       projects: [
         // A worker keeps what it has loaded from file to file: loading took a third of the time.
-        { test: { ...common, name: 'tests', include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut], isolate: false, maxWorkers: '100%', globalSetup: ['test/package/built.ts'] } },
+        { test: { ...common, name: 'tests', include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut], isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'] } },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),
       ],
     },
