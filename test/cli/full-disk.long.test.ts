@@ -54,4 +54,4 @@ test('what can\'t be stored is answered with an error, live messages go on, and 
   server.kill('SIGTERM');
   const [code] = await ended;
   expect([0, 1]).toContain(code);
-}, 60_000);
+});

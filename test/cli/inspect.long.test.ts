@@ -57,7 +57,7 @@ describe('inspect', () => {
     const child = spawn(process.execPath, [join(import.meta.dirname, '../../src/cli/main.ts'), 'inspect', '--listen', '--port', '0']);
     let said = '';
     child.stdout.on('data', (text: Buffer) => void (said += String(text)));
-    await expect.poll(() => said, { timeout: 10_000 }).toContain('createActor(machine, { inspect })');
+    await expect.poll(() => said).toContain('createActor(machine, { inspect })');
     const [, url = ''] = /url: '(ws:\/\/localhost:\d+)'/.exec(said) ?? [];
     const socket = new WebSocket(url);
     await new Promise((opened, failed) => {

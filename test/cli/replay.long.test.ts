@@ -130,7 +130,7 @@ test('replay: keys typed ahead answer one question each', async () => {
 });
 
 describe('replay: from the command line', () => {
-  test('a property that fails prints a command, and the command plays the failure again', { timeout: 60_000 }, async () => {
+  test('a property that fails prints a command, and the command plays the failure again', async () => {
     const run = spawn(process.execPath, ['properties/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
     const [output, [code]] = await Promise.all([text(run.stdout), once(run, 'exit')]);
     expect([code, output]).toEqual([1, expect.stringMatching(/FAILED {2}romeo@localhost\/a is closed without having heard its own goodbye\n {4}1 {2}romeo\/a connects\n {4}2 {2}romeo\/a: available, priority 0\n/)]);

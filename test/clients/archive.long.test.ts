@@ -65,9 +65,9 @@ describe.each(rows.map((row) => [row.title, row] as const))('%s', (_title, { lac
     const showsAll = async (last: string): Promise<void> => {
       await expect.poll(() => historyOf(desktop).length, { timeout: 45_000 }).toBeGreaterThanOrEqual(said.length);
       await hear(last);
-      await expect.poll(() => historyOf(desktop).at(-1), { timeout: 10_000 }).toBe(`< ${last}`);
+      await expect.poll(() => historyOf(desktop).at(-1)).toBe(`< ${last}`);
       expect(historyOf(desktop)).toEqual(said);
-      await expect.poll(() => hasAcknowledged(desktop, last), { timeout: 10_000 }).toBe(true);
+      await expect.poll(() => hasAcknowledged(desktop, last)).toBe(true);
     };
 
     beforeAll(async () => {

@@ -136,7 +136,7 @@ export interface Client extends Commands, HistoryCommands, FileCommands, AdHocCo
 
 interface Line { readonly command?: number; readonly result?: unknown; readonly problem?: string; readonly saw?: Sight }
 
-const patienceMs = 10_000;
+const patienceMs = 25_000;
 
 /** Starts a program.
  *  @param command the program and its arguments

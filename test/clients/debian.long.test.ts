@@ -116,7 +116,7 @@ describe.skipIf(lacking.profanity)(`profanity over TCP with STARTTLS${reasonOf(l
     await terminal.shows(/Your OMEMO fingerprint: (\w{8}-?){8}/);
     const another = startClient(slixmpp, server.trust);
     await another.connect({ service: server.services.starttls, username: people.juliet, password, resource: 'hall' });
-    await expect.poll(() => another.read(romeo, 'eu.siacs.conversations.axolotl.devicelist').catch(() => []), { timeout: 10_000 }).toHaveLength(1);
+    await expect.poll(() => another.read(romeo, 'eu.siacs.conversations.axolotl.devicelist').catch(() => [])).toHaveLength(1);
     await another.end();
   });
 

@@ -83,6 +83,6 @@ describe.skipIf(lacks)(`Gajim over TCP with STARTTLS${reasonOf(lacks)}`, () => {
       expect(resumed.at(-1)?.of).toBe(enabled?.of);
       await sees(isDelivered, said.length);
     }
-    await expect.poll(() => gajimHistory(his), { timeout: 10_000 }).toEqual(said.map((body) => `< ${body}`));
+    await expect.poll(() => gajimHistory(his)).toEqual(said.map((body) => `< ${body}`));
   });
 });

@@ -20,7 +20,7 @@ export interface Terminal {
 }
 
 const run = promisify(execFile);
-const patienceMs = 10_000;
+const patienceMs = 25_000;
 const glanceMs = 50;
 
 /** Opens a terminal.

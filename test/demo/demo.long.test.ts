@@ -16,7 +16,7 @@ beforeAll(async () => {
   output = stdout;
   acts = stdout.split(/\n\n\n/).map((act) => act.split(/\n(?=\d\. )/));
   errors = stderr;
-}, 30_000);
+});
 
 describe('demo', () => {
   test('it ends in order, with nothing to complain of and no colours for a file', () => {

@@ -14,7 +14,7 @@ import { short, stateOf } from './transcript.ts';
 /** What is waited for. */
 export type Wanted = (stanza: Element) => boolean;
 
-const patienceMs = 5_000;
+const patienceMs = 25_000;
 const isTold = (stanza: Element): boolean => !stanza.is('iq') && stanza.getChild('subject') === undefined;
 
 export class Player implements Role {

@@ -56,7 +56,7 @@ describe('docs: code', () => {
     expect(readFileSync(join(root, note), 'utf8')).toContain(code);
   });
 
-  test('every other block of TypeScript or JavaScript compiles', { timeout: 60_000 }, () => {
+  test('every other block of TypeScript or JavaScript compiles', () => {
     const own = codeBlocks.filter(({ language, note }) => compiles.includes(language) && note === '');
     const program = compiled(new Map([[join(root, 'surroundings.d.ts'), surroundings], ...own.map((block) => [fileOf(block), block.code] as const)]));
     expect(own.flatMap((block) => faultsIn(program, fileOf(block)).map((fault) => `${nameOf(block)}, ${fault}`))).toEqual([]);

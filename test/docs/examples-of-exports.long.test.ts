@@ -31,7 +31,7 @@ describe('docs: examples of exports', () => {
     expect(exportsOfPackage.filter(({ isValue }) => isValue).length).toBeGreaterThan(70);
   });
 
-  test('every one compiles', { timeout: 60_000 }, () => {
+  test('every one compiles', () => {
     const fileOf = (index: number): string => join(root, `example-${index}.ts`);
     const program = compiled(new Map(examples.map(({ from, text }, index) => [fileOf(index), moduleOf(text, from)])));
     expect(examples.flatMap(({ of }, index) => faultsIn(program, fileOf(index)).map((fault) => `${of}, ${fault}`))).toEqual([]);

@@ -52,7 +52,7 @@ beforeAll(async () => {
   for (const port of new Set(configure.match(/\b[67]\d{3}\b/g))) ports.set(port, await freePort());
   await run(configure);
   await Promise.all([start(verona), start(mantua)]);
-}, 30_000);
+});
 
 afterAll(async () => {
   for (const server of servers) {
@@ -65,4 +65,4 @@ afterAll(async () => {
 
 test('docs: two servers on one machine find each other by the commands of docs/guides/run.md', async () => {
   expect((await run(use)).stdout).toContain(outcome);
-}, 30_000);
+});

@@ -10,7 +10,7 @@ let project: Project;
 beforeAll(() => {
   project = new Project(['express', 'fastify']);
   for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
-}, 120_000);
+});
 afterAll(() => project.remove());
 
 /** What people do with the program, and what is left of it in the end. */
@@ -67,13 +67,15 @@ const gone = juliet.hears('system-shutdown');
 await stop();
 facts.goodbye = (await gone).includes('system-shutdown');
 await new Promise((resolve) => setTimeout(resolve, 50));
+// Sockets close in turns of the loop, of which a busy machine may have had none meanwhile.
+for (let turn = 0; turn < 20; turn += 1) await new Promise(setImmediate);
 const held = (names) => names.filter((name) => /TCP|Timeout|HTTP|TLS|FSReq/.test(name));
 facts.left = held(process.getActiveResourcesInfo()).filter((name) => !before.includes(name));
 console.log(JSON.stringify(facts));
 `;
 
 describe.each(editions)('examples of $name: two servers in one program', ({ name }) => {
-  test.each(['inside.js', 'inside-express.js', 'inside-fastify.js'])('%s: share its HTTP server, ask it who may log in and who may look, speak with each other, and leave nothing behind', { timeout: 60_000 }, async (program) => {
+  test.each(['inside.js', 'inside-express.js', 'inside-fastify.js'])('%s: share its HTTP server, ask it who may log in and who may look, speak with each other, and leave nothing behind', async (program) => {
     const file = project.write(`${name}/visit-${program}`, visit(program));
     const { code, stdout, stderr } = await project.run(process.execPath, file);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });

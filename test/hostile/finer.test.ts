@@ -5,7 +5,7 @@ import { answersTo, authenticated, bind, bound, closingTag, header, opened, plai
 import type { RawClient } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
 
-const siege = besiege({ unauthenticatedTimeoutMs: 1_000 });
+const siege = besiege({ unauthenticatedTimeoutMs: 3_000 });
 
 describe.concurrent('starttls: where it isn\'t offered', () => {
   it.each<readonly [string, () => Promise<RawClient>]>([

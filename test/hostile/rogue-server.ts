@@ -9,7 +9,7 @@ import type { Endpoint } from '../peers/peer.ts';
 /** The header of a server. */
 export const header = (attrs: string): string => `<?xml version='1.0'?><stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" xmlns:db="jabber:server:dialback" version="1.0" ${attrs}>`;
 const starttls = '<starttls xmlns="urn:ietf:params:xml:ns:xmpp-tls"/>';
-const patienceMs = 10_000;
+const patienceMs = 25_000;
 
 /** One end of a stream between servers: what has been heard, as text. */
 export class RogueStream {

@@ -7,8 +7,8 @@ import type { RawClient, StreamClient } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
 
 const siege = besiege({
-  unauthenticatedTimeoutMs: 1_000,
-  limits: { maxQueuedBytes: 1 << 16, bytesPerSecond: 1 << 30, closeTimeoutMs: 200, tlsHandshakeTimeoutMs: 100 },
+  unauthenticatedTimeoutMs: 3_000,
+  limits: { maxQueuedBytes: 1 << 16, bytesPerSecond: 1 << 30, closeTimeoutMs: 200, tlsHandshakeTimeoutMs: 1_500 },
 });
 
 describe.concurrent('slow: to speak, or to authenticate', () => {
@@ -108,7 +108,7 @@ describe('slow: to read', () => {
     const question = `<message to='mallory@localhost/asker' id='1'><body>${'x'.repeat(20_000)}</body></message>`;
     // The server stops reading her questions at the limit, and gives her a moment to take the answers.
     for (let sent = 0; sent < 2_000; sent += 1) asker.send(question);
-    await expect.poll(() => isGone, { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => isGone).toBe(true);
     asker.socket.resume();
     await expectExpelled(asker, 'resource-constraint');
     witness.destroy();

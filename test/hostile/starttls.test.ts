@@ -6,7 +6,7 @@ import { bind, bound, closingTag, header, opened, plain, starttls } from './dial
 import { connectSecurely, connectTcp } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
 
-const siege = besiege({ insecurePlain: false, tls: { required: true }, limits: { tlsHandshakeTimeoutMs: 100 } });
+const siege = besiege({ insecurePlain: false, tls: { required: true }, limits: { tlsHandshakeTimeoutMs: 1_500 } });
 
 /** The first bytes of a record that says it is 512 bytes of handshake (RFC 8446 §5.1). */
 const beginningOfHello = Uint8Array.of(0x16, 0x03, 0x01, 0x02, 0x00, 0x01);

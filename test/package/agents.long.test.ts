@@ -17,7 +17,7 @@ const children: ChildProcess[] = [];
 beforeAll(() => {
   project = new Project(['@xmpp/component']);
   for (const name of ['agent-component.ts', 'agent-extension.ts']) copyFileSync(join(import.meta.dirname, '../../docs/examples', name), join(project.folder, name));
-}, 120_000);
+});
 afterEach(() => children.splice(0).forEach((child) => child.kill()));
 afterAll(() => project.remove());
 
@@ -38,19 +38,19 @@ async function ask(port: string, agent: string): Promise<readonly string[]> {
   await juliet.start();
   await juliet.send(xml('presence'));
   await juliet.send(xml('presence', { to: agent, type: 'subscribe' }));
-  await expect.poll(() => heard.length, { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => heard.length).toBe(1);
   await juliet.send(xml('message', { to: agent, type: 'chat' }, xml('body', {}, 'how many words')));
-  await expect.poll(() => heard.length, { timeout: 10_000 }).toBe(2);
+  await expect.poll(() => heard.length).toBe(2);
   await juliet.stop();
   return heard;
 }
 
-test('an agent as an extension of a server of one\'s own is online, and answers', { timeout: 60_000 }, async () => {
+test('an agent as an extension of a server of one\'s own is online, and answers', async () => {
   const [, port = ''] = /port (\d+)/.exec(await run('agent-extension.ts', ['0'])) ?? [];
   expect(await ask(port, 'agent.localhost')).toEqual(['presence ', 'message chat: 3 words, as far as I can see.']);
 });
 
-test('an agent as a component of a server that runs is online, and answers (XEP-0114)', { timeout: 60_000 }, async () => {
+test('an agent as a component of a server that runs is online, and answers (XEP-0114)', async () => {
   project.write('waystate.json', JSON.stringify({
     domain: 'localhost', memory: true, openRegistration: true, components: [{ domain: 'agent.localhost', secret: 'of the agent' }],
     ports: { c2s: false, c2sTls: 0, http: false, https: false, s2s: false, s2sTls: false, component: 0 }, inspector: { enabled: false },

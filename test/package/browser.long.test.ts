@@ -47,11 +47,11 @@ describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`package: in 
   let project: Project;
   beforeAll(() => {
     project = new Project();
-  }, 120_000);
+  });
   afterAll(() => project.remove());
   const { open, complaints } = browsing();
 
-  test('a machine steps, and a client logs in and writes to itself', { timeout: 60_000 }, async () => {
+  test('a machine steps, and a client logs in and writes to itself', async () => {
     const code = await project.bundled(program);
     const page = await open(pathToFileURL(project.write('page.html', `<!doctype html><title>Waystate</title><script type="module">${code.replaceAll('</script', '<\\/script')}</script>`)).href);
     const { effects, ...rest } = await page.evaluate('globalThis.told') as { readonly effects: readonly string[] };
@@ -64,7 +64,7 @@ describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`package: in 
     expect(complaints).toEqual([]);
   });
 
-  test('the installed inspector has machines and core for the page to play with', { timeout: 60_000 }, async () => {
+  test('the installed inspector has machines and core for the page to play with', async () => {
     const file = project.write('inspector.js', "import { startInspector } from 'waystate/inspector';\nconsole.log((await startInspector({})).address);\n");
     const child = spawn(process.execPath, [file], { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'] });
     const [address] = await once(createInterface(child.stdout), 'line') as [string];

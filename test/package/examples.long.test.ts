@@ -14,7 +14,7 @@ let project: Project;
 beforeAll(() => {
   project = new Project(['@xmpp/client']);
   for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
-}, 120_000);
+});
 afterAll(() => project.remove());
 
 describe.each(editions)('examples of $name', ({ name: edition }) => {
@@ -45,7 +45,7 @@ describe.each(editions)('examples of $name', ({ name: edition }) => {
       socket.on('data', (text: string) => void (heard += text));
       const say = async (xml: string, answer: string): Promise<void> => {
         socket.write(xml);
-        await expect.poll(() => heard, { timeout: 5_000 }).toContain(answer);
+        await expect.poll(() => heard).toContain(answer);
         heard = '';
       };
       const header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>";
@@ -57,13 +57,13 @@ describe.each(editions)('examples of $name', ({ name: edition }) => {
       await say('<presence/>', '<presence');
       await say("<message to='juliet@localhost'><body>to myself</body></message>", 'to myself');
       await say('</stream:stream>', '</stream:stream>');
-      await expect.poll(() => socket.closed, { timeout: 5_000 }).toBe(true);
+      await expect.poll(() => socket.closed).toBe(true);
     } finally {
       server.kill();
     }
   });
 
-  test('a client under test: it comes back, the clock is the test\'s, an offline message comes', { timeout: 60_000 }, async () => {
+  test('a client under test: it comes back, the clock is the test\'s, an offline message comes', async () => {
     const { stdout, code } = await project.run(process.execPath, '--test', '--test-reporter=tap', example('test-a-client.ts'));
     expect(stdout).toContain('# pass 6');
     expect(code).toBe(0);

@@ -10,7 +10,7 @@ import { doJob, wellDone } from './job.ts';
 let project: Project;
 beforeAll(() => {
   project = new Project();
-}, 120_000);
+});
 afterAll(() => project.remove());
 
 const command = 'node_modules/waystate/dist/src/cli/main.js';

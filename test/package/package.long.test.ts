@@ -14,7 +14,7 @@ import { entryPoints, Project, programNamed } from './installed.ts';
 let project: Project;
 beforeAll(() => {
   project = new Project(['@types/node', 'undici-types']);
-}, 120_000);
+});
 afterAll(() => project.remove());
 
 /** A whole use of machines and core, which need nothing of Node's. */
@@ -37,11 +37,11 @@ describe('package', () => {
     expect(version).toBe(packageFile.version);
   });
 
-  test('nothing public has changed without its report', { timeout: 60_000 }, () => {
+  test('nothing public has changed without its report', () => {
     expect(isStale(), 'run: npx node docs/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
   });
 
-  test('publint finds nothing to say of it', { timeout: 60_000 }, async () => {
+  test('publint finds nothing to say of it', async () => {
     const { messages } = await publint({ pkgDir: join(project.folder, 'node_modules', 'waystate'), pack: false, strict: true });
     expect(messages).toEqual([]);
   });
@@ -62,7 +62,7 @@ describe('package', () => {
     });
   }
 
-  test('its declarations compile in a strict project, libraries included', { timeout: 60_000 }, () => {
+  test('its declarations compile in a strict project, libraries included', () => {
     const imports = entryPoints.map((name, index) => `import * as e${index} from '${name}';`).join('\n');
     const file = project.write('strict.ts', `${imports}\nexport const step: e0.Step<typeof e0.routeMachine> = e0.stepRoute(e0.stepRoute.initial, { type: 'drain.begun' });\nexport const all = [${entryPoints.map((_, index) => `e${index}`).join(', ')}];\n`);
     const program = ts.createProgram([file], {
@@ -80,14 +80,14 @@ describe('package', () => {
     expect(map.sourcesContent[0]).toContain("The life of a route");
   });
 
-  test('whoever takes one machine takes no other along', { timeout: 60_000 }, async () => {
+  test('whoever takes one machine takes no other along', async () => {
     const code = await project.bundled("import { routeMachine } from 'waystate/machines';\nglobalThis.route = routeMachine;\n");
     expect(code).toContain('drain.begun');
     expect(code).not.toContain('presence.available');
     expect(code).not.toContain('stanza.queued');
   });
 
-  test('machines and core need nothing of Node', { timeout: 60_000 }, async () => {
+  test('machines and core need nothing of Node', async () => {
     const code = await project.bundled(anywhere);
     expect(code).not.toMatch(/from ["']node:|require\(/);
     const file = project.write('bundled.mjs', code);
@@ -95,7 +95,7 @@ describe('package', () => {
   });
 
   const attw = programNamed('attw');
-  test.runIf(attw !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`are-the-types-wrong finds nothing wrong for ES modules${attw === undefined ? ' (skipped: attw is not installed)' : ''}`, { timeout: 60_000 }, async () => {
+  test.runIf(attw !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`are-the-types-wrong finds nothing wrong for ES modules${attw === undefined ? ' (skipped: attw is not installed)' : ''}`, async () => {
     const packed = await project.run('npm', 'pack', '--ignore-scripts', '--silent', './node_modules/waystate');
     expect(packed).toMatchObject({ code: 0, stdout: expect.stringMatching(/^waystate-.*\.tgz\n$/) });
     // No types of DefinitelyTyped beside it: for those it would ask the network.
@@ -107,7 +107,7 @@ describe('package', () => {
 
   const others: readonly (readonly [name: string, args: readonly string[]])[] = [['deno', ['run', '--node-modules-dir=manual', '--allow-env']], ['bun', ['run']]];
   for (const { name, args, program } of others.map(([name, args]) => ({ name, args, program: programNamed(name) }))) {
-    test.runIf(program !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`machines and core run under ${name}${program === undefined ? ` (skipped: ${name} is not installed)` : ''}`, { timeout: 60_000 }, async () => {
+    test.runIf(program !== undefined || process.env['WAYSTATE_REQUIRE_ALL'])(`machines and core run under ${name}${program === undefined ? ` (skipped: ${name} is not installed)` : ''}`, async () => {
       project.write('anywhere.js', anywhere);
       const { stdout, code } = await project.run(program ?? name, ...args, 'anywhere.js');
       expect({ stdout, code }).toEqual({ stdout: `${saidAnywhere}\n`, code: 0 });

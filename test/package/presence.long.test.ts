@@ -18,7 +18,7 @@ const clients: Client[] = [];
 beforeAll(() => {
   project = new Project(['ws', '@types/ws', '@types/node', 'undici-types']);
   for (const name of ['presence-server.ts', 'presence.html']) copyFileSync(join(examples, name), join(project.folder, name));
-}, 120_000);
+});
 afterAll(() => project.remove());
 
 beforeEach(async () => {
@@ -55,7 +55,7 @@ async function connect(name: string, key = '', received = 0): Promise<Client> {
   return client;
 }
 
-const told = (client: Client, ...what: object[]): Promise<void> => expect.poll(() => client.heard, { timeout: 5_000 }).toEqual(what);
+const told = (client: Client, ...what: object[]): Promise<void> => expect.poll(() => client.heard).toEqual(what);
 
 describe('presence in a server of one\'s own', () => {
   test('others see who is online and who is away, and a message arrives at who shows nothing (DESIGN D1)', async () => {

@@ -27,7 +27,7 @@ beforeAll(async () => {
     return;
   }
   throw new Error('it has not started');
-}, 120_000);
+});
 afterAll(() => {
   server.kill();
   project.remove();
@@ -44,7 +44,7 @@ test.each([
   ['an example', '/traces/example:article'],
   ['a counterexample, from a thread of its own', '/traces/control:no-drain'],
   ['the code to play with', '/code/src/inspector/play/machines.js'],
-])('its inspector has %s', { timeout: 30_000 }, async (_, path) => {
+])('its inspector has %s', async (_, path) => {
   const response = await ask(path);
   expect([response.status, (await response.text()).length > 100]).toEqual([200, true]);
 });

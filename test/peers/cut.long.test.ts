@@ -39,8 +39,8 @@ describe.skipIf(lacks !== undefined)(lacks === undefined ? 'Waystate and Prosody
       expect(numbers.filter((number) => !to.heard.includes(number) && !from.returned.includes(number))).toEqual([]);
     }
     // Who has little to acknowledge is asked a second later.
-    await expect.poll(() => prosody.log(), { timeout: 10_000 }).toMatch(/Sending\[s2s(in|out)\]: <a /);
-    await expect.poll(() => prosody.log(), { timeout: 10_000 }).toMatch(/Received\[s2s(in|out)\]: <a /);
+    await expect.poll(() => prosody.log()).toMatch(/Sending\[s2s(in|out)\]: <a /);
+    await expect.poll(() => prosody.log()).toMatch(/Received\[s2s(in|out)\]: <a /);
     expect(prosody.log()).not.toContain('The client says it handled');
   });
 });

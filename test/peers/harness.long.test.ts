@@ -38,12 +38,12 @@ describe.skipIf(missing.length > 0).each(['external', 'dialback'] as const)(`Pro
     ]);
     link = keep(await startLink(loopback.link, ejabberd.s2s));
     [romeo, juliet] = await Promise.all([settle(prosody, 'romeo'), settle(ejabberd, 'juliet')]);
-  }, 60_000);
+  });
 
   afterAll(async () => {
     for (const person of [romeo, juliet]) person?.leave();
     await Promise.all(started.map((each) => each.stop()));
-  }, 60_000);
+  });
 
   const directions = [
     { title: 'from Prosody to ejabberd', here: () => romeo, there: () => juliet, far: () => ejabberd },

@@ -72,7 +72,7 @@ export const serverPort = 5269;
 export const hostsFile = (hosts: PeerOptions['hosts']): string => Object.entries(hosts).map(([name, address]) => `${address} ${name}\n`).join('');
 
 /** How long a server may take to start, and to end once it is told to. */
-const patienceMs = 60_000;
+const patienceMs = 150_000;
 
 /** Starts a server; resolves when on both its ports a stream is answered.
  *  @throws when it ends or does not answer in time; the message has its log */

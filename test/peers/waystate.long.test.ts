@@ -44,12 +44,12 @@ describe.each(cases)('Waystate and $name, by $auth', ({ start, address, domain, 
       // Waystate finds the peer behind a wire that can be cut.
       waystate = keep(await startWaystate('waystate.test', { address: loopback.waystate, hosts: { ...hosts, ...both(domain, loopback.link) }, auth, authority }));
       [juliet, romeo] = await Promise.all([settle(waystate, 'juliet'), settle(peer, 'romeo')]);
-    }, 60_000);
+    });
 
     afterAll(async () => {
       for (const person of [juliet, romeo]) person?.leave();
       for (const each of started.reverse()) await each.stop();
-    }, 60_000);
+    });
 
     const directions = [
       { title: 'from Waystate', from: () => juliet, to: () => romeo },
@@ -134,7 +134,7 @@ describe.each(cases)('Waystate and $name, by $auth', ({ start, address, domain, 
         expect((await rest(connection)).filter((line) => line.endsWith(occupant))).toEqual([expect.stringMatching(/^(unavailable|error)/)]);
         connection.drop();
         link.unblock();
-      }, 20_000);
+      });
     });
 
     test('nobody sends presence, and a message from the other server arrives all the same (the article\'s first case)', async () => {

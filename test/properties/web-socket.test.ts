@@ -12,14 +12,14 @@ afterAll(() => server.stop());
 
 const reached = serverTheorems.find(({ name }) => name === 'a connected resource is reached at its full JID');
 
-test('a server behind a WebSocket is checked without an adapter of one\'s own (RFC 7395)', { timeout: 60_000 }, async () => {
+test('a server behind a WebSocket is checked without an adapter of one\'s own (RFC 7395)', async () => {
   if (reached === undefined) throw new Error('there is no such theorem');
   const { failure, premises } = await checkServer(reached, webSocketServer(server.webSocketUrl, { password: 'secret', quietMs: 10 }), { runs: 12, seed: 3, acts: 12 });
   expect(failure).toBeUndefined();
   expect(premises).toBeGreaterThan(0);
 });
 
-test('what one history leaves behind is not there in the next', { timeout: 60_000 }, async () => {
+test('what one history leaves behind is not there in the next', async () => {
   const make = webSocketServer(server.webSocketUrl, { password: 'secret', quietMs: 10 });
   const first = await make();
   const juliet = await first.connect('juliet@localhost/a', () => {});

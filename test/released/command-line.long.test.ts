@@ -31,7 +31,7 @@ async function waystate(args: readonly string[], { input = '', env = {} as Reado
 }
 
 describe('command line of the release', () => {
-  test('a server runs with every key in its file: people have accounts, log in and write, and it is recorded', { timeout: 60_000 }, async () => {
+  test('a server runs with every key in its file: people have accounts, log in and write, and it is recorded', async () => {
     const configured = ['--config', 'everything.jsonc'];
     const env = { WAYSTATE_PASSWORD: 'secret' };
     expect(await waystate(['account', 'add', 'juliet@localhost', ...configured], { env })).toMatchObject({ code: 0 });
@@ -54,7 +54,7 @@ describe('command line of the release', () => {
     expect(await waystate(['replay', '--json', join('records', record)])).toMatchObject({ code: 0 });
   });
 
-  test('a server runs with every option', { timeout: 60_000 }, async () => {
+  test('a server runs with every option', async () => {
     const options = [
       '--domain', 'localhost', '--host', '127.0.0.1', '--host', '127.0.0.2', '--c2s-port', '0', '--c2s-tls-port', '0', '--http-port', '0', '--https-port', 'off', '--s2s-port', '0', '--s2s-tls-port', 'off',
       '--component-port', 'off', '--muc', 'off', '--memory', '--open-registration', '--insecure-plain', '--record', 'sessions', '--record-bodies', '--inspector-port', '0', '--log-level', 'info',
@@ -65,7 +65,7 @@ describe('command line of the release', () => {
     expect(existsSync(join(project.folder, 'sessions'))).toBe(true);
   });
 
-  test('machines are exported, and a trace that the release has recorded is read', { timeout: 60_000 }, async () => {
+  test('machines are exported, and a trace that the release has recorded is read', async () => {
     const formats = ['json', 'table', 'scxml', 'mermaid', 'dot', 'golden'].flatMap((format) => ['--format', format]);
     expect(await waystate(['export', ...formats, '--machine', 'route', '--machine', 'session', '--out', 'exported'])).toMatchObject({ code: 0 });
     expect(await waystate(['export', '--format', 'promela', '--out', 'exported'])).toMatchObject({ code: 0 });

@@ -33,7 +33,7 @@ test('data: the directory has something in every table of schema 3', () => {
   database.close();
 });
 
-test('data: accounts, rosters, requests, messages, lists, documents and rooms are all there', { timeout: 60_000 }, async () => {
+test('data: accounts, rosters, requests, messages, lists, documents and rooms are all there', async () => {
   const server = await serveData(copied('served'));
   const found = JSON.parse(JSON.stringify(await inventory(server.address))) as object;
   const [host = '', port] = server.address.split(':');

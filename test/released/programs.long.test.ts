@@ -18,11 +18,11 @@ describe('programs of the release', () => {
     ['a loop and a store of one\'s own, which know every effect and operation of then and fail on any other, carry two servers, a room and a component', 'driver/main.ts'],
     ['the theorems hold on that server, and its store is one', 'driver/checks.ts'],
     ['each function, class and constant gives what its page said', 'exports/main.ts'],
-  ])('%s', { timeout: 60_000 }, async (_what, file) => {
+  ])('%s', async (_what, file) => {
     expect(await project.run(process.execPath, `programs/${file}`)).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
-  test('a program\'s own actors are looked at in the inspector', { timeout: 60_000 }, async () => {
+  test('a program\'s own actors are looked at in the inspector', async () => {
     const program = spawn(process.execPath, ['programs/guides/actors.ts'], { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'] });
     try {
       const [line] = await once(createInterface(program.stdout), 'line') as [string];

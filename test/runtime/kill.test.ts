@@ -35,11 +35,10 @@ test('a server that is killed has kept every message it went on after, and opens
   let sent = 0;
   let fenced = 0;
   // A few lives; in each, the answer to a ping proves what came before it (RFC 6120 §10.1).
-  for (const wait of [20, 45, 80]) {
+  for (const fences of [5, 12, 25]) {
     const juliet = await Connection.open(address, 'plain');
     await juliet.logIn('juliet', 'secret');
-    const stop = Date.now() + wait;
-    while (Date.now() < stop) {
+    for (let fence = 0; fence < fences; fence += 1) {
       const batch = Array.from({ length: 7 }, () => `<message to="romeo@localhost" type="chat" id="${++sent}"><body>${sent}</body></message>`).join('');
       await juliet.ask(`${batch}<iq id="fence" type="get" to="localhost"><ping xmlns="urn:xmpp:ping"/></iq>`);
       fenced = sent;
@@ -68,4 +67,4 @@ test('a server that is killed has kept every message it went on after, and opens
   expect(heard[0]).toBe(1);
   expect(fenced).toBeGreaterThan(20);
   await kill(child);
-}, 60_000);
+});

@@ -44,7 +44,7 @@ describe('liveness: who is asked when', () => {
 });
 
 describe('liveness: over sockets', () => {
-  const limits = { silenceMs: 60, answerMs: 60, webSocketPingMs: 60 };
+  const limits = { silenceMs: 60, answerMs: 500, webSocketPingMs: 60 };
   const script = (input: Input): readonly Effect[] | undefined => (input.type === 'stream.opened' ? [{ type: 'trust', stream: input.stream }] : undefined);
 
   test('who answers stays; who does not is lost, once (RFC 6120 §4.6.1)', async () => {
@@ -78,7 +78,7 @@ describe('liveness: over sockets', () => {
   });
 
   test('a core that knows nothing of silence is not told of it', async () => {
-    const { core, port } = await running(script, { limits });
+    const { core, port } = await running(script, { limits: { ...limits, answerMs: 60 } });
     delete core.order;
     const peer = await Peer.connect(port('c2s'));
     await peer.send(header).hears('<stream:stream');

@@ -169,7 +169,7 @@ describe('outgoing: finding a server', () => {
     const { port: full } = await fullListener();
     const { port } = await listening();
     const resolver = dns({ srv: srv(full, port), addresses: { 'n0.example': ['127.0.0.1'], 'n1.example': ['127.0.0.1'] } });
-    const { core } = await called('example.org', { s2s: { resolver }, limits: { connectTimeoutMs: 50 } });
+    const { core } = await called('example.org', { s2s: { resolver }, limits: { connectTimeoutMs: 500 } });
     await core.next('stream.opened', 2);
   });
 

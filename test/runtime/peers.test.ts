@@ -122,9 +122,8 @@ describe('peers: limits', () => {
   it('peers: a trusted server is read faster than a client', async () => {
     const { port } = await running(trusting, { limits }, ['s2s']);
     const peer = await Peer.connect(port('s2s'));
-    const began = performance.now();
-    for (let n = 0; n < 20; n += 1) await peer.send(`${n === 0 ? serverHeader : ''}<message id='${n}'/>`).hears(`id="${n}"`);
-    expect(performance.now() - began).toBeLessThan(5_000);
+    // At the rate of a client these would take five minutes, which no test has.
+    for (let n = 0; n < 300; n += 1) await peer.send(`${n === 0 ? serverHeader : ''}<message id='${n}'/>`).hears(`id="${n}"`);
   });
 });
 

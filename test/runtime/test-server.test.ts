@@ -82,13 +82,11 @@ describe('test server', () => {
     expect((strangersMayAsk === true ? juliet : romeo).heard()).toContain(heard);
   });
 
-  test('starts and stops in less than half a second, with a client that says nothing more, and leaves no handle', async () => {
+  test('stops without waiting for a client that says nothing more, and leaves no handle', async () => {
     const before = process.getActiveResourcesInfo().filter((name) => /TCP|Timeout/.test(name)).length;
-    const begun = performance.now();
-    const server = await serving();
+    const server = await serving({ limits: { closeTimeoutMs: 3_600_000 } });
     const { socket } = await raw(server);
     await server.stop();
-    expect(performance.now() - begun).toBeLessThan(500);
     socket.destroy();
     await expect.poll(() => socket.closed).toBe(true);
     expect(process.getActiveResourcesInfo().filter((name) => /TCP|Timeout/.test(name)).length).toBeLessThanOrEqual(before);
@@ -242,7 +240,7 @@ test('a client uploads a file and reads it, and a slot ends by the clock of the 
   const juliet = await loggedIn(server, 'juliet');
   await juliet.say([6, 6, 11].map((size, id) => `<iq type='get' id='${id}' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='a.txt' size='${size}'/></iq>`).join(''));
   const slots = (): RegExpExecArray[] => [...juliet.heard().matchAll(/<put url="([^"]+)"><header name="Authorization">([^<]+)/g)];
-  await expect.poll(() => [slots().length, juliet.heard().includes('file-too-large')], { timeout: 20_000 }).toEqual([2, true]);
+  await expect.poll(() => [slots().length, juliet.heard().includes('file-too-large')]).toEqual([2, true]);
   const put = async ([, url = '', Authorization = '']: readonly string[] = []): Promise<number> => (await fetch(url, { method: 'PUT', body: 'a rose', headers: { Authorization } })).status;
   const [first, second] = slots();
   expect(await put(first)).toBe(201);

@@ -29,7 +29,7 @@ test('kill: every acknowledged write is there, in order, whether its text is arc
   expect(acknowledged).toBeGreaterThan(100);
   expect(inArchives).toBeGreaterThan(100);
   expect(published).toBeGreaterThan(100);
-}, 60_000);
+});
 
 test('kill: a migration that is cut off leaves the old schema and all that it held', async () => {
   const before = await sqliteStore({ directory });

@@ -49,7 +49,7 @@ async function check(of: string, { accounts: given = accounts, ...options }: Par
 }
 
 describe('a server that is right', () => {
-  test('holds, and its accounts are as they were (RFC 6121)', { timeout: 60_000 }, async () => {
+  test('holds, and its accounts are as they were (RFC 6121)', async () => {
     // The localpart of an address is in lower case, however it is typed (RFC 7622 §3.3).
     const { exitCode, printed } = await check(address, { accounts: 'A:secret,b:secret,c:secret' });
     expect(printed).not.toMatch(/^fails/m);
@@ -73,7 +73,7 @@ describe('a server that is right', () => {
   });
 });
 
-test('with --ca, the certificate must be one that these vouch for, on loopback too (RFC 6120 §13.7.1)', { timeout: 60_000 }, async () => {
+test('with --ca, the certificate must be one that these vouch for, on loopback too (RFC 6120 §13.7.1)', async () => {
   const [authority, stranger] = [await createAuthority(), await createAuthority()];
   const { key, cert } = await authority.issue(['localhost']);
   const file = (name: string, text: string): string => {
@@ -104,7 +104,7 @@ test('a server of another domain is named, and no message leaves it', async () =
   expect([exitCode, complaint]).toEqual([1, expect.stringMatching(/can't be checked/)]);
 });
 
-test('a server that is wrong: the dialogue, a trace for the inspector, and a scenario that comes true on Waystate', { timeout: 60_000 }, async () => {
+test('a server that is wrong: the dialogue, a trace for the inspector, and a scenario that comes true on Waystate', async () => {
   const proxy = await startWrongProxy(Number(address.split(':')[1]), dropping);
   const [traces, junit] = [join(directory, 'traces'), join(directory, 'junit.xml')];
   const { exitCode, printed, complaint } = await check(proxy.address, { traces, junit });
@@ -131,7 +131,7 @@ describe('with another server', () => {
     return { own, authority, at: `${own.c2s.host}:${own.c2s.port}` };
   };
 
-  test.each(['external', 'dialback'] as const)('a server that is right holds, trusted by %s (XEP-0045 §7.14, XEP-0220, RFC 6120 §13.7)', { timeout: 60_000 }, async (auth) => {
+  test.each(['external', 'dialback'] as const)('a server that is right holds, trusted by %s (XEP-0045 §7.14, XEP-0220, RFC 6120 §13.7)', async (auth) => {
     const { own, authority, at } = await start(auth);
     const { key, cert } = await authority.issue(['s2.test']);
     const files = { key: join(directory, 's2.key'), cert: join(directory, 's2.pem'), ca: join(directory, 's2-ca.pem') };
@@ -143,7 +143,7 @@ describe('with another server', () => {
     for (const name of ['a room on another server has the last word', 'a room that is silent or dead holds no stream', 'a room on another server is told that its user has gone']) expect(printed).toContain(`holds     ${name} (`);
   });
 
-  test('a server that is wrong: the dialogue, and a scenario of two servers that comes true on Waystate', { timeout: 60_000 }, async () => {
+  test('a server that is wrong: the dialogue, and a scenario of two servers that comes true on Waystate', async () => {
     const { own } = await start('dialback');
     const proxy = await startWrongProxy(own.c2s, deafToRooms);
     const traces = join(directory, 'elsewhere');
@@ -160,7 +160,7 @@ describe('with another server', () => {
   test.each([
     ['takes no streams of servers where it should', { s2s: `${loopback.third}:5269` }, {}, /nothing takes streams of other servers on 127[\d.]+:5269\. Name the address with --s2s/],
     ['does not find the other one', {}, { 's2.test': loopback.third }, /does not connect to s2\.test on 127[\d.]+:5269\. Tell your server/],
-  ])('a server that %s is told so', { timeout: 60_000 }, async (_title, options, s2, expected) => {
+  ])('a server that %s is told so', async (_title, options, s2, expected) => {
     const { own, at } = await start('dialback', s2, 1_000);
     const { exitCode, complaint } = await check(at, { ...elsewhere, ...options }, {
       check: (access, wanted, { other, ...putting }, context) => putTheorems(access, wanted, { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) }, context),

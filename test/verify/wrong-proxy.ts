@@ -6,9 +6,9 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import type { Element } from 'ltx';
 import { StreamReader } from '../../src/core/xml/reader.ts';
 
-/** What becomes of a stanza on its way to a client: what is sent in its place, and what is sent later.
+/** What becomes of a stanza on its way to a client: what is sent in its place.
  *  @param jid of the client */
-export type Tamper = (stanza: Element, jid: string) => readonly (string | { readonly xml: string; readonly afterMs: number })[];
+export type Tamper = (stanza: Element, jid: string) => readonly string[];
 
 /** A proxy that is running. */
 export interface WrongProxy {
@@ -68,10 +68,7 @@ function passOn(from: Socket, to: Socket, tamper: Tamper): void {
     for (const event of reader.push(bytes as Buffer)) {
       if (event.type === 'end') to.write('</stream:stream>');
       if (event.type !== 'element') continue;
-      for (const sent of tamper(event.element, jid)) {
-        if (typeof sent === 'string') to.write(sent);
-        else setTimeout(() => to.writable && to.write(sent.xml), sent.afterMs);
-      }
+      for (const sent of tamper(event.element, jid)) to.write(sent);
     }
   });
 }

@@ -19,6 +19,15 @@ const isChat = ({ name, attrs: { type } }: Element): boolean => name === 'messag
 /** Changes one kind of stanza. */
 const tampering = (isMet: (stanza: Element, jid: string) => boolean, change: Tamper): (() => Tamper) => () => (stanza, jid) => (isMet(stanza, jid) ? change(stanza, jid) : same(stanza));
 
+/** Holds a chat message back until the next message or presence: a time would be no delay on a machine that is slow enough. */
+function delaying(): Tamper {
+  const held: string[] = [];
+  return (stanza) => {
+    if (stanza.name === 'iq') return same(stanza);
+    return isChat(stanza) ? held.splice(0, 1, String(stanza)) : [...held.splice(0), String(stanza)];
+  };
+}
+
 /** Loses every chat message. */
 export const dropping = tampering(isChat, () => []);
 
@@ -36,7 +45,7 @@ export const deafToRooms = (): Tamper => {
 export const wrongServers: readonly WrongServer[] = [
   { about: 'drops every chat message', make: dropping, refutes: 'every message has one fate' },
   { about: 'delivers messages twice', make: tampering(isChat, (stanza) => [String(stanza), String(stanza)]), refutes: 'what one sends to another arrives in order' },
-  { about: 'delivers messages late', make: tampering(isChat, (stanza) => [{ xml: String(stanza), afterMs: 150 }]), refutes: 'a message to a connected resource is delivered at once' },
+  { about: 'delivers messages late', make: delaying, refutes: 'a message to a connected resource is delivered at once' },
   {
     about: 'delivers stored messages backwards', refutes: 'what one sends to another arrives in order',
     make: () => {

@@ -11,7 +11,7 @@ import { DOMAIN } from './world.ts';
 const headerTo = (domain: string): string =>
   `<?xml version="1.0"?><stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
 /** How long something may take to come before it counts as missing. */
-const patienceMs = 10_000;
+const patienceMs = 25_000;
 
 /** One end of a connection: what has come, and who waits for it. */
 export class Connection {

@@ -54,7 +54,7 @@ const piecemeal = (...texts: readonly string[]): ReadableStream => ReadableStrea
 async function putHalf({ path, token }: { readonly path: string; readonly token: string }, port = server.port('http')): Promise<Peer> {
   const peer = await Peer.connect(port);
   peer.send(`PUT ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${token}\r\nContent-Length: 6\r\n\r\na n`);
-  await vi.waitFor(async () => expect(await usage()).toContain('bytes="6"'));
+  await expect.poll(usage).toContain('bytes="6"');
   return peer;
 }
 
