@@ -16,7 +16,7 @@ export interface WebSocketServerOptions {
 const ns = { framing: 'urn:ietf:params:xml:ns:xmpp-framing', sasl: 'urn:ietf:params:xml:ns:xmpp-sasl', bind: 'urn:ietf:params:xml:ns:xmpp-bind' };
 /** What the server may take to answer. */
 const patienceMs = 10_000;
-const quietParts = 10;
+const quietParts = 5;
 const open = `<open xmlns="${ns.framing}" to="localhost" version="1.0"/>`;
 const close = `<close xmlns="${ns.framing}"/>`;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
