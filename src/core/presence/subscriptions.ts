@@ -49,6 +49,16 @@ export function* sendSubscription(kernel: Kernel, user: Account, contact: BareJi
   return yield* advance(kernel, user, contact, `outbound.${type}`, { type, from: user.jid, to: contact, stanza: addressed });
 }
 
+/** A client sends an approval or a denial again. The former home may have written the user's half and died, and then the machine routes nothing
+ *  (RFC 6121 §A.2). A contact that has its half ignores the stanza (§A.3). */
+export function* repeatAnswer(kernel: Kernel, user: Account, contact: BareJid, type: SubscriptionType): Task {
+  const roster = yield* rosterOf(user);
+  const isApproved = isSubscriber(roster, contact);
+  if (type !== (isApproved ? 'subscribed' : 'unsubscribed') || roster.records.get(contact)?.subscription.endsWith('In') === true) return;
+  yield* receiveSubscription(kernel, { type, from: user.jid, to: contact, stanza: presence({ from: user.jid, to: contact, type }) });
+  if (isApproved) sendPresence(kernel, user, contact, true);
+}
+
 /** What a contact has sent to a user; ignored when it is one of this server, and there is no such user
  *  (RFC 6121 §8.5.1). The user of another server gets the stanza. */
 export function* receiveSubscription(kernel: Kernel, sent: SubscriptionStanza): Task {

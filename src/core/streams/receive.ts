@@ -31,7 +31,7 @@ import type { Queued, Resource, Stream } from '../resources.ts';
 import { canReach, isLocal, isOfDomain, route } from '../destination.ts';
 import { beyond, bounceOf, StanzaError } from '../stanzas/error.ts';
 import { priorityOf } from '../stanzas/stanza.ts';
-import { isSubscriptionType, sendSubscription } from '../presence/subscriptions.ts';
+import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
@@ -229,6 +229,7 @@ function receiveSubscriptionStanza(kernel: Kernel, resource: Resource, stanza: E
   if (type === 'subscribe' && !canReach(kernel, to)) return refuse(kernel, resource, stanza, new StanzaError('remote-server-not-found')); // RFC 6121 §3.1.2
   return (function* (): Task {
     if (type === 'subscribe' && isOfDomain(kernel, to) && !(yield* accountExists(kernel, to))) return refuse(kernel, resource, stanza, new StanzaError('item-not-found')); // RFC 6121 §3.1.2
+    if (isRepeating(kernel, resource) && isOfDomain(kernel, to)) yield* repeatAnswer(kernel, resource.account, contact, type);
     const isKept = yield* sendSubscription(kernel, resource.account, contact, type, stanza);
     if (!isKept) refuse(kernel, resource, stanza, beyond(kernel.config.rosterLimit, 'contacts'));
     // Answered behind the stanza: it counts as handled once both rosters have it.
