@@ -4,6 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { wrongSites } from '../properties/checker/federated/wrong-sites.ts';
+import { controls } from '../properties/cluster/controls.ts';
+import { listOf } from '../properties/cluster/plot.ts';
+import { disturbances, programmes } from '../properties/cluster/programmes.ts';
+import { clusterTheorems } from '../properties/cluster/theorems/all.ts';
 import { assumptions, provedTheorems } from '../properties/prove/theorems.ts';
 import { nobodyWaits, wrongShares } from '../test/runtime/turns/nobody-waits.ts';
 import type { GroupSheet, TheoremsSheet } from '../src/inspector/theorems.ts';
@@ -49,14 +53,14 @@ export function theoremsPage(data: TheoremsSheet): string {
     `## ${ways.simulated}`, '',
     '`npm run simulate`: whole servers, clients, network, clock and store from one seed. Its observers:', '',
     ...groupsOf(ways.simulated).map(({ theorems }) => table(['Observer', 'In words', 'Exempt', 'Sections'], theorems.map(({ name, statement, exempt, spec }) => [name, statement, exempt ?? '', spec.join(', ')]))), '',
+    '## A cluster', '',
+    ...clusterRows(), '',
     '## The event loop', '',
     `\`npx vitest run test/runtime/turns\`, over random floods: ${nobodyWaits.bounds}.`, '',
     table(['Theorem', 'In words'], [[`${nobodyWaits.name} (${nobodyWaits.spec.join(', ')})`, nobodyWaits.statement]]), '',
     `Refuted by a server that ${Object.values(wrongShares).map(({ about }) => about).join('; by one that ')}.`, '',
     '## Wrong machines', '',
-    ...mutantRows(data), '',
-    '## Not checked', '',
-    'T11 (a server of several nodes): Waystate runs on one node.',
+    ...mutantRows(data),
   ].join('\n')}\n`;
 }
 
@@ -75,6 +79,20 @@ function scheduleRows({ theorems, scopes, seen = {} }: GroupSheet): string[] {
     table(['Theorem', 'In words', 'Sections'], theorems.map(({ name, statement, spec }) => [name, statement, spec.join(', ')])), '',
     table(['Programme', 'Bounds', 'Schedules', 'Steps'], scopes.map(({ name, bounds, counts: { schedules = 0, steps = 0 } }) => [name, bounds, number(schedules), number(steps)])), '',
     `Premises seen: ${countsOf(seen)}.`,
+  ];
+}
+
+function clusterRows(): string[] {
+  return [
+    'T11 has nine parts. `npm run simulate -- --cluster` and `npm run explore -- --only cluster` check C1 to C8, `npm run properties -- --core cluster` checks C9.', '',
+    table(['Theorem', 'In words', 'Exempt'], [
+      ...clusterTheorems.map(({ name, title, statement, exempt = '' }) => [`${name} ${title}`, statement, exempt]),
+      ['C9 The other theorems hold with homes apart', 'Every theorem over random histories holds on two nodes, with a home for each account.', 'failures, and frames that take time'],
+    ]), '',
+    'In the programmes juliet\'s home (shard 1) is on machine b, romeo\'s (shard 2) on c, and both connect to a. A lease lasts 3 s.',
+    `With \`--scope full\` each programme meets all disturbances: ${listOf(disturbances)}.`, '',
+    table(['Programme', 'After every step', 'Pairs, with `--scope full`'], programmes.map(({ name, usual, pairs = [] }) => [name, usual === disturbances ? 'all disturbances' : listOf(usual), pairs.map(listOf).join('; then ')])), '',
+    table(['A cluster that …', 'Refuted by'], controls.map(({ name, refutedBy }) => [name, refutedBy])),
   ];
 }
 

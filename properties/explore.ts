@@ -23,6 +23,7 @@ import { composedCheck } from './checker/scopes.ts';
 import { traceOf } from './checker/trace.ts';
 import { negativeControls } from './checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
+import { exploreCluster } from './cluster/commands.ts';
 
 const { values } = parseArgs({ options: { scope: { type: 'string', default: 'pull-request' }, only: { type: 'string' }, json: { type: 'string' }, accept: { type: 'string' }, traces: { type: 'string', default: 'traces' } } });
 const isFull = values.scope === 'full';
@@ -114,6 +115,7 @@ function exploreAll(): void {
   for (const check of checks) if (isWanted(check.name)) for (const scope of check.scopes) if (scope.run !== 'full' || isFull) checkScope(check, scope);
   if (isWanted('core')) checkCore();
   if (isWanted('two cores')) checkTwoCores();
+  if (isWanted('cluster')) exploreCluster(isFull, console.log, fail);
   if (isWanted(composedCheck.name)) checkControls();
   if (values.json !== undefined) writeFileSync(values.json, JSON.stringify(summary, null, 1));
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);

@@ -3,6 +3,7 @@
 import { TRACE_VERSION, TraceError } from '../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../src/core/traces/trace.ts';
 import type { History } from './arbitrary/history.ts';
+import { homesApart } from './cluster/apart.ts';
 import { judge } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
 import { allTheorems as theorems } from './theorems.ts';
@@ -54,9 +55,10 @@ function stepsOf(theorem: Theorem | undefined, { history, core }: RandomReplay):
   return [...steps.slice(0, -1), { ...last, broken: [theorem.name] }];
 }
 
-/** The wrong core of this name.
+/** The wrong core of this name; for `cluster`, ours with homes apart.
  *  @throws TraceError when there is none */
 export function coreNamed(name: string): CoreMaker {
+  if (name === 'cluster') return homesApart;
   const core = wrongCores.find((wrong) => wrong.name === name);
   if (core === undefined) throw new TraceError(`there is no wrong core "${name}"; choose from ${wrongCores.map((wrong) => wrong.name).join(', ')}`);
   return core.make;

@@ -1,5 +1,5 @@
 /** `npm run properties`: every theorem over random histories. Options: `--runs N`, `--seed N`, `--only NAME`
- *  and `--path P` narrow the search; `--core NAME` looks at a wrong core instead of ours; `--traces DIR`
+ *  and `--path P` narrow the search; `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart; `--traces DIR`
  *  is where a failure is saved, `--json FILE` keeps a summary. @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

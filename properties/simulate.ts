@@ -2,12 +2,13 @@
  *  Options: `--seed N` (one is drawn, and printed, when none is given), `--minutes M` (seeds N, N+1, …
  *  until they are over), `--ticks T` (instead of the number that the seed gives), `--runs N` (that many
  *  seeds, however long it takes), `--servers N` (one or two; every third seed has one otherwise), `--once`,
- *  `--traces DIR` (where the trace of a failure goes). @module */
+ *  `--traces DIR` (where the trace of a failure goes), `--cluster` (the nodes of one server, cluster/). @module */
 import { randomInt } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { encodeTrace } from '../src/core/traces/trace.ts';
+import { simulateCluster } from './cluster/commands.ts';
 import { dialogueOf } from './simulator/dialogue.ts';
 import { describeOptions, drawOptions } from './simulator/options.ts';
 import { simulate } from './simulator/simulation.ts';
@@ -19,7 +20,7 @@ import { againOf, traceOf } from './simulator/trace.ts';
 const SHOWN = 40;
 
 const { values } = parseArgs({
-  options: { seed: { type: 'string' }, minutes: { type: 'string', default: '1' }, ticks: { type: 'string' }, once: { type: 'boolean', default: false }, runs: { type: 'string' }, servers: { type: 'string' }, traces: { type: 'string', default: 'traces' } },
+  options: { cluster: { type: 'boolean', default: false }, seed: { type: 'string' }, minutes: { type: 'string', default: '1' }, ticks: { type: 'string' }, once: { type: 'boolean', default: false }, runs: { type: 'string' }, servers: { type: 'string' }, traces: { type: 'string', default: 'traces' } },
 });
 const numberOf = (name: 'seed' | 'minutes' | 'ticks' | 'runs' | 'servers'): number | undefined => {
   const text = values[name];
@@ -33,6 +34,10 @@ const numberOf = (name: 'seed' | 'minutes' | 'ticks' | 'runs' | 'servers'): numb
 };
 const ticks = numberOf('ticks');
 const servers = serversGiven();
+if (values.cluster && (ticks ?? servers) !== undefined) {
+  console.error('--cluster takes neither --ticks nor --servers');
+  process.exit(2);
+}
 const first = numberOf('seed') ?? randomInt(2 ** 32);
 const most = numberOf('runs');
 const deadline = performance.now() + (numberOf('minutes') ?? 1) * 60_000;
@@ -73,7 +78,7 @@ const premises: Record<string, number> = {};
 let failed = 0;
 let runs = 0;
 for (let seed = first; ; seed += 1) {
-  const outcome = runOne(seed);
+  const outcome = values.cluster ? simulateCluster(seed, console.log) : runOne(seed);
   runs += 1;
   if (outcome.failure !== undefined) failed += 1;
   for (const [name, times] of Object.entries(outcome.premises)) premises[name] = (premises[name] ?? 0) + times;

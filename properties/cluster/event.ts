@@ -1,0 +1,53 @@
+/** What can be seen of a cluster from outside, and how it is told. @module */
+import type { Element } from 'ltx';
+import type { Errand } from '../../src/core/errand.ts';
+import type { AnyRequest } from '../../src/core/pubsub/operations.ts';
+import type { HomeConfig, NoteRequest } from '../../src/core/shards.ts';
+import { unpack } from '../../src/core/xml/packed.ts';
+import { DOMAIN, wordsOf } from './plot.ts';
+import type { Happening } from './plot.ts';
+
+export type Request = AnyRequest | NoteRequest;
+
+/** An errand that a home has asked for. Numbers grow in the order of asking. */
+export interface Asked {
+  readonly number: number;
+  readonly by: HomeConfig;
+  readonly shard: number;
+  readonly errand: Errand;
+  isAnswered: boolean;
+}
+
+export type Event =
+  | { readonly type: 'happened'; readonly happening: Happening }
+  | { readonly type: 'remarked'; readonly text: string }
+  | { readonly type: 'reported'; readonly error: unknown }
+  | { readonly type: 'committed'; readonly home: HomeConfig; readonly request: Request }
+  /** A home writes to a stream, or closes it. */
+  | { readonly type: 'written'; readonly stream: string; readonly xml: string | undefined }
+  | { readonly type: 'asked' | 'answered'; readonly asked: Asked }
+  | { readonly type: 'arrived'; readonly asked: Asked; readonly home: HomeConfig }
+  /** `acknowledged`: a client learns that this stanza of its own is handled. */
+  | { readonly type: 'said' | 'heard' | 'acknowledged'; readonly who: string; readonly element: Element };
+
+export const nameOf = ({ shard, epoch }: HomeConfig): string => `home ${shard}.${epoch}`;
+
+const brief = (text: string): string => text.replaceAll('\\"', '"').replace(/ xmlns(:\w+)?="[^"]*"| xml:lang="en"/g, '').replaceAll(`@${DOMAIN}`, '').slice(0, 200);
+
+export const errandOf = ({ number, errand }: Asked): string => `errand ${number} ${brief('stanza' in errand ? unpack(errand.stanza).toString() : JSON.stringify(errand))}`;
+
+export function lineOf(event: Event): string | undefined {
+  switch (event.type) {
+    case 'written': return undefined;
+    case 'happened': return `! ${wordsOf(event.happening)}`;
+    case 'remarked': return `! ${event.text}`;
+    case 'reported': return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
+    case 'committed': return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
+    case 'asked': return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${errandOf(event.asked)}`;
+    case 'arrived': return `${nameOf(event.home)} takes errand ${event.asked.number}`;
+    case 'answered': return `${nameOf(event.asked.by)} has the answer to errand ${event.asked.number}`;
+    case 'said': return `${event.who} says ${brief(event.element.toString())}`;
+    case 'heard': return `${event.who} hears ${brief(event.element.toString())}`;
+    case 'acknowledged': return `${event.who} knows that ${event.element.attrs.id} is handled`;
+  }
+}

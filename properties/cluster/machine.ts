@@ -1,0 +1,223 @@
+/** A process on a machine, from its start to its death: a real `Node`, and a model of what is around it, the driver and the membership. Spec:
+ *  src/cluster/cluster.ts, src/cluster/member.ts. @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { Node, NodeOrder } from '../../src/cluster/node.ts';
+import type { Effect } from '../../src/core/effect.ts';
+import type { Input, Order, StreamId } from '../../src/core/input.ts';
+import type { StoreReply } from '../../src/core/store.ts';
+import type { Carrier } from './carrier.ts';
+import { leaseMs } from './database.ts';
+import type { Database, Life } from './database.ts';
+import { Lane } from './stage.ts';
+import type { Stage } from './stage.ts';
+import type { Tap } from './tap.ts';
+
+const beginning = Date.UTC(2026, 0, 1);
+
+/** In milliseconds: between two renewals of a lease, and the deadlines of a move. */
+const renewalMs = 1_000;
+const deadlines = { drain: 8_000, close: 3_000, parting: 1_000 };
+
+/** The client's end of a connection. */
+export interface Socket {
+  readonly account: BareJid;
+  write(xml: string): void;
+  /** The closing tag. */
+  close(): void;
+  disconnect(): void;
+}
+
+interface Surroundings {
+  readonly stage: Stage;
+  readonly database: Database;
+  readonly carrier: Carrier;
+  readonly tap: Tap;
+}
+
+export class Machine {
+  readonly node: Node;
+  readonly sockets = new Map<StreamId, Socket>();
+  life: Life | undefined;
+  isDead = false;
+  readonly #name: string;
+  readonly #clock: number;
+  readonly #around: Surroundings;
+  readonly #loop: Lane;
+  readonly #requests: Lane;
+  readonly #replies: Lane;
+  readonly #timers = new Map<string, Effect>();
+  readonly #waiting = new Set<() => void>();
+  readonly #moving = new Set<number>();
+  /** When it will find that its lease is over. */
+  #leaseEnd = Infinity;
+
+  constructor(name: string, clock: number, node: Node, around: Surroundings) {
+    [this.#name, this.#clock, this.node, this.#around] = [name, clock, node, around];
+    [this.#loop, this.#requests, this.#replies] = [new Lane(around.stage), new Lane(around.stage), new Lane(around.stage)];
+    this.#join();
+  }
+
+  feed(told: Input | Order): void {
+    this.#run(() => this.#step(told));
+  }
+
+  /** What it has sent to the database may still be committed. */
+  die(): void {
+    this.isDead = true;
+    for (const socket of this.sockets.values()) socket.disconnect();
+    this.#missRenewals(Infinity);
+  }
+
+  /** @param isUnnoticed its monotonic clock stands still meanwhile */
+  pause(ms: number, isUnnoticed: boolean): void {
+    this.#loop.hold(ms);
+    this.#missRenewals(ms, isUnnoticed ? ms + renewalMs : undefined);
+  }
+
+  waitForDatabase(ms: number): void {
+    this.#requests.hold(ms);
+    this.#replies.hold(ms);
+    this.#missRenewals(ms);
+  }
+
+  /** Gives up a shard in order, if it has it. */
+  move(shard: number, to: Life | undefined): void {
+    const { life, node } = this;
+    const { database } = this.#around;
+    const giveUp = (isInTime: boolean): void => {
+      const row = database.shards[shard];
+      if (row !== undefined && !isInTime) row.deaths += 1;
+      this.#moving.delete(shard);
+      this.#requests.carry('database', () => row?.owner === life && database.give(shard, to));
+    };
+    const close = (): void => {
+      this.#step({ type: 'shard.closing', shard });
+      this.#until(() => node.stateOf(shard) === 'closed', deadlines.close, () => {
+        const hasClosed = node.stateOf(shard) === 'closed';
+        this.#step({ type: 'shard.dropped', shard });
+        const isHeard = node.sentSoFar();
+        this.#until(isHeard, deadlines.parting, () => giveUp(hasClosed && isHeard()));
+      });
+    };
+    this.#run(() => {
+      if (this.#moving.has(shard) || node.stateOf(shard) === 'closed') return;
+      this.#moving.add(shard);
+      this.#step({ type: 'shard.draining', shard, isMoving: true });
+      this.#until(() => node.stateOf(shard) !== 'draining', deadlines.drain, close);
+    });
+  }
+
+  /** Gives up its shards one after the other, sends its clients to other machines, and ends. */
+  stop(): void {
+    const { life } = this;
+    const { database, stage } = this.#around;
+    if (life === undefined) return;
+    life.isLeaving = true;
+    const shard = database.shards.findIndex(({ owner }) => owner === life);
+    if (shard >= 0) {
+      this.move(shard, undefined);
+      return stage.after(50, () => this.#run(() => this.life === life && this.stop()));
+    }
+    this.feed({ type: 'server.stopping' });
+    this.#until(() => this.sockets.size === 0, deadlines.drain, () => {
+      this.#requests.carry('database', () => database.expire(life));
+      this.die();
+    });
+  }
+
+  #join(): void {
+    const { database, carrier } = this.#around;
+    const name = database.nameFor(this.#name);
+    const tell = (order: NodeOrder): void => this.#run(() => this.life === life && this.#step(order));
+    const life: Life = { name, clock: this.#clock, isLeaving: false, tell: (order) => this.#replies.carry('database', () => tell(order)) };
+    this.life = life;
+    carrier.listeners.set(name, { machine: this.#name, receive: (from, frame) => tell({ type: 'frame.received', from, frame }) });
+    this.#requests.carry('database', () => {
+      if (this.isDead || this.life !== life) return;
+      life.tell({ type: 'node.joined', name });
+      database.join(life);
+    });
+  }
+
+  #missRenewals(ms: number, noticedMs = leaseMs - renewalMs): void {
+    const { life } = this;
+    const { stage, database } = this.#around;
+    if (ms < leaseMs - renewalMs || life === undefined) return;
+    this.#leaseEnd = Math.min(this.#leaseEnd, stage.now + noticedMs);
+    stage.after(noticedMs, () => this.#run(() => {}));
+    stage.after(leaseMs, () => database.expire(life));
+  }
+
+  #depose(): void {
+    const { life } = this;
+    const { stage, database } = this.#around;
+    stage.remark(`${life?.name} finds that its lease is over`);
+    stage.after(leaseMs, () => life && database.expire(life));
+    this.#leaseEnd = Infinity;
+    this.#waiting.clear();
+    this.#moving.clear();
+    this.#step({ type: 'node.deposed' });
+    this.#join();
+  }
+
+  /** One turn of its event loop. */
+  #run(task: () => void): void {
+    this.#loop.pass(() => {
+      if (this.isDead) return;
+      if (this.#around.stage.now >= this.#leaseEnd) this.#depose();
+      task();
+      for (const look of this.#waiting) look();
+    });
+  }
+
+  #until(isDone: () => boolean, mostMs: number, then: () => void): void {
+    const end = (): void => void (this.#waiting.delete(look) && then());
+    const look = (): void => void (isDone() && end());
+    this.#waiting.add(look);
+    this.#around.stage.after(mostMs, () => this.#run(end));
+  }
+
+  #step(told: Input | Order | NodeOrder): void {
+    const { stage, carrier } = this.#around;
+    stage.steps += 1;
+    if (told.type === 'stream.lost') this.sockets.delete(told.stream);
+    for (const effect of this.node.step(told, beginning + stage.now + this.#clock)) this.#perform(effect);
+    for (const { to, frame } of this.node.frames()) carrier.send(this.life?.name ?? '', to, frame);
+  }
+
+  #perform(effect: Effect): void {
+    const { stage } = this.#around;
+    switch (effect.type) {
+      case 'store': return this.#ask(effect);
+      case 'report': return stage.tell({ type: 'reported', error: effect.error });
+      case 'cancelTimer': return void this.#timers.delete(effect.timer);
+      case 'startTimer':
+        this.#timers.set(effect.timer, effect);
+        return stage.after(effect.delayMs, () => this.#run(() => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer })));
+      case 'send': return this.sockets.get(effect.stream)?.write(effect.xml);
+      case 'close': return this.sockets.get(effect.stream)?.close();
+      case 'disconnect':
+        this.sockets.get(effect.stream)?.disconnect();
+        return stage.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
+      case 'authenticate': {
+        const account = this.sockets.get(effect.stream)?.account;
+        return account && stage.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }));
+      }
+    }
+  }
+
+  /** Who meets the fence knows by that that its lease is over, before any home hears of a failure. */
+  #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>): void {
+    const { life } = this;
+    const { stage, database, tap } = this.#around;
+    if (life === undefined || (after !== undefined && !this.sockets.has(after))) return stage.after(0, () => this.feed({ type: 'store.failed', request }));
+    this.#requests.carry('database', () => {
+      stage.steps += 1;
+      if (!database.admits(life)) return this.#replies.carry('database', () => this.#run(() => this.life === life && this.#depose()));
+      const reply = database.perform(operation) as StoreReply;
+      const home = tap.homeOf.get(operation);
+      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op)) stage.tell({ type: 'committed', home, request: operation });
+      this.#replies.carry('database', () => this.feed({ type: 'store.replied', request, reply }));
+    });
+  }
+}

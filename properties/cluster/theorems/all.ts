@@ -1,0 +1,7 @@
+/** T11, as far as it is about failures. Not here: C9, the other theorems with homes apart (../apart.ts). @module */
+import { inEpochAndOrder, nothingForgotten, oneWriter } from './homes.ts';
+import { durableFirst, oneFate, storedBeforeLive } from './messages.ts';
+import { oneGoodbye, ownGeneration } from './sessions.ts';
+import type { ClusterTheorem } from './theorem.ts';
+
+export const clusterTheorems: readonly ClusterTheorem[] = [oneWriter, durableFirst, inEpochAndOrder, nothingForgotten, oneFate, storedBeforeLive, ownGeneration, oneGoodbye];

@@ -1,0 +1,23 @@
+/** A theorem about a cluster, and how it watches a run. @module */
+import type { Event } from '../event.ts';
+import type { World } from '../world.ts';
+
+/** Puts a theorem to the test once.
+ *  @param fault what is wrong if it does not hold */
+export type Demand = (holds: boolean, fault: () => string) => void;
+
+export interface Watcher {
+  see?(event: Event): void;
+  /** Every fault is over, and everybody has been logged in for a while. */
+  atRest?(): void;
+  /** Everybody has logged out. */
+  atEnd?(): void;
+}
+
+export interface ClusterTheorem {
+  readonly name: `C${number}`;
+  readonly title: string;
+  readonly statement: string;
+  readonly exempt?: string;
+  watch(world: World, demand: Demand): Watcher;
+}

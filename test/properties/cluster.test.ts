@@ -1,0 +1,53 @@
+/** T11 over real nodes in a simulated world, and that its checks notice wrong clusters. Not here: more seeds (cluster.long.test.ts). @module */
+import { describe, expect, test } from 'vitest';
+import { homesApart } from '../../properties/cluster/apart.ts';
+import { simulateCluster } from '../../properties/cluster/commands.ts';
+import { controls, refute } from '../../properties/cluster/controls.ts';
+import { drawPlot } from '../../properties/cluster/drawn.ts';
+import { play } from '../../properties/cluster/play.ts';
+import { both, dies, plotOf, writing } from '../../properties/cluster/programmes.ts';
+import { search } from '../../properties/cluster/search.ts';
+import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
+import { KeepsSessions, KeyGoesWithRow } from '../../properties/cluster/wrong-parts.ts';
+import { check } from '../../properties/theorem.ts';
+import { allTheorems } from '../../properties/theorems.ts';
+
+const names = clusterTheorems.map(({ name }) => name);
+
+describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
+  test.each([1, 2, 3, 4])('C1 to C8 are put to the test and hold with seed %i', (seed) => {
+    const { failure, premises } = play(drawPlot(seed));
+    expect(failure?.fault).toBeUndefined();
+    expect(Object.keys(premises).sort()).toEqual(names);
+  });
+
+  test('a seed has one story', () => {
+    expect(play(drawPlot(1)).story()).toEqual(play(drawPlot(1)).story());
+  });
+
+  test.each(controls)('$refutedBy refutes one that $name, and not the real one', (control) => {
+    expect(refute(control).failure?.theorem.name).toBe(control.refutedBy);
+    expect(play(control.plot).failure?.fault).toBeUndefined();
+  });
+
+  test('each theorem refutes a wrong cluster', () => {
+    expect(new Set(controls.map(({ refutedBy }) => refutedBy))).toEqual(new Set(names));
+  });
+
+  test('the search finds the moment at which a death does harm', () => {
+    const { runs, failed } = search(plotOf(both, [[0, writing]]), [[dies('c')]], { Database: KeyGoesWithRow });
+    expect(failed?.failure?.theorem.name).toBe('C5');
+    expect(runs).toBeGreaterThan(2);
+  });
+
+  test('a failing seed is told as a short story, with the command that repeats it', () => {
+    const said: string[] = [];
+    const whole = simulateCluster(1, (text) => said.push(...text.split('\n')), { Database: KeepsSessions }).story();
+    expect(said.join('\n')).toMatch(/FAILED {2}C\d.* logs in.*again: npm run simulate -- --cluster --seed 1 --once/s);
+    expect(said.length).toBeLessThan(whole.length);
+  });
+
+  test.each(allTheorems)('C9, with homes apart: $name', (theorem) => {
+    expect(check(theorem, { runs: 5, seed: 1, makeCore: homesApart }).failure).toBeUndefined();
+  });
+});
