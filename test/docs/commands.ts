@@ -17,7 +17,14 @@ const others: Readonly<Record<string, string>> = {
   useradd: 'makes the user of the server',
   mkdir: 'makes a folder',
   sqlite3: 'copies a database that is in use',
-  sudo: 'runs the programs of PostgreSQL as its administrator',
+  sudo: 'installs packages, and runs the programs of PostgreSQL as its administrator',
+  alias: 'names the command of a checkout',
+  openssl: 'makes a secret',
+  initdb: 'makes a database for a trial',
+  pg_ctl: 'starts and stops that database',
+  'nats-server': 'carries frames between nodes',
+  kill: 'ends a server of a trial',
+  rm: 'removes the folder of a trial',
 };
 
 const scripts: Readonly<Record<string, string>> = packageFile.scripts;
@@ -64,7 +71,7 @@ function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   const fault = faultOfFile(file);
   if (fault !== undefined || file === undefined) return fault;
   const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');
-  const strange = words.find((word) => word.startsWith('--') && !new RegExp(`['\\s{]${word.slice(2)}'?: `).test(text));
+  const strange = words.find((word) => word.startsWith('--') && !new RegExp(`['\\s{]${word.slice(2)}'?: |'${word} <`).test(text));
   return strange === undefined ? undefined : `${file} has no option ${strange}`;
 }
 
