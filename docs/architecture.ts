@@ -14,9 +14,9 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
   [['machines', 'the lifecycles as statecharts, and the tables of delivery']],
 ];
 
-/** Without a box: the server for tests of clients, which builds on runtime and stores as the command line does; and the few theorems that are held against a
- *  running core. */
-const aside: readonly string[] = ['src/testing', 'src/monitors'];
+/** Without a box: the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
+ *  running core; and what only a cluster loads. */
+const aside: readonly string[] = ['src/testing', 'src/monitors', 'src/cluster', 'src/workers', 'src/nodes'];
 
 const width = 900;
 const box = { height: 62, gap: 16, between: 46, margin: 20 };

@@ -6,6 +6,7 @@ import type { Duplex } from 'node:stream';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
+import type { Input, Order } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { Authorities } from './authorities.ts';
@@ -35,7 +36,7 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   /** How long a stop waits for streams to end in order. */
   readonly stopTimeoutMs?: number;
   /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
-  readonly onDriver?: (driver: Driver) => void;
+  readonly onDriver?: (driver: { feed(input: Input | Order): void }) => void;
 }
 
 /** A server that runs.
