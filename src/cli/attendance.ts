@@ -26,10 +26,11 @@ interface Attended {
 /** Begins with it.
  *  @param address where clients connect
  *  @returns ends it, before the server stops */
-export async function attend({ data, domain, store: { url } }: Config, { server, engine, store, log }: Attended, address: string | undefined): Promise<() => Promise<void>> {
-  const domains = await domainsOf(store, data);
-  nameOthers(domains, url === undefined ? 'data directory' : 'database', domain, log);
-  if (url !== undefined && domains.length === 0 && existsSync(databaseFile(data))) {
+export async function attend({ data, domain, nodes, store: { url } }: Config, { server, engine, store, log }: Attended, address: string | undefined): Promise<() => Promise<void>> {
+  // A node may have lost its first lease already. It joins again, and can do without these hints.
+  const domains = await domainsOf(store, data).catch((error: unknown) => (nodes === undefined ? Promise.reject(error) : undefined));
+  nameOthers(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log);
+  if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
     log.warn({ directory: data }, 'the database has no accounts, and the store in the data directory is not used; to bring it over: waystate store copy');
   }
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
