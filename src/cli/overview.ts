@@ -33,7 +33,7 @@ const removalMs = 60_000;
 
 export class Overview {
   /** Set before the ports open. */
-  driver: Driver | undefined;
+  driver: Pick<Driver, 'feed' | 'streams'> | undefined;
   readonly #own: Own;
   readonly #ask: AskAll<Questions>;
 

@@ -36,7 +36,7 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   /** How long a stop waits for streams to end in order. */
   readonly stopTimeoutMs?: number;
   /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
-  readonly onDriver?: (driver: { feed(input: Input | Order): void }) => void;
+  readonly onDriver?: (driver: { readonly streams: number; feed(input: Input | Order): void }) => void;
 }
 
 /** A server that runs.
