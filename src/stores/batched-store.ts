@@ -17,6 +17,9 @@ interface Pending {
 /** The most requests in one batch: bounds the time of a transaction and the size of a message. */
 const batchLimit = 256;
 
+/** The most replies in one turn of the event loop. Each sets off work, such as a delivery, and no socket is read meanwhile. */
+export const repliesPerTurn = 32;
+
 /** The least time from the beginning of a batch that writes to the next batch. A lone write never
  *  waits; a stream of them, each in its own turn, shares its commits, which cost more processor time
  *  than all else: at 3000 writes a second this halves it. */
@@ -36,8 +39,10 @@ export class BatchedStore implements FullStore {
   readonly #ended = Promise.withResolvers<void>();
   readonly #failed = Promise.withResolvers<Error>();
   #waiting: Pending[] = [];
-  /** The batch that the thread has; empty when it has none. */
+  /** What is not answered yet of the last batch. */
   #underway: Pending[] = [];
+  /** What became of these, once the thread has said so. */
+  #outcomes: Outcome[] = [];
   #isFlushDue = false;
   /** When the last batch that writes was sent. */
   #wroteAt = -Infinity;
@@ -52,7 +57,7 @@ export class BatchedStore implements FullStore {
     let cause: unknown;
     worker.on('error', (error) => (cause = error));
     worker.on('exit', (code) => this.#end(code, cause));
-    worker.on('message', (outcomes: readonly Outcome[] | null) => this.#settle(outcomes));
+    worker.on('message', (outcomes: Outcome[] | null) => this.#settle(outcomes));
   }
 
   perform<O extends Operation>(request: { readonly op: O } & AllOperations[O]['request']): Promise<Reply<O>> {
@@ -108,20 +113,30 @@ export class BatchedStore implements FullStore {
     this.#flushSoon();
   }
 
-  #settle(outcomes: readonly Outcome[] | null): void {
+  #settle(outcomes: Outcome[] | null): void {
     if (outcomes === null) return this.#opening.resolve();
-    const settled = this.#underway;
-    this.#underway = [];
-    settled.forEach(({ resolve, reject }, index) => {
+    this.#outcomes = outcomes;
+    this.#replyInTurns();
+  }
+
+  #replyInTurns(): void {
+    this.#reply(repliesPerTurn);
+    if (this.#outcomes.length > 0) setImmediate(() => this.#replyInTurns());
+    else if (this.#waiting.length > 0 || this.#isClosing) this.#flushSoon();
+  }
+
+  #reply(most: number): void {
+    const outcomes = this.#outcomes.splice(0, most);
+    this.#underway.splice(0, outcomes.length).forEach(({ resolve, reject }, index) => {
       const outcome = outcomes[index] as Outcome;
       if ('reply' in outcome) resolve(outcome.reply);
       else reject(outcome.error);
     });
-    if (this.#waiting.length > 0 || this.#isClosing) this.#flushSoon();
   }
 
   /** The thread is gone: because it was told to, or with the cause that its last error gave. */
   #end(code: number, cause: unknown): void {
+    this.#reply(Infinity);
     const pending = [...this.#underway, ...this.#waiting];
     if (this.#isClosing && pending.length === 0 && code === 0) return this.#ended.resolve();
     const failure = new Error('the thread of the store has stopped unexpectedly', { cause: cause ?? `exit code ${code}` });

@@ -1,7 +1,7 @@
 /** The near side of a store thread, with threads that do nothing but one thing. @module */
 import { Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { BatchedStore } from '../../src/stores/batched-store.ts';
+import { BatchedStore, repliesPerTurn } from '../../src/stores/batched-store.ts';
 import { juliet, record, romeo } from './fixtures.ts';
 
 /** A thread that opens, and then does this with each `message`; it may wait at the gate. */
@@ -49,6 +49,23 @@ test('batches: a crowd travels in several batches, in order', async () => {
   const keys = Array.from({ length: 600 }, (_, index) => `${index}`);
   expect(await reads(store, keys)).toEqual(keys.map((key, index) => `${index < 512 ? 256 : 88} ${key}`));
   await store.close();
+});
+
+test('batches: the event loop turns between the replies to a crowd', async () => {
+  const store = await storeOf(telling);
+  let replied = 0;
+  const replies = Array.from({ length: 200 }, () => read(store, 'a').then(() => (replied += 1)));
+  await replies[0];
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(replied).toBeLessThanOrEqual(2 * repliesPerTurn);
+  await store.close();
+  expect(replied).toBe(200);
+});
+
+test('thread: what it has answered before its end stays answered', async () => {
+  const store = await storeOf(`${telling} process.exit(3);`);
+  expect(await reads(store, Array.from({ length: 256 }, () => 'a'))).toHaveLength(256);
+  expect(await store.failure).toMatchObject({ cause: 'exit code 3' });
 });
 
 test('batches: what is not plain data is rejected alone, and the rest keeps its order', async () => {
