@@ -3,11 +3,12 @@
  *  do (program.ts). @module */
 import { nodeFault } from '../node-version.ts';
 import { servingFor } from './built.ts';
-import { boundYoungGeneration } from './young-generation.ts';
+import { boundYoungGeneration, resetFlags } from './young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {
   if (process.argv[2] === 'serve') boundYoungGeneration(() => servingFor(import.meta.filename));
+  resetFlags();
   hideExperiments();
   // Loaded only here: an older Node can't, and a server has begun anew before.
   const { run } = await import('./program.ts');

@@ -18,6 +18,12 @@ export function boundYoungGeneration(program: () => string): void {
   }
 }
 
+/** Takes the flags back once they have had their effect on this thread. Under any flag V8 refuses the compiled code that Node has of its own
+ *  modules, and the size would overrule the smaller one that the store asks for its thread. */
+export function resetFlags(): void {
+  if (flags.every((flag) => process.execArgv.includes(flag))) process.getBuiltinModule('node:v8').setFlagsFromString('--max-semi-space-size=0 --no-expose-gc');
+}
+
 /** After the start. */
 const restMs = 1_000;
 
