@@ -1,16 +1,18 @@
 /** The package that a checkout has in `dist/`, and whether it is of the sources as they are: it starts sooner than they do, and needs less memory.
  *  Not here: how it is built (docs/build.ts). @module */
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
 const isSource = import.meta.filename.endsWith('.ts');
 
 /** Of a checkout, or of what is built. */
-const root = join(import.meta.dirname, '..', '..');
+const top = join(import.meta.dirname, '..', '..');
+
+/** The checkout, where there is one. */
+const root = isSource ? top : join(top, '..');
 
 /** The package as `npm run build` leaves it. */
-export const dist = isSource ? join(root, 'dist') : root;
+export const dist = isSource ? join(root, 'dist') : top;
 
 /** What is published of the sources; commands of this checkout alone are not. */
 export const folders = ['machines', 'src', 'properties'];
@@ -24,9 +26,9 @@ export const isBuilt = (out = dist): boolean => existsSync(join(out, mark)) && r
 export const filesIn = (names: readonly string[]): readonly string[] => names.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile()).map((entry) => relative(root, join(entry.parentPath, entry.name))).sort());
 
-/** Of the sources, and of what the build is made by. */
+/** Of the sources, and of what the build is made by. `node:crypto` is loaded only here: an installed package needs no digest. */
 export const digest = (): string => ['docs/build.ts', 'docs/bundle.ts', 'package-lock.json', 'tsconfig.json', ...filesIn(folders)]
-  .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(join(root, file))), createHash('sha256')).digest('hex');
+  .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(join(root, file))), process.getBuiltinModule('node:crypto').createHash('sha256')).digest('hex');
 
 /** The file to serve with, in place of one that does all commands: the built server in few files.
  *  @returns the file itself where that is not there, or is of other sources */

@@ -67,7 +67,7 @@ function faultOfNpm([first = '', ...words]: readonly string[]): string | undefin
 }
 
 function faultOfNode([file, ...words]: readonly string[]): string | undefined {
-  if (file === 'src/cli/main.ts') return words.length === 0 ? undefined : faultOfWaystate(words);
+  if (file === 'src/cli/main.ts' || file === 'docs/start.js') return words.length === 0 ? undefined : faultOfWaystate(words);
   const fault = faultOfFile(file);
   if (fault !== undefined || file === undefined) return fault;
   const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');

@@ -1,4 +1,4 @@
-/** Waystate itself, as users run it: `waystate serve` of the built code with the embedded store, in a temporary folder. A profile is of the
+/** Waystate itself, as users run it: the command of `npm start`, the built code with the embedded store, in a temporary folder. A profile is of the
  *  sources. @module */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,9 @@ const asStarted = ['--max-semi-space-size=8'];
 
 /** This repository's server. */
 export function waystate({ memory, profiles, inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {
-  const main = join(root, 'src/cli/main.ts');
+  const start = join(root, 'docs/start.js');
+  // An older checkout has none.
+  const main = profiles === undefined && existsSync(start) ? start : join(root, 'src/cli/main.ts');
   return {
     name,
     missing: () => (existsSync(main) ? undefined : `${name} has no ${main}`),
