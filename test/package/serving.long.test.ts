@@ -16,7 +16,9 @@ beforeAll(async () => {
   const installed = join(project.folder, 'node_modules/waystate');
   cpSync(join(import.meta.dirname, '../../machines'), join(installed, 'machines'), { recursive: true });
   const ports = ['--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off'];
-  server = spawn(process.execPath, [join(installed, 'dist/src/cli/main.js'), 'serve', '--data', join(project.folder, 'data'), ...ports], { stdio: ['ignore', 'pipe', 'ignore'] });
+  // The bundle sets up the tables for such a name only when it meets one.
+  const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
+  server = spawn(process.execPath, [join(installed, 'dist/src/cli/main.js'), 'serve', '--config', config, '--data', join(project.folder, 'data'), ...ports], { stdio: ['ignore', 'pipe', 'ignore'] });
   if (server.stdout === null) throw new Error('it has none');
   for await (const line of createInterface(server.stdout)) {
     const address = /Inspector +(\S+)/.exec(line)?.[1];
