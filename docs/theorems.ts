@@ -91,7 +91,7 @@ function clusterRows(): string[] {
     ]), '',
     'In the programmes juliet\'s home (shard 1) is on machine b, romeo\'s (shard 2) on c, and both connect to a. A lease lasts 3 s.',
     `With \`--scope full\` each programme meets all disturbances: ${listOf(disturbances)}.`, '',
-    table(['Programme', 'After every step', 'Pairs, with `--scope full`'], programmes.map(({ name, usual, pairs = [] }) => [name, usual === disturbances ? 'all disturbances' : listOf(usual), pairs.map(listOf).join('; then ')])), '',
+    table(['Programme', 'After every step', 'Pairs, with `--scope full`'], programmes.map(({ name, usual, pairs = [] }) => [name, listOf(usual), pairs.map(listOf).join('; then ')])), '',
     table(['A cluster that …', 'Refuted by'], controls.map(({ name, refutedBy }) => [name, refutedBy])),
   ];
 }

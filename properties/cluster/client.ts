@@ -11,6 +11,7 @@ import type { Stage } from './stage.ts';
 
 const SM = 'xmlns="urn:xmpp:sm:3"';
 const retryMs = 200;
+const requestMs = 30;
 
 interface Session {
   readonly jid: string;
@@ -171,7 +172,10 @@ export class Client {
 
   #send(xml: string): void {
     this.unacknowledged.push(xml);
-    if (this.isReady) for (const each of [xml, `<r ${SM}/>`]) this.#say(each);
+    if (!this.isReady) return;
+    this.#say(xml);
+    // Without a request between them, messages go to the store together.
+    this.#stage.after(requestMs, () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`));
   }
 
   #say(xml: string): void {

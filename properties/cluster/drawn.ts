@@ -13,13 +13,15 @@ export function drawPlot(seed: number): Plot {
   const shards = random.between(2, 6);
   const skew = random.pick([0, 500, 5_000, hourMs]);
   const hasRoom = random.chance(0.5);
+  const faultRate = random.pick([0.1, 0.3]);
   const isOn = faultsOf(random, machines, shards).map(() => random.chance(0.4));
   const script: (readonly [number, Happening])[] = names.map((who) => [random.between(100, 500), { who, does: 'logs in' }]);
   // Things happen in bursts: a fault is of interest while something is under way.
   for (let ms = 500; script.length < 60; ms += random.around(random.chance(0.2) ? 1_500 : 8)) {
     const faults = faultsOf(random, machines, shards).filter((_, kind) => isOn[kind]);
-    const happening = faults.length > 0 && random.chance(0.15) ? random.pick(faults) : deedOf(random, names);
+    const happening = faults.length > 0 && random.chance(faultRate) ? random.pick(faults) : deedOf(random, names);
     script.push([ms, happening]);
+    if (happening.does === 'moves to' && random.chance(0.5)) script.push([ms + random.around(100), { ...happening, shard: random.below(shards), to: random.pick(machines) }]);
     if (happening.does === 'dies' || happening.does === 'stops in order') script.push([ms + random.around(3_000), { machine: happening.machine, does: 'starts' }]);
   }
   const mean = (): number => random.pick([1, 3, 20]);

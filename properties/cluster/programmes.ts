@@ -49,12 +49,14 @@ export const writing: Happening = { who: 'romeo', does: 'writes to', whom: 'juli
 
 export const programmes: readonly Programme[] = [
   {
-    name: 'two messages, and a change of the roster', usual: disturbances, pairs: [[dies('b'), moves('a')], [dies('c')]],
+    name: 'two messages, and a change of the roster',
+    usual: [dies('a'), dies('b'), dies('c'), { machine: 'b', does: 'freezes', ms: 4_000 }, { machine: 'c', does: 'is cut off', ms: 4_000 }, moves('a')],
+    pairs: [[dies('b'), moves('a')], [dies('c')]],
     plot: plotOf(both, [[0, writing], [1, writing], [2, { who: 'juliet', does: 'changes the roster' }]]),
   },
   { name: 'a stored message, a log-in, and a live one', usual: [dies('b'), moves('a')], plot: plotOf(['romeo'], [[0, writing], [5, { who: 'juliet', does: 'logs in' }], [25, writing]]) },
   { name: 'a home moves between two messages', usual: [dies('a'), dies('b')], plot: plotOf(both, [[0, writing], [6, moves('a')], [7, writing]]) },
   { name: 'a session takes the place of another', usual: [dies('b')], plot: plotOf(both, [[0, { who: 'juliet', does: 'starts anew' }]], { keepsResource: true }) },
   { name: 'an occupant logs out', usual: [dies('b'), dies('c')], plot: plotOf(both, [[0, { who: 'juliet', does: 'logs out' }]], { isInRoom: true }) },
-  { name: 'two strangers subscribe to each other', usual: [dies('b')], plot: { ...plotOf(['romeo'], [[0, { who: 'juliet', does: 'logs in' }]]), areStrangers: true } },
+  { name: 'two strangers subscribe to each other', usual: [{ does: 'the database fails over', ms: 4_000 }], plot: { ...plotOf(['romeo'], [[0, { who: 'juliet', does: 'logs in' }]]), areStrangers: true } },
 ];

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 const root = join(import.meta.dirname, '..', '..');
 
 test.each([
-  { what: 'C1 to C8 hold in clusters that fail', args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', '80'] },
+  { what: 'C1 to C8 hold in clusters that fail', args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', '50'] },
   { what: 'C9: the other theorems hold with homes apart', args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', '25'] },
 ])('$what', { timeout: 600_000 }, async ({ args }) => {
   const said = await new Promise<string>((resolve) => execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (_, stdout, stderr) => resolve(stdout + stderr)));

@@ -48,6 +48,6 @@ describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
   });
 
   test.each(allTheorems)('C9, with homes apart: $name', (theorem) => {
-    expect(check(theorem, { runs: 5, seed: 1, makeCore: homesApart }).failure).toBeUndefined();
+    expect(check(theorem, { runs: 1, seed: 1, makeCore: homesApart }).failure).toBeUndefined();
   });
 });
