@@ -1,6 +1,6 @@
 /** Bounds the young generation of the heap, which Node lets grow to 64 MB: it is otherwise a session's largest cost in memory. The
  *  flag for it counts only when a process begins. A first line `#!/usr/bin/env -S node --max-semi-space-size=8` would give it, and
- *  is not understood everywhere, such as by BusyBox. Here too: what a start leaves behind is collected. @module */
+ *  is not understood everywhere, such as by BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
 
 const flags = ['--max-semi-space-size=8', '--expose-gc'];
 
@@ -21,7 +21,12 @@ export function boundYoungGeneration(program: () => string): void {
 /** Takes the flags back once they have had their effect on this thread. Under any flag V8 refuses the compiled code that Node has of its own
  *  modules, and the size would overrule the smaller one that the store asks for its thread. */
 export function resetFlags(): void {
-  if (flags.every((flag) => process.execArgv.includes(flag))) process.getBuiltinModule('node:v8').setFlagsFromString('--max-semi-space-size=0 --no-expose-gc');
+  setFlags('--max-semi-space-size=0 --no-expose-gc');
+}
+
+/** A process with flags of somebody else's choice is left as it is. */
+function setFlags(text: string): void {
+  if (flags.every((flag) => process.execArgv.includes(flag))) process.getBuiltinModule('node:v8').setFlagsFromString(text);
 }
 
 /** After the start. */
@@ -31,5 +36,7 @@ const restMs = 1_000;
  *  clients already it may look so late that messages cost a fifth more until then.
  *  @param isAlone whether nobody is connected: then all is given back, which takes longer */
 export function collectAfterStart(isAlone: () => boolean): void {
+  // Messages that wait for the disk outlive the young generation, and V8 would let the heap grow to four times what is alive.
+  setFlags('--heap-growing-percent=100');
   setTimeout(() => globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' }), restMs).unref();
 }
