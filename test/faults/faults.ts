@@ -8,15 +8,6 @@ import type { Site } from './site.ts';
 /** @param length from 0 to 1: how long it lasts, within its own bounds */
 type Fault = (site: Site, node: Daemon, length: number) => Promise<void>;
 
-/** As a supervisor does: a node does not start while PostgreSQL or NATS is away. */
-async function restart(site: Site, node: Daemon): Promise<void> {
-  await node.start().catch(async (error: unknown) => {
-    if (site.outage === undefined) throw error;
-    await site.outage;
-    await node.start();
-  });
-}
-
 const parted = (from: (site: Site) => readonly number[]): Fault => async (site, { name }, length) => {
   site.network?.part(name, from(site));
   await sleep(site.leaseMs * (1.2 + 1.5 * length));
@@ -27,7 +18,7 @@ export const faults = {
   async kill(site, node, length) {
     await node.stop('SIGKILL');
     await sleep(site.leaseMs * length);
-    await restart(site, node);
+    await site.startNode(node);
   },
   async pause({ leaseMs }, node, length) {
     node.signal('SIGSTOP');
@@ -36,7 +27,7 @@ export const faults = {
   },
   async terminate(site, node) {
     await node.stop('SIGTERM');
-    await restart(site, node);
+    await site.startNode(node);
   },
   'part-nats': parted(() => [ports.nats]),
   'part-postgres': parted(({ database }) => [database.primary.port]),

@@ -68,8 +68,17 @@ export class Site {
   async start(): Promise<void> {
     await this.database.create();
     await this.nats.start();
-    await Promise.all(this.nodes.map((node) => node.start()));
+    await Promise.all(this.nodes.map((node) => this.startNode(node)));
     await this.untilShared();
+  }
+
+  /** As a supervisor does: a node gives up its start while PostgreSQL or NATS is away, or when the others are too slow to answer it. */
+  async startNode(node: Daemon, attempts = 3): Promise<void> {
+    await node.start().catch(async (error: Error) => {
+      if (attempts === 1 || (this.outage === undefined && !error.message.includes('could not join the others'))) throw error;
+      await this.outage;
+      await this.startNode(node, attempts - 1);
+    });
   }
 
   /** Waits until each node has its share of the shards. */
