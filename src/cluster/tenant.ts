@@ -107,9 +107,9 @@ export class Tenant {
    *  @param unsent what the node has not acknowledged */
   mourn(node: string, unsent: readonly Parcel[]): void {
     const written = unsent.flatMap((parcel) => (parcel[0] === 'edge' && parcel[1] === this.address.shard && parcel[3].type === 'send' ? parcel[3] : []));
-    for (const [stream, all] of Map.groupBy(written, (effect) => effect.stream)) {
-      this.hear(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas: all.map(({ xml }) => xml) } });
-    }
+    const byStream = new Map<StreamId, string[]>(written.map(({ stream }) => [stream, []]));
+    for (const { stream, xml } of written) byStream.get(stream)?.push(xml);
+    for (const [stream, stanzas] of byStream) this.hear(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas } });
     const early = this.#early.flatMap(([from, said]) => (from === node && 'stream' in said ? said.stream : []));
     const streams = [...this.#guests.values()].flatMap((guest) => (guest.node === node ? guest.stream : []));
     for (const stream of new Set([...early, ...streams])) this.hear(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
