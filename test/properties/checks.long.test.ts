@@ -14,8 +14,8 @@ const failureOf = (command: string, args: readonly string[]): Promise<string | u
   const { pid } = execFile(process.execPath, ['--min-semi-space-size=64', join(root, 'properties', `${command}.ts`), ...args], { cwd: root, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
     resolve(error === null ? undefined : `${stdout}${stderr}`.split('\n').slice(-60).join('\n'));
   });
-  // They wait for nobody, so they take the time that the other tests leave.
-  if (pid !== undefined) setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
+  // They wait for nobody, so they take the time that the other tests leave; but for the longest, which would end alone on one core.
+  if (pid !== undefined && command !== 'mutants') setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 });
 
 const missing = missingPrograms();
