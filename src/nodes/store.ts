@@ -1,5 +1,5 @@
 /** The store of a node. A request belongs to the life in which it is made, and is refused when that is over. @module */
-import type { AllOperations, FullStore } from '../core/pubsub/operations.ts';
+import type { AllOperations, AnyRequest, FullStore } from '../core/pubsub/operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
 import type { AccountLocks } from '../runtime/account-queue.ts';
 import type { KeptDomain } from '../stores/domains.ts';
@@ -10,7 +10,6 @@ import type { Life } from './life.ts';
 import { withLock } from './locks.ts';
 
 interface Operations extends AllOperations, NoteOperations {}
-type Request = { [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'] }[keyof AllOperations];
 
 /** @internal */
 export interface NodeStore extends FullStore, AccountLocks {
@@ -24,7 +23,7 @@ export interface NodeStore extends FullStore, AccountLocks {
  *  @internal */
 export function nodeStore(present: () => Life, clock: DatabaseClock, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
   const perform = (request: { readonly op: string }): Promise<unknown> =>
-    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(timely(request as Request, clock)));
+    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(timely(request as AnyRequest, clock)));
   return {
     ...ending,
     keepsArchives: true,
@@ -36,7 +35,7 @@ export function nodeStore(present: () => Life, clock: DatabaseClock, ending: Pic
 }
 
 /** Where the clocks differ nobody knows which is right. The earlier time does no lasting harm. */
-function timely(request: Request, clock: DatabaseClock): Request {
+function timely(request: AnyRequest, clock: DatabaseClock): AnyRequest {
   if (request.op !== 'archive.append' && request.op !== 'archive.expire') return request;
   const { aheadMs } = clock;
   if (aheadMs <= 0) return request;

@@ -1,11 +1,11 @@
 /** What people see when a node dies, stops or is cut off, and what a node makes of frames of other releases. @module */
-import type { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { Node } from '../../src/cluster/node.ts';
 import { defaultFederation } from '../../src/core/config.ts';
 import { createCore } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
+import { all } from '../world/all.ts';
 import { Clustered } from '../world/clustered.ts';
 import { Component } from '../world/component.ts';
 import { heard } from '../world/heard.ts';
@@ -17,11 +17,6 @@ const nameAt = (shard: number, domain = 'localhost'): string => [...'abcdefghijk
 const [sender, recipient, room] = [nameAt(0), nameAt(1), `${nameAt(2, 'rooms.localhost')}@rooms.localhost`];
 const sm = 'xmlns="urn:xmpp:sm:3"';
 const chat = (id: string, body = 'Hello'): string => `<message type="chat" id="${id}" to="${recipient}@localhost"><body>${body}</body></message>`;
-
-async function all(client: Client): Promise<Element[]> {
-  const next = await client.next().catch(() => 'closed' as const);
-  return next === 'closed' ? [] : [next, ...(await all(client))];
-}
 
 const goodbyes = async (client: Client): Promise<unknown[]> => (await all(client)).filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from);
 
