@@ -38,7 +38,7 @@ export function indications(chosen: readonly Scenario[], servers: readonly strin
 }
 
 /** The value in the middle, or the mean of the two there. */
-export function median(results: readonly Result[], server: string, measure: string, figure: keyof Measure): number | undefined {
+export function median(results: readonly Result[], server: string, measure: string, figure: Exclude<keyof Measure, 'span'>): number | undefined {
   const values = results
     .filter((result) => result.server === server && result.measure === measure)
     .map((result) => result.figures[figure])

@@ -8,12 +8,14 @@ import { parseArgs } from 'node:util';
 import { selfSignedCertificate } from '../../src/runtime/certificate.ts';
 import { Contestant } from './contestant.ts';
 import type { Accounts } from './load/job.ts';
+import { partsOf } from './parts.ts';
+import { perfFlags, sample } from './perf.ts';
 import { accountsFor, chosenScenarios, scenarios } from './plan.ts';
 import type { Scenario, Sizes } from './plan.ts';
 import { summarize } from './profile.ts';
 import { comparison, indications, show } from './report.ts';
 import type { Result } from './report.ts';
-import { killAll, pinning } from './server.ts';
+import { installed, killAll, pinning } from './server.ts';
 import type { Ensemble, Pin, Recipe, Terms } from './server.ts';
 import { ejabberd } from './servers/ejabberd.ts';
 import { least } from './servers/least.ts';
@@ -36,6 +38,7 @@ const USAGE = `node test/bench/run.ts [options]
   --before DIR      measure the Waystate of another checkout as well, one of before a change
   --json FILE       write all results
   --profile         only Waystate, with a CPU profile of each scenario
+  --perf            only Waystate, or its --workers: the shares of kernel, Node, SQLite and own code in each cost
 `;
 
 const settings = {
@@ -43,7 +46,7 @@ const settings = {
   full: { type: 'boolean', default: false }, memory: { type: 'boolean', default: false },
   servers: { type: 'string', default: 'waystate,prosody' }, ejabberd: { type: 'boolean', default: false },
   tls: { type: 'boolean', default: false }, archive: { type: 'boolean', default: false }, before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false }, help: { type: 'boolean', default: false },
-  workers: { type: 'string' }, nodes: { type: 'string' },
+  workers: { type: 'string' }, nodes: { type: 'string' }, perf: { type: 'boolean', default: false },
 } as const;
 
 interface Bench {
@@ -165,13 +168,31 @@ async function profile({ chosen, sizes, accounts, folder, pin, terms }: Bench): 
   }
 }
 
+/** Samples the built server while it is measured as in a comparison. */
+async function divide({ chosen, sizes, accounts, folder, pin, terms }: Bench, workers: number): Promise<void> {
+  if (!installed('perf')) throw new Error('--perf needs perf (Debian: linux-perf)');
+  const contestant = new Contestant({ ...waystate({ memory: false, flags: perfFlags, settings: { workers } }), cores: workers }, folder, pin, terms);
+  await contestant.register(accounts, sizes);
+  for (const scenario of chosen) {
+    if (scenario.before !== undefined) await prepare(contestant, scenario.before, sizes);
+    if (scenario.fresh === true) await contestant.stop();
+    const finish = sample((await contestant.start()).pid, join(folder, 'perf.data'));
+    const results = await measure(contestant, scenario, 1, sizes);
+    const samples = await finish();
+    for (const { measure: name, figures } of results) {
+      if (figures.span !== undefined) process.stdout.write(`\n## ${name}: ${show(figures.value)}\n\n${partsOf(samples, figures)}\n`);
+    }
+  }
+  await contestant.stop();
+}
+
 async function main(): Promise<void> {
   const { values: options } = parseArgs({ options: settings });
   if (options.help) return void process.stdout.write(USAGE);
   const chosen = chosenScenarios(options.only, options.tls);
   const sizes: Sizes = { seconds: atLeast(0.5, 'seconds', options.seconds), idleSteps: options.full ? [2000, 5000] : [1000, 3000] };
   const runs = atLeast(1, 'runs', options.runs);
-  const recipes = usable(options.profile ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
+  const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
   const folder = temporaryFolder();
@@ -179,6 +200,7 @@ async function main(): Promise<void> {
   const terms: Terms = { archive: options.archive, ...(options.tls && { certificate: await selfSignedCertificate({ directory: join(folder, 'certificate'), domain: 'localhost' }) }) };
   const bench: Bench = { chosen, sizes, accounts: accountsFor(chosen, sizes), runs, folder, pin, terms };
   if (options.profile) return profile(bench);
+  if (options.perf) return divide(bench, atLeast(1, 'workers', options.workers ?? '1'));
   const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);

@@ -1,7 +1,7 @@
 /** What the benchmark asks of its load generator and what it gets back, as plain data: the generator
  *  is a process of its own, so that it can have a core of its own. Which scenarios there are, and what
  *  is expected of them, is in ../plan.ts. @module */
-import type { Processes } from './process.ts';
+import type { Processes, Reading } from './process.ts';
 
 /** One order to the generator. */
 export interface Job {
@@ -41,6 +41,8 @@ export type Accounts = Readonly<Record<string, number>>;
 export interface Measure {
   /** In the unit that the plan states: CPU time, or memory, per unit of work. */
   readonly value: number;
+  /** When the CPU time was used. */
+  readonly span?: Reading['span'];
   readonly perSecond?: number;
   readonly p50Ms?: number;
   readonly p99Ms?: number;

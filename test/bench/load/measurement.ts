@@ -33,6 +33,7 @@ export class Latencies {
 export function measureOf(reading: Reading, count: number, latencies?: Latencies): Measure {
   return {
     value: reading.cpuUs / count,
+    span: reading.span,
     perSecond: count / reading.seconds,
     ...(latencies === undefined ? {} : { p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) }),
     serverBusy: reading.serverBusy,

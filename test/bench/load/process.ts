@@ -8,6 +8,8 @@ const TICK_US = 10_000;
 /** What a stopwatch reads: CPU time of the server, and how busy everyone was, in cores. */
 export interface Reading {
   readonly seconds: number;
+  /** Its beginning and end, in seconds of the monotonic clock. */
+  readonly span: readonly [from: number, to: number];
   readonly cpuUs: number;
   readonly serverBusy: number;
   readonly generatorBusy: number;
@@ -42,7 +44,7 @@ export const childrenOf = (pid: number, all = parents()): number[] => all.filter
 const families = new Map<number, readonly number[]>();
 
 /** @throws when one of the processes themselves has ended */
-function withDescendants(processes: Processes): number[] {
+export function withDescendants(processes: Processes): number[] {
   return [processes].flat().flatMap((pid) => {
     if (!existsSync(`/proc/${pid}`)) throw new Error(`process ${pid} has ended`);
     if (!families.has(pid)) families.set(pid, familyOf(pid, parents()));
@@ -80,12 +82,14 @@ export function startWatch(pid: Processes): () => Reading {
   const start = performance.now();
   return () => {
     const seconds = (performance.now() - start) / 1000;
+    const end = Number(process.hrtime.bigint()) / 1e9;
     const cpuUs = cpuMicros(pid) - cpu;
     const { user, system } = process.cpuUsage(own);
     const generatorUs = user + system;
     const busy = (micros: number): number => Math.max(0, micros) / 1e6 / seconds;
     return {
       seconds,
+      span: [end - seconds, end],
       cpuUs,
       serverBusy: busy(cpuUs),
       generatorBusy: busy(generatorUs),

@@ -14,6 +14,8 @@ export interface WaystateOptions {
   readonly memory: boolean;
   /** Where to write CPU profiles; no profile when it is left out. */
   readonly profiles?: string;
+  /** For Node. */
+  readonly flags?: readonly string[];
   /** Whether it can be looked at; as it is by default for `localhost` when left out. */
   readonly inspector?: boolean;
   readonly name?: string;
@@ -27,7 +29,7 @@ export interface WaystateOptions {
 const asStarted = ['--max-semi-space-size=8'];
 
 /** This repository's server. */
-export function waystate({ memory, profiles, inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {
+export function waystate({ memory, profiles, flags = [], inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {
   const start = join(root, 'docs/start.js');
   // An older checkout has none.
   const main = profiles === undefined && existsSync(start) ? start : join(root, 'src/cli/main.ts');
@@ -40,7 +42,7 @@ export function waystate({ memory, profiles, inspector, name = 'Waystate', root 
       const profiling = profiles === undefined ? [] : [...asStarted, '--cpu-prof', '--cpu-prof-interval=500', `--cpu-prof-dir=${profiles}`];
       // Does nothing where it is done; without it `serve` would run the sources.
       if (profiles === undefined) execFileSync(process.execPath, [join(root, 'docs/build.ts')], { cwd: root });
-      return { argv: [process.execPath, ...profiling, main, 'serve', '--config', config] };
+      return { argv: [process.execPath, ...flags, ...profiling, main, 'serve', '--config', config] };
     },
   };
 }
