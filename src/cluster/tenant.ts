@@ -181,7 +181,8 @@ export class Tenant {
     this.#startTimer(`${state} hurry`, graceMs, () => {
       if (this.state !== state) return;
       this.#hurryLater(waitedMs + graceMs);
-      this.#doorstep.takeAll();
+      // At rest it waits only for peers to close, and would have to bounce what is for them.
+      if (!this.#isAtRest) this.#doorstep.takeAll();
       this.run({ type: 'home.hurry' });
       for (const [id, guest] of [...this.#guests]) {
         const { node, stream, isClient } = guest;

@@ -249,6 +249,19 @@ describe('a move', () => {
     expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(['1']);
   });
 
+  test.each([['bot', ['late']], ['other', []]])('takes what a component has sent before it heard the goodbye, in its own name only: from %s (RFC 6120 §4.4)', async (name, arrived) => {
+    const { town } = await verona({ components: [{ domain: 'bot.localhost', secret: 'secret' }] });
+    const bot = new Component(town, 'bot.localhost', 'secret');
+    await town.settle();
+    town.leave(0);
+    await town.settle();
+    expect(bot.said.join()).toContain('system-shutdown');
+    bot.say(`<message from="${name}.localhost" to="${nurse}@localhost" type="chat" id="late"><body>late</body></message>`);
+    await town.pass('hurry', 4);
+    town.give(0, 'n1');
+    expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(arrived);
+  });
+
   test('ends while others go on writing to the shard', async () => {
     const { town, she, he } = await verona();
     let sent = 0;

@@ -62,6 +62,8 @@ export class ComponentStream implements PeerStream {
   readonly #ended: () => void;
   #id: string;
   #isOpen = false;
+  /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
+  #isParting = false;
 
   /** @param services the components that may connect, by domain
    *  @param ended told when the stream is no more */
@@ -80,9 +82,13 @@ export class ComponentStream implements PeerStream {
     return { machine: 'component', of: this.#stream, state: this.#state.value, waiting: this.#inbox.waiting };
   }
 
-  /** Says goodbye. */
+  /** Says goodbye, once. */
   stop(): void {
-    this.#later(() => this.#advance({ type: 'stream.failed', condition: 'system-shutdown' }));
+    this.#later(() => {
+      if (this.#state.value === 'closing') return;
+      this.#isParting = this.#state.value === 'established';
+      this.#advance({ type: 'stream.failed', condition: 'system-shutdown' });
+    });
   }
 
   ask(): void {
@@ -141,7 +147,7 @@ export class ComponentStream implements PeerStream {
       this.#advance({ type: 'handshake.received', permitted: isKnown });
       return undefined;
     }
-    if (this.#state.value !== 'established' || domainOf(attrs.from ?? '')?.domain !== service?.domain) this.#advance({ type: 'stanza.refused' });
+    if ((this.#state.value !== 'established' && !this.#isParting) || domainOf(attrs.from ?? '')?.domain !== service?.domain) this.#advance({ type: 'stanza.refused' });
     else if (attrs.xmlns !== undefined || (name !== 'message' && name !== 'presence' && name !== 'iq')) this.#advance({ type: 'stream.failed', condition: 'unsupported-stanza-type' });
     else if (attrs.to === undefined) this.#advance({ type: 'stream.failed', condition: 'improper-addressing' });
     else {

@@ -50,6 +50,8 @@ export class Inbound implements PeerStream, Resumable {
   readonly #management: InboundManagement;
   readonly #inbox: Inbox;
   #state = stepPeer.initial;
+  /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
+  #isParting = false;
 
   constructor(kernel: Kernel, host: InboundHost, opening: Opening) {
     const { stream } = opening;
@@ -103,9 +105,14 @@ export class Inbound implements PeerStream, Resumable {
     this.#management.use(counts);
   }
 
-  /** Says goodbye, after what has come before. */
+  /** Says goodbye, after what has come before; only once, or the other server's would not be waited for. */
   stop(): void {
-    this.#later(() => this.#fail('system-shutdown'));
+    this.#later(() => {
+      if (this.#isOver) return;
+      // With acknowledgements, the last one leaves those stanzas to the other server (XEP-0198 §4).
+      this.#isParting = this.isFree;
+      this.#fail('system-shutdown');
+    });
   }
 
   ask(): void {
@@ -131,7 +138,7 @@ export class Inbound implements PeerStream, Resumable {
         return this.#later(() => this.#fail(input.condition, input.text));
       case 'stream.lost':
         this.#management.leave();
-        if (!this.isEstablished) this.#inbox.clear();
+        if (!this.#takesStanzas) this.#inbox.clear();
         return this.#later(() => this.#advance({ type: 'stream.lost' }));
       default:
         return undefined;
@@ -188,10 +195,10 @@ export class Inbound implements PeerStream, Resumable {
   /** RFC 6120 §8.1.1.2, §8.1.2.2: a stanza from another server has both addresses, and a `from` of a domain that the
    *  peer is known to be. What else is wrong with an address concerns this stanza alone. */
   #receiveStanza(stanza: Element): Task | undefined {
-    if (this.#isOver) return undefined;
+    if (this.#isOver && !this.#isParting) return undefined;
     const from = domainOf(stanza.attrs.from ?? '');
     const to = domainOf(stanza.attrs.to ?? '');
-    if (!this.isEstablished) this.#advance({ type: 'stanza.refused' });
+    if (!this.#takesStanzas) this.#advance({ type: 'stanza.refused' });
     else if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq') this.#fail('unsupported-stanza-type');
     else if (from === undefined || to === undefined) this.#fail('improper-addressing'); // §4.9.3.7
     else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
@@ -204,6 +211,10 @@ export class Inbound implements PeerStream, Resumable {
       return admit(this.#kernel, stanza, addresses.from, addresses.to);
     }
     return undefined;
+  }
+
+  get #takesStanzas(): boolean {
+    return this.isEstablished || this.#isParting;
   }
 
   get #isOver(): boolean {

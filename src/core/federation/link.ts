@@ -148,9 +148,9 @@ export class Link implements PeerStream, LinkStreamOwner, Carrier {
     this.#advance({ type: 'stream.failed' });
   }
 
-  /** Says goodbye; nothing more is to be carried. */
+  /** Says goodbye, once; nothing more is to be carried. */
   stop(): void {
-    if (this.#isAdopted) return;
+    if (this.#isAdopted || this.#state.value === 'closing') return;
     this.#advance(this.isUp ? { type: 'link.idle' } : { type: 'stream.failed' });
   }
 
