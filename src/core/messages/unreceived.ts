@@ -1,11 +1,12 @@
 /** A message on a route is in the memory of its home until a client has it. A note says from where on that may be so in the archive of an account, and the next
- *  home stores those messages for it. The note lags by a second or two, so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
+ *  home stores those messages for it. The note lags by up to a second or two, so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome, ArchivePage } from '../archive/operations.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Home, Unreceived } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
+import type { Account } from '../resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
@@ -52,16 +53,24 @@ export function noteReceived(kernel: Kernel, home: Home): void {
     if (isOver || watch.noted !== watch.received) home.owe(watch, owner, '', isOver ? undefined : (watch.noted = watch.received));
     if (isOver) home.unreceived.delete(owner);
     if (isOver || watch.asked > 0 || account === undefined || account.backlog !== undefined) continue;
-    const { last } = watch;
-    let missing = (watch.asked = account.resources.size);
-    for (const resource of account.resources.values()) {
-      whenReceived(resource, (isReceived) => {
-        watch.asked -= 1;
-        if (isReceived && (missing -= 1) === 0) watch.received = last;
-      });
-    }
+    askClients(home, account, watch);
   }
   if (home.unreceived.size > 0) lookLater(kernel, home);
+}
+
+/** What all clients acknowledge is noted at once: whatever the note lags behind comes again if this home dies. */
+function askClients(home: Home, { jid, resources }: Account, watch: Unreceived): void {
+  const { last } = watch;
+  const isCertain = [...resources.values()].every(({ outbox }) => outbox !== undefined);
+  let missing = (watch.asked = resources.size);
+  for (const resource of resources.values()) {
+    whenReceived(resource, (isReceived) => {
+      watch.asked -= 1;
+      if (!isReceived || (missing -= 1) > 0) return;
+      watch.received = last;
+      if (isCertain && home.unreceived.get(jid) === watch) home.owe(watch, jid, '', (watch.noted = last));
+    });
+  }
 }
 
 /** Stores what a former home may not have delivered. */
