@@ -33,7 +33,7 @@ export class RunningMember implements Member {
   }
 
   step(input: Input | Order, now: number): readonly Effect[] {
-    // Notes and errands name times in the archive.
+    // Where the clocks differ nobody knows which is right. The earlier time does no lasting harm to archives and notes.
     const at = now - (this.#cluster.aheadMs ?? 0);
     if (!this.#isFlushDue) setImmediate(() => this.#flush());
     this.#isFlushDue = true;

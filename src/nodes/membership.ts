@@ -35,7 +35,7 @@ export class Membership implements Cluster {
     this.#leaving = leaving;
     this.#lasting = { options, carrier, clock: new DatabaseClock(options.log), epochs: [], joined: () => this.#joined.resolve(undefined) };
     this.#life = new Life(first, this.#lasting);
-    this.store = nodeStore(() => this.#life, this.#lasting.clock, { failure: this.#failed.promise, close: () => this.end() });
+    this.store = nodeStore(() => this.#life, { failure: this.#failed.promise, close: () => this.end() });
     void this.#liveOn(run);
   }
 

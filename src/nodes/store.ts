@@ -5,7 +5,6 @@ import type { AccountLocks } from '../runtime/account-queue.ts';
 import type { KeptDomain } from '../stores/domains.ts';
 import { isForNotes } from '../stores/memory-notes.ts';
 import { representable } from '../stores/postgres/procedures.ts';
-import type { DatabaseClock } from './clock.ts';
 import type { Life } from './life.ts';
 import { withLock } from './locks.ts';
 
@@ -21,9 +20,9 @@ export interface NodeStore extends FullStore, AccountLocks {
 
 /** @param present the latest life
  *  @internal */
-export function nodeStore(present: () => Life, clock: DatabaseClock, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
+export function nodeStore(present: () => Life, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
   const perform = (request: { readonly op: string }): Promise<unknown> =>
-    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(timely(request as AnyRequest, clock)));
+    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(request as AnyRequest));
   return {
     ...ending,
     keepsArchives: true,
@@ -32,13 +31,4 @@ export function nodeStore(present: () => Life, clock: DatabaseClock, ending: Pic
     domains: () => present().store.domains(),
     withLock: (account, change) => withLock(present(), account, change),
   };
-}
-
-/** Where the clocks differ nobody knows which is right. The earlier time does no lasting harm. */
-function timely(request: AnyRequest, clock: DatabaseClock): AnyRequest {
-  if (request.op !== 'archive.append' && request.op !== 'archive.expire') return request;
-  const { aheadMs } = clock;
-  if (aheadMs <= 0) return request;
-  if (request.op === 'archive.expire') return { ...request, before: request.before - aheadMs };
-  return { ...request, entries: request.entries.map((entry) => ({ ...entry, at: Math.min(entry.at, Date.now() - aheadMs) })) };
 }
