@@ -21,8 +21,9 @@ const command = new Command('npm run faults --')
   .option('--lease-ms <number>', 'nodes.leaseMs; faults last about as long', count, 1_000)
   .addOption(new Option('--kinds <kinds...>', 'the faults').choices(kinds).default(kinds, 'all'))
   .option('--settings <json>', 'further keys for the configuration of the nodes', (text) => JSON.parse(text) as object)
+  .option('--before <directory>', 'the first node runs this checkout, such as one of the last release')
   .addOption(new Option('--network <name>').hideHelp());
-const options = command.parse().opts<Plan & { leaseMs: number; settings?: object; network?: string }>();
+const options = command.parse().opts<Plan & { leaseMs: number; settings?: object; before?: string; network?: string }>();
 
 async function runHere(plan: Plan, network?: Network): Promise<boolean> {
   const site = new Site({ ...options, shards: 6, network });

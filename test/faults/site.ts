@@ -2,7 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { shardOf } from '../../src/core/shards.ts';
 import { Daemon } from './daemon.ts';
 import { Database } from './database.ts';
@@ -12,7 +12,7 @@ import type { Network } from './network.ts';
 import { until } from './until.ts';
 
 /** It serves with the built code, where that is of these sources. */
-const main = join(import.meta.dirname, '../../src/cli/main.ts');
+const mainOf = (checkout = join(import.meta.dirname, '../..')): string => resolve(checkout, 'src/cli/main.ts');
 
 /** Below those that the system hands out, and each on an address of its own: nobody takes one during a restart. */
 export const ports = { nats: 14_222, c2sTls: 15_223, http: 15_280 } as const;
@@ -25,6 +25,8 @@ export interface SiteOptions {
   readonly network?: Network | undefined;
   /** Further keys of each node's configuration. */
   readonly settings?: object | undefined;
+  /** Another checkout, which the first node runs. */
+  readonly before?: string | undefined;
 }
 
 export class Site {
@@ -40,7 +42,7 @@ export class Site {
   outage: Promise<void> | undefined;
   readonly #shards: number;
 
-  constructor({ leaseMs, shards, network, settings }: SiteOptions) {
+  constructor({ leaseMs, shards, network, settings, before }: SiteOptions) {
     const { directory } = this;
     const loopback = `127.${randomInt(150, 200)}.${randomInt(256)}`;
     const host = network?.host ?? `${loopback}.1`;
@@ -57,7 +59,7 @@ export class Site {
         store: this.database.url, nodes: { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs },
         files: { enabled: false }, openRegistration: true, auth: { iterations: 4096 }, rooms: { openAfterMs: 0 }, ...settings,
       }));
-      return new Daemon({ name, directory, command: [...(network?.on(name) ?? []), process.execPath, main, 'serve', '--config', `${name}.json`], ready: '"msg":"serving"' });
+      return new Daemon({ name, directory, command: [...(network?.on(name) ?? []), process.execPath, mainOf(index === 0 ? before : undefined), 'serve', '--config', `${name}.json`], ready: '"msg":"serving"' });
     });
   }
 
