@@ -38,5 +38,7 @@ const restMs = 1_000;
 export function collectAfterStart(isAlone: () => boolean): void {
   // Messages that wait for the disk outlive the young generation, and V8 would let the heap grow to four times what is alive.
   setFlags('--heap-growing-percent=100');
+  // After one moment in which stanzas had to wait, V8 would make all later ones in the old generation: a quarter more time for each.
+  setFlags('--no-allocation-site-pretenuring');
   setTimeout(() => globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' }), restMs).unref();
 }

@@ -88,6 +88,8 @@ export class Intake implements Sharer {
         this.#taker.receive(event);
       } else if (this.#pieces.length > 0) this.#parse();
       else {
+        // Or the last elements would stay in memory until the peer sends more.
+        this.clear();
         this.#taker.idle();
         return false;
       }

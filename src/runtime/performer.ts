@@ -4,7 +4,7 @@
 import { availableParallelism } from 'node:os';
 import type { Effect, UserAgent } from '../core/effect.ts';
 import type { ConnectFailure, Input, StreamId } from '../core/input.ts';
-import type { Credentials, Store } from '../core/store.ts';
+import type { Credentials, Store, StoreRequest } from '../core/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from './authenticator.ts';
 import { FairQueue } from './fair-queue.ts';
 import type { Log } from './log.ts';
@@ -189,11 +189,18 @@ export class Performer {
   }
 
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>, cause: StreamId | undefined): void {
-    const ask = async (): Promise<Input> => {
-      if (after !== undefined && !(await this.#sent(after))) return { type: 'store.failed', request };
-      return { type: 'store.replied', request, reply: await this.#options.store.perform(operation) };
-    };
-    this.#answer(request, operation.op, cause, attempt(ask));
+    this.#asked += 1;
+    if (after === undefined) return this.#askStore(request, operation, cause);
+    this.#sent(after).then(
+      (isSent) => (isSent ? this.#askStore(request, operation, cause) : this.#answer({ type: 'store.failed', request }, cause)),
+      (error: unknown) => this.#fail(request, operation.op, cause, error));
+  }
+
+  /** With no further promise: a thousand of these may wait for the disk, and the garbage collector copies all that they hold. */
+  #askStore(request: number, operation: StoreRequest, cause: StreamId | undefined): void {
+    attempt(() => this.#options.store.perform(operation)).then(
+      (reply) => this.#answer({ type: 'store.replied', request, reply }, cause),
+      (error: unknown) => this.#fail(request, operation.op, cause, error));
   }
 
   /** Whether all that was sent over a stream has left the process; false when the stream ended first. */
@@ -205,21 +212,20 @@ export class Performer {
   #derive({ request, password }: Extract<Effect, { type: 'deriveCredentials' }>, cause: StreamId | undefined): void {
     const origin = (cause !== undefined && this.#attached.get(cause)?.transport.origin) || '';
     const wanted = (): boolean => cause === undefined || this.#attached.has(cause);
-    const answer = this.#hashing.run(origin, wanted, () => this.#options.deriveCredentials(password)).then((credentials): Input =>
-      credentials === undefined ? { type: 'store.failed', request } : { type: 'credentials.derived', request, credentials });
-    this.#answer(request, 'deriveCredentials', cause, answer);
+    this.#asked += 1;
+    this.#hashing.run(origin, wanted, () => this.#options.deriveCredentials(password)).then(
+      (credentials) => this.#answer(credentials === undefined ? { type: 'store.failed', request } : { type: 'credentials.derived', request, credentials }, cause),
+      (error: unknown) => this.#fail(request, 'deriveCredentials', cause, error));
   }
 
-  #answer(request: number, operation: string, cause: StreamId | undefined, answer: Promise<Input>): void {
-    this.#asked += 1;
-    const settle = (input: Input): void => {
-      this.#asked -= 1;
-      this.#options.feed(input, cause);
-    };
-    answer.then(settle, (error: unknown) => {
-      this.#options.log.error({ err: error, stream: cause, operation }, 'the store failed');
-      settle({ type: 'store.failed', request });
-    });
+  #answer(input: Input, cause: StreamId | undefined): void {
+    this.#asked -= 1;
+    this.#options.feed(input, cause);
+  }
+
+  #fail(request: number, operation: string, cause: StreamId | undefined, error: unknown): void {
+    this.#options.log.error({ err: error, stream: cause, operation }, 'the store failed');
+    this.#answer({ type: 'store.failed', request }, cause);
   }
 
   #startTimer(timer: string, delayMs: number, cause: StreamId | undefined): void {
@@ -228,8 +234,12 @@ export class Performer {
 }
 
 /** Runs a task so that throwing and rejecting are one; it begins before this returns. */
-async function attempt<T>(task: () => Promise<T>): Promise<T> {
-  return task();
+function attempt<T>(task: () => Promise<T>): Promise<T> {
+  try {
+    return Promise.resolve(task());
+  } catch (error) {
+    return Promise.reject(error as Error);
+  }
 }
 
 function inputOf(stream: StreamId, outcome: SaslOutcome, client: string | undefined): Input {

@@ -1,4 +1,6 @@
 /** Who works when much has come in at once. Spec: RFC 6120 §13.12. @module */
+import { queryObjects } from 'node:v8';
+import { Element } from 'ltx';
 import { expect, test } from 'vitest';
 import { Intake } from '../../src/runtime/intake.ts';
 import type { Taker } from '../../src/runtime/intake.ts';
@@ -113,4 +115,15 @@ test('intake: all comes in its order, whoever holds it back and when; then it is
   intake.go();
   await turn();
   expect([events.join(''), intake.isBusy]).toEqual(['abcdefidle', false]);
+});
+
+test('intake: a connection that is silent does not keep its last stanza in memory', async () => {
+  class Stanza extends Element {}
+  const alive: number[] = [];
+  const count = (): void => void alive.push(queryObjects(Stanza, { format: 'count' }));
+  const intake = new Intake({ parse: () => [{ type: 'element', element: new Stanza('message') }], receive: count, spent: () => {}, idle: () => {} }, new Shares());
+  intake.push(Buffer.from('<message/>'));
+  await turn();
+  count();
+  expect([alive, intake.isBusy]).toEqual([[1, 0], false]);
 });
