@@ -1,7 +1,7 @@
 /** The package that a checkout has in `dist/`, and whether it is of the sources as they are: it starts sooner than they do, and needs less memory.
  *  Not here: how it is built (docs/build.ts). @module */
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 
 const isSource = import.meta.filename.endsWith('.ts');
 
@@ -23,12 +23,15 @@ export const mark = 'sources.sha256';
 /** Whether a folder has the package as the sources are. */
 export const isBuilt = (out = dist): boolean => existsSync(join(out, mark)) && readFileSync(join(out, mark), 'utf8') === digest();
 
-export const filesIn = (names: readonly string[]): readonly string[] => names.flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
-  .filter((entry) => entry.isFile()).map((entry) => relative(root, join(entry.parentPath, entry.name))).sort());
+export const filesIn = (names: readonly string[]): readonly string[] => names.flatMap((folder) => filesBelow(folder).sort());
+
+/** Without `node:path`, which takes longer at each start than to read the files. */
+const filesBelow = (folder: string): string[] => readdirSync(`${root}/${folder}`, { withFileTypes: true })
+  .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : entry.isFile() ? `${folder}/${entry.name}` : []));
 
 /** Of the sources, and of what the build is made by. `node:crypto` is loaded only here: an installed package needs no digest. */
 export const digest = (): string => ['docs/build.ts', 'docs/bundle.ts', 'package-lock.json', 'tsconfig.json', ...filesIn(folders)]
-  .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(join(root, file))), process.getBuiltinModule('node:crypto').createHash('sha256')).digest('hex');
+  .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(`${root}/${file}`)), process.getBuiltinModule('node:crypto').createHash('sha256')).digest('hex');
 
 /** The file to serve with, in place of one that does all commands: the built server in few files.
  *  @returns the file itself where that is not there, or is of other sources */
