@@ -50,7 +50,8 @@ export class Extensions {
   hasReached(account: BareJid, message: Element, only?: Resource): void {
     if (!this.hearOfMessages) return;
     const clients = [...this.#host.accounts.get(account)?.resources.values() ?? []];
-    for (const feature of this.#heralds) feature.reached?.(this.#host, { account, message, clients, ...(only !== undefined && { only }) });
+    const reached = only === undefined ? { account, message, clients } : { account, message, clients, only };
+    for (const feature of this.#heralds) feature.reached?.(this.#host, reached);
   }
 
   /** An account is no more. */

@@ -104,7 +104,7 @@ function asideOperation(database: DatabaseSync): (account: number, from: number,
 
 /** Rows one by one, so that no more is read than is asked for. */
 function* rowsOf(rows: Iterable<Record<string, unknown>>): Generator<OfflineMessage> {
-  for (const { since, had, archived, ...message } of rows) {
-    yield { ...message, ...(archived !== null && { archived }), ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }) } as unknown as OfflineMessage;
+  for (const { sequence, at, xml, since, had, archived } of rows) {
+    yield { sequence, at, xml, ...(archived !== null && { archived }), ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }) } as unknown as OfflineMessage;
   }
 }

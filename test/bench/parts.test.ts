@@ -1,3 +1,4 @@
+/** Whose time a sample of `perf` is. @module */
 import { expect, it } from 'vitest';
 import { partOf, partsOf, samplesIn } from './parts.ts';
 

@@ -2,8 +2,13 @@
  *  another archive is known as such, and none has to be kept. Spec: XEP-0313 §3, XEP-0359 §3. @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, concatBytes, utf8ToBytes } from '@noble/hashes/utils.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+
+/** Used for each proof: to make a hash and its buffers costs three times as much as hashing. */
+const [blank, hash] = [sha256.create(), sha256.create()];
+const [letters, digest] = [new Uint8Array(16), new Uint8Array(sha256.outputLen)];
+const proof = digest.subarray(0, 8);
 
 /** The identifiers of one archive.
  *  @example
@@ -26,11 +31,13 @@ export class ArchiveIds {
 
   /** @returns undefined for what this archive has not given */
   numberOf(id: string): number | undefined {
-    const [, text = '', proof = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];
-    return text !== '' && (this.#isRedacted || proof === this.#proofOf(text)) ? Number.parseInt(text, 36) : undefined;
+    const [, text = '', given = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];
+    return text !== '' && (this.#isRedacted || given === this.#proofOf(text)) ? Number.parseInt(text, 36) : undefined;
   }
 
   #proofOf(text: string): string {
-    return bytesToHex(sha256(concatBytes(this.#key, utf8ToBytes(text)))).slice(0, 16);
+    for (let at = 0; at < text.length; at += 1) letters[at] = text.charCodeAt(at);
+    blank._cloneInto(hash).update(this.#key).update(letters.subarray(0, text.length)).digestInto(digest);
+    return bytesToHex(proof);
   }
 }

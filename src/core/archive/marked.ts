@@ -5,9 +5,9 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { childElements } from '../stanzas/stanza.ts';
 import type { OfflineMessage } from '../store.ts';
 import { stampOf } from '../stanzas/time.ts';
+import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { ArchiveIds } from './ids.ts';
@@ -28,6 +28,8 @@ const markOf = (by: BareJid, id: string): Element => new Element('stanza-id', { 
 
 const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean => name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
 
+const markIn = ({ children }: Element, by: BareJid): Element | undefined => children.find((child): child is Element => typeof child !== 'string' && isMarkBy(child, by));
+
 /** Clients compare addresses, not their letters (RFC 7622 §3). */
 function isSpellingOf(text: string, account: BareJid): boolean {
   const jid = parseJid(text);
@@ -36,7 +38,7 @@ function isSpellingOf(text: string, account: BareJid): boolean {
 
 /** Takes out what others say in the name of an account (XEP-0359 §5). */
 export function dropClaims(message: Element, by: BareJid): void {
-  if (childElements(message).some((child) => isMarkBy(child, by))) message.children = message.children.filter((child) => typeof child === 'string' || !isMarkBy(child, by));
+  if (markIn(message, by) !== undefined) message.children = message.children.filter((child) => typeof child === 'string' || !isMarkBy(child, by));
 }
 
 /** Has a message say under which number it is archived; before what others say, since some clients read no further.
@@ -59,11 +61,11 @@ function withFirst(written: string, child: Element): string {
   const xml = withEndTag(written);
   // No attribute has this character unescaped (xml/writer.ts).
   const at = xml.indexOf('>') + 1;
-  return xml.slice(0, at) + serialize(child) + xml.slice(at);
+  return flat(xml.slice(0, at) + serialize(child) + xml.slice(at));
 }
 
 /** The identifier that an account has given a message. */
-export const idIn = (message: Element, by: BareJid): string | undefined => childElements(message).find((child) => isMarkBy(child, by))?.attrs.id;
+export const idIn = (message: Element, by: BareJid): string | undefined => markIn(message, by)?.attrs.id;
 
 /** Under which number an account has archived a message; undefined when it has not. */
 export function numberIn(kernel: Kernel, message: Element, by: BareJid): number | undefined {

@@ -15,6 +15,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { StoreFailure, ask } from '../task.ts';
 import type { Task } from '../task.ts';
+import { flat } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copySent, isPrivate } from './carbons.ts';
 import type { Author } from './carbons.ts';
@@ -34,7 +35,7 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
     return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
   }
-  const xml = serialize(message);
+  const xml = flat(serialize(message));
   const isToItself = author?.account === to.bare;
   const own = author !== undefined && !isToItself && kernel.accounts.get(author.account)?.exists !== false ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml } : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;

@@ -35,14 +35,20 @@ export interface Copy {
  *  @param xml the message as they are to see it */
 export function copySent(kernel: Kernel, { account: jid, resource }: Author, message: Element, to: Jid, xml: () => string): void {
   const account = kernel.accounts.get(jid);
+  if (account === undefined || !hasOtherWithCarbons(account, resource)) return;
   // What somebody writes to himself comes as what he gets (§6.1).
-  if (account === undefined || to.bare === jid || !(isCopied(message) || answersCopied(account, 'received', to, message))) return;
+  if (to.bare === jid || !(isCopied(message) || answersCopied(account, 'received', to, message))) return;
   const others = [...account.resources.values()].filter((route) => route.hasCarbons && route !== resource && !route.isDraining && isAllowed(kernel, route, 'message', to));
   if (others.length === 0) return;
   remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
   for (const route of others) put(kernel, route, write(route.jid));
   noteCopies(kernel, message, others);
+}
+
+function hasOtherWithCarbons({ resources }: Resource['account'], sender: Resource | undefined): boolean {
+  for (const route of resources.values()) if (route.hasCarbons && route !== sender) return true;
+  return false;
 }
 
 /** For whoever watches. */

@@ -47,8 +47,13 @@ function worthOf(element: Element): Worth | undefined {
 
 /** Whether nothing of a message outlasts the moment. */
 export function isPassing(message: Element): boolean {
-  const all = childElements(message).map(worthOf);
-  return all.includes('passing') && all.every((worth) => worth === 'passing' || worth === 'beside');
+  let hasPassing = false;
+  for (const child of message.children) {
+    const worth = typeof child === 'string' ? 'beside' : worthOf(child);
+    if (worth === 'passing') hasPassing = true;
+    else if (worth !== 'beside') return false;
+  }
+  return hasPassing;
 }
 
 export const isInvitation = (x: Element): boolean => ownChildren(x, 'invite').length + ownChildren(x, 'decline').length > 0;

@@ -23,7 +23,7 @@ export function priorityOf(presence: Element): number | undefined {
 /** The children of this name in the namespace of their parent, which the reader leaves unsaid. What
  *  has the same name in another namespace means something else (RFC 6120 §8.4). */
 export function ownChildren(element: Element, name: string): Element[] {
-  return childElements(element).filter((child) => child.name === name && child.attrs.xmlns === undefined);
+  return element.children.filter((child): child is Element => typeof child !== 'string' && child.name === name && child.attrs.xmlns === undefined);
 }
 
 /** The text of the first child of this name in the namespace of its parent; empty when there is none. */
@@ -38,7 +38,7 @@ export function childElements(element: Element): Element[] {
 
 /** The first child of this name that declares this namespace. */
 export function childIn(element: Element, name: string, xmlns: string): Element | undefined {
-  return childElements(element).find((child) => child.name === name && child.attrs.xmlns === xmlns);
+  return element.children.find((child): child is Element => typeof child !== 'string' && child.name === name && child.attrs.xmlns === xmlns);
 }
 
 /** A presence stanza without content. */

@@ -73,6 +73,9 @@ export function isSpecial(code: number): boolean {
   return code < 0x20 || code === 0x26 || code > 0xfffd;
 }
 
+/** Whether character data has no such code unit, and no `>`, which might end a `]]>` (XML §2.4). */
+export const isPlainData = (raw: string): boolean => !/[\0-\x1f&>\ufffe\uffff]/.test(raw);
+
 const predefined: ReadonlyMap<string, string> = new Map([
   ['amp', '&'], ['lt', '<'], ['gt', '>'], ['quot', '"'], ['apos', "'"],
 ]);

@@ -3,7 +3,7 @@
  *  that is why the pieces make no difference. Spec: XML 1.0 §2.4, §2.7, §2.8, §3.1; RFC 6120 §11.1.
  *  Not here: what tags say (tag.ts), how much may be kept and what it is part of (reader.ts). @module */
 import { detached } from './detached.ts';
-import { isSpace, isSpecial, malformed, StreamFault } from './characters.ts';
+import { isPlainData, isSpace, malformed, StreamFault } from './characters.ts';
 import { TagEnd } from './tag.ts';
 
 /** What the kept beginning of something incomplete is. `markup` is too short to tell. */
@@ -93,19 +93,12 @@ export abstract class TokenReader {
   }
 
   #text(text: string, from: number): number {
-    let plain = true;
-    let at = from;
-    for (; at < text.length; at += 1) {
-      const code = text.charCodeAt(at);
-      // Nearly all characters are beyond the few that matter.
-      if (code > greater && code < 0xfffe) continue;
-      if (code === less) break;
-      if (code === greater || isSpecial(code)) plain = false;
-    }
-    if (at === from) return at;
-    if (at === text.length) this.#keep('text', text.slice(from));
-    else this.#characters(text.slice(from, at), plain);
-    return at;
+    if (from >= text.length || text.charCodeAt(from) === less) return from;
+    const end = text.indexOf('<', from);
+    if (end < 0) return this.#keepRest('text', text, from);
+    const raw = text.slice(from, end);
+    this.#characters(raw, isPlainData(raw));
+    return end;
   }
 
   #characters(raw: string, plain: boolean): void {

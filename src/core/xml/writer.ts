@@ -20,20 +20,14 @@ function references(special: Readonly<Record<string, string>>): readonly (string
 }
 
 /** The code units that might need a reference. Most text has none, and is looked at no further. */
-const suspects = Uint8Array.from(attributeReferences, (reference) => (reference === undefined ? 0 : 1));
+const suspect = /[\0-\x1f"&<>\ufffe\uffff]/;
 
-function escape(text: string, table: readonly (string | undefined)[]): string {
-  for (let i = 0; i < text.length; i += 1) {
-    const code = text.charCodeAt(i);
-    if (code < 0x3f ? suspects[code] === 1 : code > 0xfffd) return withReferences(text, i, table);
-  }
-  return text;
-}
+const escape = (text: string, table: readonly (string | undefined)[]): string => (suspect.test(text) ? withReferences(text, table) : text);
 
-function withReferences(text: string, from: number, table: readonly (string | undefined)[]): string {
+function withReferences(text: string, table: readonly (string | undefined)[]): string {
   let escaped = '';
   let done = 0;
-  for (let i = from; i < text.length; i += 1) {
+  for (let i = 0; i < text.length; i += 1) {
     const code = text.charCodeAt(i);
     const reference = code < 0x3f ? table[code] : code > 0xfffd ? replacement : undefined;
     if (reference === undefined) continue;
