@@ -74,7 +74,7 @@ export function isSpecial(code: number): boolean {
 }
 
 /** Whether character data has no such code unit, and no `>`, which might end a `]]>` (XML §2.4). */
-export const isPlainData = (raw: string): boolean => !/[\0-\x1f&>\ufffe\uffff]/.test(raw);
+export const isPlainData = (raw: string): boolean => !/[\0-\x1f&>\ufffe\uffff]/.test(raw); // eslint-disable-line no-control-regex -- these are what it looks for
 
 const predefined: ReadonlyMap<string, string> = new Map([
   ['amp', '&'], ['lt', '<'], ['gt', '>'], ['quot', '"'], ['apos', "'"],

@@ -20,7 +20,7 @@ function references(special: Readonly<Record<string, string>>): readonly (string
 }
 
 /** The code units that might need a reference. Most text has none, and is looked at no further. */
-const suspect = /[\0-\x1f"&<>\ufffe\uffff]/;
+const suspect = /[\0-\x1f"&<>\ufffe\uffff]/; // eslint-disable-line no-control-regex -- these are what it looks for
 
 const escape = (text: string, table: readonly (string | undefined)[]): string => (suspect.test(text) ? withReferences(text, table) : text);
 
