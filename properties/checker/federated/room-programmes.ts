@@ -157,7 +157,7 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(garden),
     clients: [{ jid: balcony, does: [close] }],
     mayStop: 'mantua.test',
-    pinned: [29, 2_247],
+    pinned: [44, 3_396],
   },
   {
     name: 'a remote room with two occupants',
