@@ -25,7 +25,7 @@ export const isBuilt = (out = dist): boolean => existsSync(join(out, mark)) && r
 
 export const filesIn = (names: readonly string[]): readonly string[] => names.flatMap((folder) => filesBelow(folder).sort());
 
-/** Without `node:path`, which takes longer at each start than to read the files. */
+/** Without `node:path`: `npm start` would call it for every file. */
 const filesBelow = (folder: string): string[] => readdirSync(`${root}/${folder}`, { withFileTypes: true })
   .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : entry.isFile() ? `${folder}/${entry.name}` : []));
 

@@ -5,7 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
-/** Used for each proof: to make a hash and its buffers costs three times as much as hashing. */
+/** Reused for each proof, so that an archived message allocates no hash and no buffers. */
 const [blank, hash] = [sha256.create(), sha256.create()];
 const [letters, digest] = [new Uint8Array(16), new Uint8Array(sha256.outputLen)];
 const proof = digest.subarray(0, 8);
