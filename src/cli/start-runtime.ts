@@ -1,9 +1,9 @@
 /** What a configuration says of the runtime around the core: ports, limits and SASL. @module */
 import { isIPv6 } from 'node:net';
 import type { Store } from '../core/store.ts';
-import type { Authenticator } from '../runtime/authenticator.ts';
 import type { ListenerAddress, ListenerKind } from '../runtime/listener.ts';
 import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
+import type { SaslOptions } from '../runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
 import type { ServerOptions } from '../runtime/server.ts';
 import { authoritiesOf } from './certificates.ts';
@@ -20,7 +20,7 @@ export async function runtimeOptionsOf(config: Config, store: Store, secret: str
   const { auth, domain, limits, insecurePlain, webSocket } = config;
   return {
     store, domain, limits, insecurePlain, webSocket,
-    authenticator: authenticatorOf(config, store, secret),
+    authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations),
     listeners: listenersOf(config),
     requireTls: config.tls.required,
@@ -29,15 +29,15 @@ export async function runtimeOptionsOf(config: Config, store: Store, secret: str
   };
 }
 
-function authenticatorOf({ auth }: Config, store: Store, secret: string | undefined): Authenticator {
+export function saslOptionsOf({ auth }: Config, store: Store, secret: string | undefined): SaslOptions {
   const { anonymous, mechanisms, iterations, downgradeProtection = true, tokenDays = 21, tokenLimit = 50 } = auth;
-  return saslAuthenticator({
+  return {
     store, anonymous, iterations, downgradeProtection, tokenLimit,
     mechanisms: anonymous ? [...mechanisms, 'ANONYMOUS'] : mechanisms,
     tokenLifetimeMs: tokenDays * 86_400_000,
     ...(secret !== undefined && { decoySecret: secret }),
     ...(secret !== undefined && tokenDays > 0 && { secret }),
-  });
+  };
 }
 
 const kinds: readonly ListenerKind[] = ['c2s', 'c2sTls', 'http', 'https', 's2s', 's2sTls', 'component'];

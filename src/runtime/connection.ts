@@ -10,6 +10,7 @@ import type { ReaderEvent } from '../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { SaslChannel } from './authenticator.ts';
 import type { Security, SecurityPolicy } from './channel.ts';
+import type { Clock, Timeout } from './clock.ts';
 import type { Driver } from './driver.ts';
 import type { Framing } from './framing.ts';
 import { Intake } from './intake.ts';
@@ -47,6 +48,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
   protected readonly framing: Framing;
   protected security: Security;
   protected regime: Regime;
+  readonly #clock: Clock;
   #stream: StreamId = '';
   #phase: Phase = 'open';
   /** The peer has sent its closing tag. */
@@ -63,10 +65,10 @@ export abstract class Connection implements Transport, Flushable, Taker {
   /** The transport is gone; the core is told when all that came before has been worked on. */
   #isGone = false;
   #pausedByCore = false;
-  #throttle: NodeJS.Timeout | undefined;
+  #throttle: Timeout | undefined;
   #stanzasPaidUntil = 0;
   #bytesPaidUntil = 0;
-  #deadline: NodeJS.Timeout | undefined;
+  #deadline: Timeout | undefined;
   /** Who waits for what was sent to leave the process. */
   #unsettled: Set<(sent: boolean) => void> | undefined;
   #pulse: Pulse | undefined;
@@ -76,8 +78,9 @@ export abstract class Connection implements Transport, Flushable, Taker {
     this.framing = framing;
     this.security = security;
     this.regime = surroundings.regimes.stranger;
+    this.#clock = surroundings.driver.turn.clock;
     this.#intake = new Intake(this, surroundings.driver.turn.shares);
-    this.#pressure = new Pressure(this.#pressed(), surroundings.limits.maxQueuedBytes);
+    this.#pressure = new Pressure(this.#pressed(), surroundings.limits.maxQueuedBytes, this.#clock);
   }
 
   /** Writes these strings as they are, in one go.
@@ -170,7 +173,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
     const unsettled = (this.#unsettled ??= new Set());
     unsettled.add(done);
     // Behind the write at the end of this turn.
-    setImmediate(() => this.whenWritten(() => {
+    this.#clock.afterReading(() => this.whenWritten(() => {
       if (unsettled.delete(done)) done(true);
     }));
   }
@@ -286,7 +289,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
   protected lost(): void {
     if (this.#isGone) return;
     this.#isGone = true;
-    clearTimeout(this.#throttle);
+    this.#clock.clearTimeout(this.#throttle);
     this.#intake.finish();
   }
 
@@ -297,8 +300,8 @@ export abstract class Connection implements Transport, Flushable, Taker {
     const unsettled = [...(this.#unsettled ?? [])];
     this.#unsettled?.clear();
     for (const done of unsettled) done(false);
-    clearTimeout(this.#deadline);
-    clearTimeout(this.#throttle);
+    this.#clock.clearTimeout(this.#deadline);
+    this.#clock.clearTimeout(this.#throttle);
     this.#pressure.end();
     if (this.#pulse !== undefined) this.surroundings.liveness.forget(this.#pulse);
     const { driver } = this.surroundings;
@@ -310,7 +313,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
    *  has caught up; nothing is lost, TCP makes it wait (XEP-0205 §4.7). */
   spent(bytes: number, stanzas: number): void {
     this.heard();
-    const now = performance.now();
+    const now = this.#clock.now();
     const regime = this.regime;
     this.#stanzasPaidUntil = spend(this.#stanzasPaidUntil, now, stanzas, regime.stanzas);
     this.#bytesPaidUntil = spend(this.#bytesPaidUntil, now, bytes, regime.bytes);
@@ -320,9 +323,9 @@ export abstract class Connection implements Transport, Flushable, Taker {
 
   #holdBack(waitMs: number): void {
     if (this.#isGone) return;
-    clearTimeout(this.#throttle);
+    this.#clock.clearTimeout(this.#throttle);
     this.#holdIntake();
-    this.#throttle = setTimeout(() => {
+    this.#throttle = this.#clock.setTimeout(() => {
       this.#throttle = undefined;
       this.#goOn();
     }, waitMs);
@@ -349,7 +352,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
   #leave(): void {
     this.#phase = 'leaving';
     this.#deaf = true;
-    clearTimeout(this.#throttle);
+    this.#clock.clearTimeout(this.#throttle);
     this.#intake.clear();
     // The end of what the peer sends, which ends the connection, is only seen by reading.
     this.resumeReading();
@@ -358,8 +361,9 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   #awaitPeer(): void {
-    clearTimeout(this.#deadline);
+    this.#clock.clearTimeout(this.#deadline);
     // In a process that was held up, the time can be over before the end of the turn, at which the last words are written.
-    this.#deadline = setTimeout(() => setImmediate(() => this.destroy()), this.surroundings.limits.closeTimeoutMs);
+    const destroy = (): void => this.#clock.afterReading(() => this.destroy());
+    this.#deadline = this.#clock.setTimeout(destroy, this.surroundings.limits.closeTimeoutMs);
   }
 }

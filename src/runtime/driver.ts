@@ -12,11 +12,14 @@ import type { Core } from '../core/server.ts';
 import type { Credentials, Store } from '../core/store.ts';
 import { tell } from '../core/traces/recording.ts';
 import type { Authenticator } from './authenticator.ts';
+import { systemClock } from './clock.ts';
+import type { Clock } from './clock.ts';
 import { freshBytes } from './entropy.ts';
 import type { Log } from './log.ts';
 import type { Metrics } from './metrics.ts';
 import { Performer } from './performer.ts';
 import type { Connect } from './performer.ts';
+import { Timers } from './timers.ts';
 import type { NamedTimers } from './timers.ts';
 import type { Transport } from './transport.ts';
 import { Turn } from './turn.ts';
@@ -72,8 +75,8 @@ export interface Driver {
  *  @public
  *  @example
  *  const driver = createDriver({ core, store, authenticator, deriveCredentials, log }); */
-export function createDriver(options: DriverOptions): Driver {
-  return new CoreDriver(options);
+export function createDriver(options: DriverOptions, clock: Clock = systemClock): Driver {
+  return new CoreDriver(options, clock);
 }
 
 /** How long a destroyed socket may take to say that it is gone. */
@@ -95,13 +98,13 @@ class CoreDriver implements Driver {
   #names = 0;
   #onIdle: (() => void) | undefined;
 
-  constructor(options: DriverOptions) {
-    const { store, authenticator, deriveCredentials, log, connect, timers } = options;
+  constructor(options: DriverOptions, clock: Clock) {
+    const { store, authenticator, deriveCredentials, log, connect, timers = new Timers(clock) } = options;
     this.#options = options;
-    this.turn = new Turn(options.clock ?? Date.now, log);
+    this.turn = new Turn(options.clock ?? Date.now, log, clock);
     this.#performer = new Performer({
       store, authenticator, deriveCredentials, log, feed: (input, cause) => this.#feed(input, cause),
-      ...(connect && { connect }), ...(timers && { timers }),
+      timers, ...(connect && { connect }),
     });
   }
 
@@ -144,9 +147,9 @@ class CoreDriver implements Driver {
   async #untilIdle(graceMs: number): Promise<void> {
     if (this.#performer.idle) return;
     await new Promise<void>((resolve) => {
-      const deadline = setTimeout(resolve, graceMs);
+      const deadline = this.turn.clock.setTimeout(resolve, graceMs);
       this.#onIdle = () => {
-        clearTimeout(deadline);
+        this.turn.clock.clearTimeout(deadline);
         resolve();
       };
     });

@@ -118,6 +118,16 @@ const backlog = 4_096;
 /** Whether a socket of somebody else's server begins and ends on this machine. */
 const isLocal = ({ localAddress = '', remoteAddress = '' }: Socket): boolean => isLoopback(localAddress) && isLoopback(remoteAddress);
 
+/** What the connections of one port share. TLS is required off loopback. */
+export function surroundingsOf(
+  config: Omit<ListenerConfig, 'listeners' | 'identity'>, liveness: Liveness, peer: PeerKind, loopback: boolean,
+): Surroundings {
+  const { driver, authenticator, limits, log, domain, requireTls = false, insecurePlain = false } = config;
+  const tlsRequired = !loopback || requireTls;
+  const policy: SecurityPolicy = { authenticator, domain, tlsRequired, insecurePlain: loopback && insecurePlain };
+  return { driver, policy, limits, log, peer, liveness, regimes: regimesOf(limits, peer) };
+}
+
 class Ports implements Listeners {
   readonly #config: ListenerConfig;
   readonly #identity: Identity;
@@ -136,7 +146,7 @@ class Ports implements Listeners {
     this.#tls = config.tls;
     this.#identity = config.identity;
     this.#admission = new Admission(config.limits);
-    this.#liveness = new Liveness(config.limits);
+    this.#liveness = new Liveness(config.limits, config.driver.turn.clock);
     this.shared = this.#door({
       isLoopback: isLocal,
       surroundingsOf: (socket) => this.#surroundings('client', isLocal(socket)),
@@ -236,9 +246,7 @@ class Ports implements Listeners {
   }
 
   #surroundings(peer: PeerKind, loopback: boolean): Surroundings {
-    const { driver, authenticator, limits, log, domain, requireTls = false, insecurePlain = false } = this.#config;
-    const policy: SecurityPolicy = { authenticator, domain, tlsRequired: !loopback || requireTls, insecurePlain: loopback && insecurePlain };
-    return { driver, policy, limits, log, peer, liveness: this.#liveness, regimes: regimesOf(limits, peer) };
+    return surroundingsOf(this.#config, this.#liveness, peer, loopback);
   }
 
   #tcpSurroundings(peer: PeerKind, loopback: boolean): TcpSurroundings {

@@ -2,6 +2,7 @@
  *  acknowledged: that one it gives up after a quarter of an hour, and Node can't tell it to hurry. So who was written to and has not been
  *  heard of is asked for a sign of life, and given up when none comes. Who is not written to is not woken. Spec: RFC 6120 §4.6.1, RFC 7395 §3.8.
  *  Not here: what is asked (tcp.ts, websocket.ts, `stream.silent` of `Core.order`). @module */
+import type { Clock, Timeout } from './clock.ts';
 import { defaultLimits } from './limits.ts';
 import type { Limits } from './limits.ts';
 
@@ -78,29 +79,38 @@ export interface LivenessTimes {
 export class Liveness {
   readonly #times: LivenessTimes;
   readonly #pulses = new Set<Pulse>();
-  #timer: NodeJS.Timeout | undefined;
+  readonly #clock: Clock;
+  #timer: Timeout | undefined;
 
-  constructor(limits: Limits) {
+  constructor(limits: Limits, clock: Clock) {
+    this.#clock = clock;
     const { silenceMs = 60_000, answerMs = 30_000, webSocketPingMs: keepOpenMs = 45_000 } = { ...defaultLimits, ...limits };
     this.#times = { silenceMs, answerMs, keepOpenMs };
   }
 
   watch(watched: Watched): Pulse {
-    const pulse = new Pulse(watched, performance.now());
+    const pulse = new Pulse(watched, this.#clock.now());
     this.#pulses.add(pulse);
-    this.#timer ??= setInterval(() => this.#look(), Math.min(5_000, ...Object.values(this.#times).map((ms) => ms / 6))).unref();
+    if (this.#timer === undefined) this.#lookLater();
     return pulse;
   }
 
   forget(pulse: Pulse): void {
     this.#pulses.delete(pulse);
     if (this.#pulses.size > 0) return;
-    clearInterval(this.#timer);
+    this.#clock.clearTimeout(this.#timer);
     this.#timer = undefined;
   }
 
+  #lookLater(): void {
+    const periodMs = Math.min(5_000, ...Object.values(this.#times).map((ms) => ms / 6));
+    this.#timer = this.#clock.setTimeout(() => this.#look(), periodMs);
+    this.#timer.unref();
+  }
+
   #look(): void {
-    const now = performance.now();
+    this.#lookLater();
+    const now = this.#clock.now();
     for (const pulse of [...this.#pulses]) pulse.look(now, this.#times);
   }
 }

@@ -63,7 +63,8 @@ export class Outgoing {
     this.#config = config;
     this.#resolver = config.resolver ?? systemResolver();
     this.#policy = { authenticator, domain, tlsRequired: false, insecurePlain: false };
-    this.#surroundings = { driver, policy: this.#policy, limits, log, peer: 'server', liveness: new Liveness(limits), regimes: regimesOf(limits, 'server') };
+    const [liveness, regimes] = [new Liveness(limits, driver.turn.clock), regimesOf(limits, 'server')];
+    this.#surroundings = { driver, policy: this.#policy, limits, log, peer: 'server', liveness, regimes };
   }
 
   /** Connects to the server of a domain, and attaches the connection.

@@ -8,7 +8,6 @@ import type { Credentials, Store, StoreRequest } from '../core/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from './authenticator.ts';
 import { FairQueue } from './fair-queue.ts';
 import type { Log } from './log.ts';
-import { Timers } from './timers.ts';
 import type { NamedTimers } from './timers.ts';
 import type { Transport } from './transport.ts';
 
@@ -24,7 +23,7 @@ export interface PerformerOptions {
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
   readonly log: Log;
   readonly connect?: Connect;
-  readonly timers?: NamedTimers;
+  readonly timers: NamedTimers;
   /** Takes a result; `cause` is the stream whose input asked for it. */
   readonly feed: (input: Input, cause: StreamId | undefined) => void;
 }
@@ -54,7 +53,7 @@ export class Performer {
 
   constructor(options: PerformerOptions) {
     this.#options = options;
-    this.#timers = options.timers ?? new Timers();
+    this.#timers = options.timers;
   }
 
   /** How many streams there are. */

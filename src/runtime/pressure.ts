@@ -1,6 +1,7 @@
 /** How much may wait for a peer that reads slowly, and what follows when it is more: what it asks waits until it has read the answers, what others write to a
  *  client waits in the core, and a peer that takes nothing goes. Spec: RFC 6120 §4.9.3.17, §13.12. Not here: what waits (output.ts), what the core does about
  *  a client that is slow (src/core/messages/congested.ts). @module */
+import type { Clock, Timeout } from './clock.ts';
 
 /** How far, and how long, a queue may be over its limit. */
 const burst = 4;
@@ -27,12 +28,14 @@ export interface Pressed {
 export class Pressure {
   readonly #peer: Pressed;
   readonly #limit: number;
+  readonly #clock: Clock;
   #isCongested = false;
   /** Runs while more waits than may for long. */
-  #patience: NodeJS.Timeout | undefined;
+  #patience: Timeout | undefined;
 
   /** @param limit bytes that may wait for long */
-  constructor(peer: Pressed, limit: number) {
+  constructor(peer: Pressed, limit: number, clock: Clock) {
+    this.#clock = clock;
     this.#peer = peer;
     this.#limit = limit;
   }
@@ -62,16 +65,16 @@ export class Pressure {
   }
 
   end(): void {
-    clearTimeout(this.#patience);
+    this.#clock.clearTimeout(this.#patience);
   }
 
   /** What the peer asks for more than it reads waits, too: its next question is looked at when it has read the answers, or a little later. */
   #wait(): void {
-    this.#patience = setTimeout(() => this.#lookAgain(), patienceMs);
+    this.#patience = this.#clock.setTimeout(() => this.#lookAgain(), patienceMs);
     this.#peer.hold();
     // Behind the write at the end of this turn.
-    setImmediate(() => this.#peer.whenWritten(() => {
-      clearTimeout(this.#patience);
+    this.#clock.afterReading(() => this.#peer.whenWritten(() => {
+      this.#clock.clearTimeout(this.#patience);
       this.#patience = undefined;
       this.#peer.goOn();
     }));

@@ -1,5 +1,7 @@
 /** How long one turn of the event loop works on what has come in, and how the connections share that: who sends much waits for itself, and others for
  *  a few milliseconds. Spec: RFC 6120 §13.12, XEP-0205 §4. Not here: what a connection does with its share (intake.ts). @module */
+import { systemClock } from './clock.ts';
+import type { Clock } from './clock.ts';
 import { spend } from './rate.ts';
 
 /** Milliseconds of one turn for what comes in, and as many again at the most for what has waited. */
@@ -26,12 +28,7 @@ export interface Sharing {
 }
 
 /** The event loop: a clock in milliseconds that never jumps, and what runs once all that can be read has been read. */
-export interface Loop {
-  now(): number;
-  afterReading(run: () => void): void;
-}
-
-const eventLoop: Loop = { now: () => performance.now(), afterReading: (run) => void setImmediate(run) };
+export type Loop = Pick<Clock, 'now' | 'afterReading'>;
 
 /** The time of a turn, shared.
  *  @example
@@ -45,7 +42,7 @@ export class Shares implements Sharing {
   #began: number | undefined;
   #isGoingOn = false;
 
-  constructor(loop: Loop = eventLoop) {
+  constructor(loop: Loop = systemClock) {
     this.#loop = loop;
   }
 

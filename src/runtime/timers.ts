@@ -1,5 +1,7 @@
 /** The core's named timers on the event loop's. Not here: what a timer means, which only the core
  *  knows. @module */
+import { systemClock } from './clock.ts';
+import type { Clock, Timeout } from './clock.ts';
 
 /** The longest delay that Node takes; it makes a longer one fire at once. */
 const longest = 2 ** 31 - 1;
@@ -20,12 +22,17 @@ export interface NamedTimers {
  *  const timers = new Timers();
  *  timers.start('c1/idle', 30_000, () => driver.feed({ type: 'timer.fired', timer: 'c1/idle' })); */
 export class Timers implements NamedTimers {
-  readonly #running = new Map<string, NodeJS.Timeout>();
+  readonly #running = new Map<string, Timeout>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock = systemClock) {
+    this.#clock = clock;
+  }
 
   /** Starts a timer; one that runs under the same name starts again. */
   start(name: string, delayMs: number, fired: () => void): void {
     this.cancel(name);
-    this.#running.set(name, setTimeout(() => {
+    this.#running.set(name, this.#clock.setTimeout(() => {
       if (delayMs > longest) return this.start(name, delayMs - longest, fired);
       this.#running.delete(name);
       fired();
@@ -36,13 +43,13 @@ export class Timers implements NamedTimers {
   cancel(name: string): void {
     const timer = this.#running.get(name);
     if (timer === undefined) return;
-    clearTimeout(timer);
+    this.#clock.clearTimeout(timer);
     this.#running.delete(name);
   }
 
   /** Cancels every timer. */
   cancelAll(): void {
-    for (const timer of this.#running.values()) clearTimeout(timer);
+    for (const timer of this.#running.values()) this.#clock.clearTimeout(timer);
     this.#running.clear();
   }
 }

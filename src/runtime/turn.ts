@@ -2,6 +2,8 @@
  *  sent to it meanwhile. A write costs more than the step that asked for it; a turn that read from
  *  many sockets answers each with one. @module */
 
+import { systemClock } from './clock.ts';
+import type { Clock } from './clock.ts';
 import type { Log } from './log.ts';
 import { Shares } from './shares.ts';
 
@@ -18,15 +20,19 @@ export interface Flushable {
  *  turn.flushAtEnd(connection); */
 export class Turn {
   /** Who works on what has come in, and for how long. */
-  readonly shares = new Shares();
-  readonly #clock: () => number;
+  readonly shares: Shares;
+  /** The clock of the event loop that this turn belongs to. */
+  readonly clock: Clock;
+  readonly #timeOfDay: () => number;
   readonly #log: Log;
   #now = 0;
   #going = false;
   #waiting: Flushable[] = [];
 
-  constructor(clock: () => number, log: Log) {
-    this.#clock = clock;
+  constructor(timeOfDay: () => number, log: Log, clock: Clock = systemClock) {
+    this.shares = new Shares(clock);
+    this.clock = clock;
+    this.#timeOfDay = timeOfDay;
     this.#log = log;
   }
 
@@ -45,9 +51,9 @@ export class Turn {
 
   #begin(): void {
     this.#going = true;
-    this.#now = this.#clock();
+    this.#now = this.#timeOfDay();
     // Immediates run after the poll phase: when everything that could be read has been read.
-    setImmediate(() => this.#end());
+    this.clock.afterReading(() => this.#end());
   }
 
   #end(): void {
