@@ -141,7 +141,10 @@ export class Node implements Core {
   }
 
   census(): Census {
-    const sum = { streams: 0, accounts: 0, resources: 0, timers: 0, requests: 0, peers: 0, links: 0, farewells: 0, directed: 0 };
+    const sum = {
+      streams: 0, accounts: 0, resources: 0, timers: 0, requests: 0, peers: 0, links: 0, farewells: 0, directed: 0,
+      held: 0,
+    };
     for (const census of this.#cores.map((core) => core.census())) for (const key of Object.keys(sum) as (keyof Census)[]) sum[key] += census[key] ?? 0;
     return sum;
   }

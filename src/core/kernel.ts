@@ -136,6 +136,8 @@ export class Kernel implements Host {
   readonly reading = new Reading();
   /** Characters that are held back for all accounts together (messages/held.ts). */
   heldLength = 0;
+  /** How many messages and stanzas that is. */
+  heldCount = 0;
   /** The time of the input at hand, in milliseconds since the epoch. */
   at = 0;
   /** When the server was started. */

@@ -87,6 +87,10 @@ export interface Census {
   readonly farewells: number;
   /** Entities that resources have told of themselves by directed presence, rooms among them. */
   readonly directed?: number;
+  /** Messages and other stanzas that are held back: behind stored messages, behind a message on its way to the archive,
+   *  for a client that reads slowly, or for one that is about to become available. 0 when the server is at rest and
+   *  every client reads. What waits for an acknowledgement (XEP-0198) or for an inactive client is not counted. */
+  readonly held?: number;
 }
 
 /** Makes a server without I/O.
@@ -167,6 +171,8 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
       links: federation.links,
       farewells: kernel.farewells.size,
       directed: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()]).reduce((sum, { directed }) => sum + (directed?.size ?? 0), 0),
+      held: [...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()])
+        .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.heldCount),
     }),
   };
 }

@@ -51,6 +51,7 @@ const gauges: Readonly<Record<keyof ReturnType<Core['census']>, string>> = {
   links: 'Links to other servers.',
   farewells: 'Full JIDs that wait for the last presence of a room.',
   directed: 'Addresses, including rooms, that have received directed presence from a connected resource.',
+  held: 'Stanzas that are held back for a slow client, or behind stored messages.',
 };
 
 /** Whoever holds theorems against the core, and how often each was broken: `Monitors`.

@@ -69,7 +69,7 @@ export function inTurn<R>(kernel: Kernel, account: Account, message: Element, tu
   const distance = entries.slice(before + 1).findIndex(isOfSender);
   if (distance < 0) return deal();
   const later = entries.splice(before + 1 + distance);
-  for (const { length } of later) grow(kernel, backlog, -length);
+  for (const { length } of later) grow(kernel, backlog, -1, -length);
   // Its sender may be awaited no more.
   if (before < 0) for (const held of takeAll(kernel, backlog)) append(kernel, backlog, held);
   try {
@@ -85,7 +85,7 @@ const isBehindSender = (backlog: Backlog, { senders }: HeldMessage): boolean => 
 
 function append(kernel: Kernel, backlog: Backlog, held: HeldMessage | HeldStanza): void {
   backlog.entries.push(held);
-  grow(kernel, backlog, held.length);
+  grow(kernel, backlog, 1, held.length);
   if (!('senders' in held)) return;
   if (held.behind !== undefined && !isBehindSender(backlog, held)) backlog.awaited.add(held.behind);
   for (const sender of held.senders) backlog.senders.add(sender);
@@ -94,13 +94,14 @@ function append(kernel: Kernel, backlog: Backlog, held: HeldMessage | HeldStanza
 function takeAll(kernel: Kernel, backlog: Backlog): Backlog['entries'] {
   const { entries } = backlog;
   backlog.entries = [];
-  grow(kernel, backlog, -backlog.length);
+  grow(kernel, backlog, -entries.length, -backlog.length);
   backlog.senders = new Set();
   backlog.awaited = new Set();
   return entries;
 }
 
-function grow(kernel: Kernel, backlog: Backlog, length: number): void {
+function grow(kernel: Kernel, backlog: Backlog, count: number, length: number): void {
+  kernel.heldCount += count;
   backlog.length += length;
   kernel.heldLength += length;
 }
@@ -168,7 +169,7 @@ export function releasePresence(kernel: Kernel, resource: Resource): void {
   const released = backlog.entries.filter(isPresence);
   backlog.entries = backlog.entries.filter((held) => !isPresence(held));
   for (const { xml } of released) {
-    grow(kernel, backlog, -xml.length);
+    grow(kernel, backlog, -1, -xml.length);
     write(kernel, resource, xml);
   }
 }
@@ -190,7 +191,7 @@ export function dropDenied(kernel: Kernel, resource: Resource): void {
   const denied = backlog.entries.filter(isDenied);
   backlog.entries = backlog.entries.filter((held) => !isDenied(held));
   for (const { length, done } of denied) {
-    grow(kernel, backlog, -length);
+    grow(kernel, backlog, -1, -length);
     done?.(false);
   }
 }
