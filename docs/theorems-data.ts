@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { federatedTheorems } from '../properties/checker/federated/check.ts';
 import { federatedProgrammes } from '../properties/checker/federated/programmes.ts';
 import { wrongSites } from '../properties/checker/federated/wrong-sites.ts';
+import { countsOf } from '../properties/checker/schedules/counts.ts';
+import type { Programme } from '../properties/checker/schedules/programme.ts';
 import { programmes } from '../properties/checker/schedules/programmes.ts';
 import { scheduleTheorems } from '../properties/checker/schedules/check.ts';
 import { endsCheck } from '../properties/checker/ends/check.ts';
@@ -87,8 +89,8 @@ function seenIn(each: readonly Readonly<Record<string, number>>[]): Pick<GroupSh
 const premisesOf = (explored: readonly (Explored | Scheduled)[], check: Scheduled['check']): Pick<GroupSheet, 'seen'> =>
   seenIn(explored.flatMap((each) => ('premises' in each && each.check === check ? [each.premises] : [])));
 
-const programmeOf = ({ name, about, bounds, pinned: [schedules, steps] }: { readonly name: string; readonly about: string; readonly bounds: string; readonly pinned: readonly [number, number] }): ScopeSheet =>
-  ({ name: `${name}: ${about}`, bounds, counts: { schedules, steps } });
+const programmeOf = ({ name, about, bounds }: Programme): ScopeSheet =>
+  ({ name: `${name}: ${about}`, bounds, counts: { ...countsOf({ name }) } });
 
 function coreGroup(explored: readonly (Explored | Scheduled)[]): GroupSheet {
   return {

@@ -2,6 +2,8 @@
  *  themselves; every schedule of the real core, and of two of them, in its programmes; then the negative controls, each of
  *  which must be refuted. `--scope full` takes the large scopes too, `--only NAME` one check, `--json FILE`
  *  keeps a summary. `--accept TRACE` does none of this: it follows what a real server did in the composed system, and says where no way is left.
+ *  `--update` (`npm run counts`) plays only the programmes and records their counts in checker/schedules/counts.json;
+ *  `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -16,6 +18,7 @@ import { federatedProgrammes } from './checker/federated/programmes.ts';
 import { wrongSites } from './checker/federated/wrong-sites.ts';
 import { checkSchedules } from './checker/schedules/check.ts';
 import type { ScheduleCheck } from './checker/schedules/check.ts';
+import { countsOf, formatCounts } from './checker/schedules/counts.ts';
 import { lineOf } from './checker/schedules/programme.ts';
 import type { Programme } from './checker/schedules/programme.ts';
 import { programmes } from './checker/schedules/programmes.ts';
@@ -25,10 +28,21 @@ import { negativeControls } from './checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
 import { exploreCluster } from './cluster/commands.ts';
 
-const { values } = parseArgs({ options: { scope: { type: 'string', default: 'pull-request' }, only: { type: 'string' }, json: { type: 'string' }, accept: { type: 'string' }, traces: { type: 'string', default: 'traces' } } });
+const { values } = parseArgs({
+  options: {
+    scope: { type: 'string', default: 'pull-request' },
+    only: { type: 'string' },
+    programme: { type: 'string' },
+    update: { type: 'boolean', default: false },
+    json: { type: 'string' },
+    accept: { type: 'string' },
+    traces: { type: 'string', default: 'traces' },
+  },
+});
 const isFull = values.scope === 'full';
 const isWanted = (name: string): boolean => values.only === undefined || values.only === name;
 const summary: object[] = [];
+const counts = new Map([...programmes, ...federatedProgrammes].map((each) => [each.name, countsOf(each)]));
 let failures = 0;
 
 const dialogue = (way: readonly string[]): string => way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
@@ -67,11 +81,19 @@ function checkScope(check: Check, { name, bounds, pinned, system: make }: CheckS
   summary.push({ check: check.name, scope: name, bounds, states: found.states, transitions: found.transitions, depth: found.depth, seconds, broken: [...found.broken.keys()], seen: Object.fromEntries(seen) });
 }
 
-function reportSchedules(check: string, { name, bounds, pinned }: Programme, { schedules, steps, premises, broken }: ScheduleCheck): void {
+function reportSchedules(check: string, { name, bounds }: Programme, { schedules, steps, premises, broken }: ScheduleCheck): void {
   const seen = Object.entries(premises).filter(([, times]) => times > 0);
   console.log(`  ${name}: ${schedules} schedules, ${steps} steps; ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}\n    bounds: ${bounds}`);
   for (const [what, { fault, dialogue: way }] of broken) fail(`${what}: ${fault}\n${dialogue(way)}`);
-  if (pinned.join() !== [schedules, steps].join()) fail(`the counts were ${pinned.join(', ')}: the core has changed`);
+  const before = countsOf({ name });
+  if (before.schedules !== schedules || before.steps !== steps) {
+    const change = `the counts were ${before.schedules}, ${before.steps}`;
+    if (!values.update) fail(`${change}: the core has changed; if that is intended, run npm run counts`);
+    else if (broken.size === 0) {
+      counts.set(name, { schedules, steps });
+      console.log(`  UPDATED  ${change}`);
+    }
+  }
   summary.push({ check, scope: name, schedules, steps, premises, broken: [...broken.keys()] });
 }
 
@@ -121,6 +143,18 @@ function exploreAll(): void {
   console.log(failures === 0 ? '\nChecked up to these bounds: every statement holds, and every negative control is refuted.' : `\n${failures} failed`);
 }
 
+/** Plays the chosen programmes and nothing else. A programme that breaks a theorem keeps its recorded counts. */
+function playProgrammes(): void {
+  const isChosen = ({ name }: Programme): boolean => name.includes(values.programme ?? '');
+  const ofOneCore = isWanted('core') ? programmes.filter(isChosen) : [];
+  const ofTwoCores = isWanted('two cores') ? federatedProgrammes.filter(isChosen) : [];
+  if (ofOneCore.length + ofTwoCores.length === 0) fail('no programme matches --only and --programme');
+  for (const programme of ofOneCore) reportSchedules('core schedules', programme, checkSchedules(programme));
+  for (const programme of ofTwoCores) reportSchedules('schedules of two cores', programme, checkFederated(programme));
+  if (values.update) writeFileSync(new URL('checker/schedules/counts.json', import.meta.url), formatCounts(counts));
+  console.log(failures === 0 ? '\nEvery theorem holds in these programmes.' : `\n${failures} failed`);
+}
+
 /** @returns the exit code: 1 when no way is left, 2 for a file that can't be followed */
 function acceptFile(file: string): number {
   try {
@@ -135,6 +169,7 @@ function acceptFile(file: string): number {
 }
 
 if (values.accept === undefined) {
-  exploreAll();
+  if (values.update || values.programme !== undefined) playProgrammes();
+  else exploreAll();
   process.exitCode = failures === 0 ? 0 : 1;
 } else process.exitCode = acceptFile(values.accept);

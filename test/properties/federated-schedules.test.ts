@@ -11,6 +11,8 @@ import type { FederatedProgramme } from '../../properties/checker/federated/prog
 import { roomProgrammes } from '../../properties/checker/federated/room-programmes.ts';
 import { FederatedWorld } from '../../properties/checker/federated/world.ts';
 import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
+import { countsOf } from '../../properties/checker/schedules/counts.ts';
+import { programmes } from '../../properties/checker/schedules/programmes.ts';
 import { schedulesOf } from '../../properties/checker/schedules/schedules.ts';
 import { isFull } from '../effort.ts';
 import { isSmall } from './small.ts';
@@ -29,11 +31,12 @@ describe('every schedule of two servers', () => {
   test.each(federatedProgrammes.filter((programme) => programme.run === 'test' && isSmall(programme)))('$name: every theorem holds, in as many schedules and steps as before (THEOREMS T1-T6, T10)', (programme) => {
     const { schedules, steps, broken } = checkFederated(programme);
     expect([...broken]).toEqual([]);
-    expect([schedules, steps]).toEqual(programme.pinned);
+    expect({ schedules, steps }, 'if the change is intended, run npm run counts').toEqual(countsOf(programme));
   });
 
   test('no two programmes have one name', () => {
-    const all = federatedProgrammes.map(({ name }) => name);
+    // Those of one core too: the counts of both kinds are recorded by name.
+    const all = [...programmes, ...federatedProgrammes].map(({ name }) => name);
     expect(new Set(all).size).toBe(all.length);
   });
 });

@@ -3,6 +3,7 @@
  *  beyond them. @module */
 import { describe, expect, test } from 'vitest';
 import { checkSchedules, scheduleTheorems } from '../../properties/checker/schedules/check.ts';
+import { countsOf } from '../../properties/checker/schedules/counts.ts';
 import { programmes } from '../../properties/checker/schedules/programmes.ts';
 import { wrongCores } from '../../properties/checker/schedules/wrong-cores.ts';
 import { isSmall } from './small.ts';
@@ -16,7 +17,7 @@ describe('every schedule', () => {
     const { schedules, steps, broken, ...found } = checkSchedules(programme);
     for (const [name, times] of Object.entries(found.premises)) premises.set(name, (premises.get(name) ?? 0) + times);
     expect([...broken]).toEqual([]);
-    expect([schedules, steps]).toEqual(programme.pinned);
+    expect({ schedules, steps }, 'if the change is intended, run npm run counts').toEqual(countsOf(programme));
   });
 
   test('the premise of every theorem has occurred, so none holds for want of it', () => {

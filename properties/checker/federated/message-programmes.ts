@@ -14,7 +14,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: connected(balcony, orchard),
     clients: [{ jid: balcony, does: [chat(romeo), normal(orchard), chat(romeo)] }],
-    pinned: [21, 966],
   },
   {
     name: 'messages both ways while the link is set up',
@@ -23,7 +22,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'full',
     before: connected(balcony, orchard),
     clients: [{ jid: balcony, does: [chat(romeo)] }, { jid: orchard, does: [chat(juliet)] }],
-    pinned: [16_661, 1_132_864],
   },
   {
     name: 'messages while the servers prove themselves by dialback',
@@ -33,7 +31,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: connected(balcony, orchard),
     clients: [{ jid: balcony, does: [chat(romeo), chat(orchard)] }],
     isUncertified: true,
-    pinned: [322, 19_964],
   },
   {
     name: 'a message while the link breaks and is set up again',
@@ -43,7 +40,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: balcony, does: [chat(romeo), normal(orchard), chat(romeo)] }],
     mayCut: true,
-    pinned: [1_511, 99_665],
   },
   {
     name: 'a link that breaks while it is set up',
@@ -53,7 +49,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: connected(balcony, orchard),
     clients: [{ jid: balcony, does: [chat(romeo), chat(romeo), close] }],
     mayCut: true,
-    pinned: [2_164, 118_387],
   },
   {
     name: 'a link that is refused, or takes too long',
@@ -64,7 +59,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [chat(romeo), normal(orchard), chat(romeo)] }],
     mayRefuse: true,
     mayExpire: 'link',
-    pinned: [29, 1_307],
   },
   {
     name: 'a recipient on another server comes and goes',
@@ -74,7 +68,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony, street), ...linked(balcony, street), ...before([street, close])],
     clients: [{ jid: balcony, does: [chat(romeo), chat(orchard)] }, { jid: orchard, does: [connect, available(), unavailable] }],
     erased: romeo,
-    pinned: [337, 21_903],
   },
   {
     name: 'a message that comes back',
@@ -83,7 +76,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: [...connected(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: balcony, does: [normal(street), normal(orchard), close] }, { jid: orchard, does: [close] }],
-    pinned: [13, 686],
   },
   {
     name: 'a subscription across',
@@ -93,7 +85,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: orchard, does: [subscription('subscribe', juliet)] }, { jid: balcony, does: [subscription('subscribed', romeo), unavailable] }],
     isStoreQuick: true,
-    pinned: [3, 190],
   },
   {
     name: 'a cancellation across, and a broadcast',
@@ -103,7 +94,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, orchard), ...subscribed],
     clients: [{ jid: balcony, does: [unavailable, subscription('unsubscribed', romeo), available()] }, { jid: orchard, does: [unavailable, available()] }],
     isStoreQuick: true,
-    pinned: [13, 891],
   },
   {
     name: 'directed presence across, and then the end',
@@ -112,7 +102,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: [...connected(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: balcony, does: [directed(orchard), chat(romeo), close] }, { jid: orchard, does: [available(), unavailable] }],
-    pinned: [40, 2_200],
   },
   {
     name: 'a request across',
@@ -121,7 +110,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: [...connected(balcony, orchard), ...before([balcony, directed(orchard)], [orchard, directed(balcony)])],
     clients: [{ jid: balcony, does: [ping(orchard), ping('mantua.test')] }, { jid: orchard, does: [close] }],
-    pinned: [8, 437],
   },
   {
     name: 'directed presence across, broadcast, and a dead transport',
@@ -130,7 +118,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'full',
     before: [...connected(balcony), ...present(orchard), ...linked(balcony, orchard)],
     clients: [{ jid: balcony, does: [directed(romeo), available(), directed(orchard), cut] }, { jid: orchard, does: [unavailable, available()] }],
-    pinned: [45, 2_700],
   },
   {
     name: 'a stranger on another server asks',
@@ -140,7 +127,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(square, hall), ...linked(square, hall)],
     clients: [{ jid: balcony, does: [connect, available(), unavailable] }, { jid: hall, does: [probe(juliet), ping(balcony)] }],
     stranger: { jid: hall, of: juliet },
-    pinned: [559, 37_163],
   },
   {
     name: 'two contacts of two servers come and go',
@@ -150,7 +136,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, orchard), ...subscribed, ...before([balcony, subscription('subscribe', romeo)], [orchard, subscription('subscribed', juliet)], [balcony, unavailable])],
     clients: [{ jid: balcony, does: [available(), unavailable, close] }, { jid: orchard, does: [unavailable, available()] }],
     isStoreQuick: true,
-    pinned: [181, 15_042],
   },
   {
     name: 'a request that is given up, and a slow store',
@@ -159,7 +144,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'full',
     before: [...present(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: orchard, does: [subscription('subscribe', juliet), subscription('unsubscribe', juliet)] }, { jid: balcony, does: [subscription('subscribed', romeo), available(1)] }],
-    pinned: [484, 33_228],
   },
   {
     name: 'messages for the store of another server',
@@ -168,7 +152,6 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     run: 'full',
     before: [...connected(balcony, street), ...linked(balcony, street), ...before([street, close], [balcony, chat(romeo)], [orchard, connect])],
     clients: [{ jid: balcony, does: [chat(orchard), chat(romeo)] }, { jid: orchard, does: [available(), close] }],
-    pinned: [350, 23_291],
   },
   {
     name: 'messages for a server that stops',
@@ -178,6 +161,5 @@ export const messageProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony, orchard), ...linked(balcony, orchard)],
     clients: [{ jid: balcony, does: [chat(romeo), chat(orchard)] }, { jid: orchard, does: [chat(juliet)] }],
     mayStop: 'mantua.test',
-    pinned: [56, 2_690],
   },
 ];

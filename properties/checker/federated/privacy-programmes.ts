@@ -18,7 +18,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, orchard), ...subscribed],
     clients: [{ jid: balcony, does: [block(romeo), unavailable] }, { jid: orchard, does: [unavailable, available()] }],
     isStoreQuick: true,
-    pinned: [7, 456],
   },
   {
     name: 'a block across, and messages',
@@ -27,7 +26,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: [...present(balcony), ...connected(orchard), ...before([balcony, chat(romeo)])],
     clients: [{ jid: balcony, does: [block(romeo)] }, { jid: orchard, does: [chat(juliet), chat(balcony)] }],
-    pinned: [9, 500],
   },
   {
     name: 'a block, and what is under way',
@@ -36,7 +34,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     run: 'test',
     before: [...present(balcony, tomb)],
     clients: [{ jid: balcony, does: [block(tybalt), unblock(tybalt)] }, { jid: tomb, does: [chat(juliet), directed(balcony)] }],
-    pinned: [30, 840],
   },
   {
     name: 'a block while presence changes',
@@ -45,7 +42,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     run: 'full',
     before: [...present(balcony, tomb), ...subscribedHere, ...connected(chamber)],
     clients: [{ jid: balcony, does: [block(tybalt), close] }, { jid: chamber, does: [available(), unavailable] }],
-    pinned: [20, 780],
   },
   {
     name: 'a block of who was told directly, and a dead transport',
@@ -55,7 +51,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony, orchard), ...before([balcony, directed(orchard)])],
     clients: [{ jid: balcony, does: [available(), block(romeo), cut, connect, available()] }, { jid: orchard, does: [available(), unavailable] }],
     isStoreQuick: true,
-    pinned: [3, 183],
   },
   {
     name: 'a privacy list, and the end of the stream',
@@ -65,7 +60,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, tomb, orchard), ...subscribed, ...subscribedHere],
     clients: [{ jid: balcony, does: [conceal(romeo), available(1), close] }, { jid: orchard, does: [unavailable, available()] }],
     isStoreQuick: true,
-    pinned: [10, 849],
   },
   {
     name: 'a privacy list before anybody is told',
@@ -75,7 +69,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     before: [...present(balcony, orchard), ...subscribed, ...before([balcony, close])],
     clients: [{ jid: balcony, does: [connect, roster, conceal(romeo), available(), close] }, { jid: orchard, does: [unavailable, available()] }],
     isStoreQuick: true,
-    pinned: [6, 467],
   },
   {
     name: 'a block of a room that has been left',
@@ -86,7 +79,6 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony, chamber), ...visited(garden), ...before([balcony, join(garden)])],
     clients: [{ jid: balcony, does: [leave(garden), close] }, { jid: chamber, does: [block(bareOf(garden))] }],
     isStoreQuick: true,
-    pinned: [9, 576],
   },
   {
     name: 'a block of the room that somebody is in',
@@ -96,6 +88,5 @@ export const privacyProgrammes: readonly FederatedProgramme[] = [
     rooms: 'rooms.mantua.test',
     before: [...connected(balcony), ...before([balcony, join(garden)])],
     clients: [{ jid: balcony, does: [available(), block(bareOf(garden)), unavailable, close] }],
-    pinned: [32, 1_600],
   },
 ];

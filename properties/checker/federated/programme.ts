@@ -37,8 +37,8 @@ export function* deedsOf(deed: Deed): Generator<Deed> {
 }
 
 /** The same programme with the rooms of this project. */
-export const withRealRooms = (programme: FederatedProgramme, pinned: Programme['pinned']): FederatedProgramme =>
-  ({ ...programme, name: `${programme.name}, in a room of ours`, roomsAre: 'real', pinned });
+export const withRealRooms = (programme: FederatedProgramme): FederatedProgramme =>
+  ({ ...programme, name: `${programme.name}, in a room of ours`, roomsAre: 'real' });
 
 /** Clients that do the same things before. */
 export const before = (...clients: readonly (readonly [jid: string, ...does: Deed[]])[]): Client[] => clients.map(([jid, ...does]) => ({ jid, does }));

@@ -20,7 +20,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: connected(balcony),
     clients: [{ jid: balcony, does: [join(garden), close] }],
     mayExpire: 'drain',
-    pinned: [164, 7_682],
   },
   {
     name: 'entering, going unavailable, and the end',
@@ -31,7 +30,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(),
     clients: [{ jid: balcony, does: [available(), join(garden), unavailable, close] }],
     mayExpire: 'drain',
-    pinned: [105, 6_042],
   },
   {
     name: 'leaving, and a room that falls silent',
@@ -43,7 +41,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [leave(garden), join(garden), close] }],
     mayFallSilent: true,
     mayExpire: 'drain',
-    pinned: [843, 50_531],
   },
   {
     name: 'unavailable and the end in one write',
@@ -55,7 +52,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [together(unavailable, close)] }],
     mayFallSilent: true,
     mayExpire: 'drain',
-    pinned: [8, 398],
   },
   {
     name: 'entering and the end in one write',
@@ -67,7 +63,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [together(join(garden), close)] }],
     mayFallSilent: true,
     mayExpire: 'drain',
-    pinned: [66, 3_492],
   },
   {
     name: 'two remote rooms, and the end',
@@ -79,7 +74,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [leave(garden), close] }],
     mayFallSilent: true,
     mayExpire: 'drain',
-    pinned: [82, 4_986],
   },
   {
     name: 'a dead transport in a remote room',
@@ -89,7 +83,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     rooms: 'rooms.mantua.test',
     before: entered(garden),
     clients: [{ jid: balcony, does: [cut, connect, join(garden), close] }],
-    pinned: [20, 1_380],
   },
   {
     name: 'the same full JID again',
@@ -101,7 +94,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [close] }, { jid: balcony, device: 'telephone', does: [connect, join(garden), close] }],
     mayExpire: 'drain',
     isStoreQuick: true,
-    pinned: [334, 23_078],
   },
   {
     name: 'a conflict in a remote room',
@@ -112,7 +104,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden)] }, { jid: balcony, device: 'telephone', does: [connect, join(garden), unavailable, cut] }],
     isStoreQuick: true,
-    pinned: [96, 6_673],
   },
   {
     name: 'a remote room, and the link breaks',
@@ -123,7 +114,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(garden),
     clients: [{ jid: balcony, does: [leave(garden), close] }],
     mayCut: true,
-    pinned: [914, 60_407],
   },
   {
     name: 'two visits of two rooms',
@@ -134,7 +124,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(garden, vault),
     clients: [{ jid: balcony, does: [leave(garden), join(garden), together(unavailable, close)] }],
     mayExpire: 'drain',
-    pinned: [578, 40_968],
   },
   {
     name: 'the server stops while somebody is in a remote room',
@@ -146,7 +135,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [join(vault)] }],
     mayStop: 'verona.test',
     mayFallSilent: true,
-    pinned: [120, 6_889],
   },
   {
     name: 'the server of the rooms stops',
@@ -157,7 +145,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: entered(garden),
     clients: [{ jid: balcony, does: [close] }],
     mayStop: 'mantua.test',
-    pinned: [44, 3_396],
   },
   {
     name: 'a remote room with two occupants',
@@ -168,7 +155,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: [...entered(garden), ...connected(hall), ...before([balcony, unlock(bareOf(garden))], [hall, join('garden@rooms.mantua.test/nurse')])],
     clients: [{ jid: balcony, does: [close] }, { jid: hall, does: [leave('garden@rooms.mantua.test/nurse'), close] }],
     mayExpire: 'drain',
-    pinned: [149, 11_248],
   },
   {
     name: 'two rooms of the own server',
@@ -180,7 +166,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [unavailable, close] }],
     mayFallSilent: true,
     mayExpire: 'drain',
-    pinned: [26, 536],
   },
   {
     name: 'a room of the own server, and the same full JID again',
@@ -191,7 +176,6 @@ export const roomProgrammes: readonly FederatedProgramme[] = [
     before: [...connected(balcony), ...before([balcony, join(chapel)])],
     clients: [{ jid: balcony, does: [close] }, { jid: balcony, device: 'telephone', does: [connect, join(chapel), close] }],
     mayExpire: 'drain',
-    pinned: [42, 1_092],
   },
 ];
 
@@ -207,6 +191,5 @@ export const roomProgrammesOfOurs: readonly FederatedProgramme[] = [
     clients: [{ jid: balcony, does: [leave(garden), together(join(garden), close)] }],
     roomsAre: 'real',
     mayCut: true,
-    pinned: [740, 53_843],
   },
 ];

@@ -13,7 +13,6 @@ export const archiveProgrammes: readonly Programme[] = [
     hasArchives: true,
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, carbons, read, available()] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [51, 1_307],
   },
   {
     name: 'what is archived, and what is not',
@@ -23,6 +22,5 @@ export const archiveProgrammes: readonly Programme[] = [
     hasArchives: true,
     before: [...connected(balcony), ...present(orchard), { jid: street, does: [connect, carbons, read] }],
     clients: [{ jid: balcony, does: [chat(orchard), typing(orchard), chat(orchard)] }, { jid: street, does: [available(1)] }],
-    pinned: [18, 666],
   },
 ];

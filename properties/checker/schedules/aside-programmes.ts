@@ -14,7 +14,6 @@ export const asideProgrammes: readonly Programme[] = [
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(street), { jid: balcony, does: [chat(romeo)] }, { jid: orchard, does: [connect, roster] }],
     clients: [{ jid: orchard, does: [available()] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [1_806, 73_842],
   },
   {
     name: 'a script comes again',
@@ -24,7 +23,6 @@ export const asideProgrammes: readonly Programme[] = [
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(street), { jid: balcony, does: [chat(romeo)] }, { jid: street, does: [close] }, ...connected(street)],
     clients: [{ jid: balcony, does: [chat(romeo)] }, { jid: street, does: [close] }],
-    pinned: [6, 201],
   },
   {
     name: 'a client goes unavailable and comes back',
@@ -34,7 +32,6 @@ export const asideProgrammes: readonly Programme[] = [
     setsAside: true,
     before: [...present(orchard), ...connected(balcony)],
     clients: [{ jid: orchard, does: [unavailable, available()] }, { jid: street, does: [connect] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
-    pinned: [3_352, 130_318],
   },
   {
     name: 'a transport dies before its user shows himself',
@@ -44,7 +41,6 @@ export const asideProgrammes: readonly Programme[] = [
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [cut, connect, available()] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [41, 1_348],
   },
   {
     name: 'two that have not shown themselves, and one that reads',
@@ -54,6 +50,5 @@ export const asideProgrammes: readonly Programme[] = [
     setsAside: true,
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [{ jid: orchard, does: [close] }, { jid: balcony, does: [chat(orchard), headline(romeo), chat(romeo)] }],
-    pinned: [27_652, 993_476],
   },
 ];

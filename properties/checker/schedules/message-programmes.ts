@@ -14,7 +14,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, available(), unavailable] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
     erased: romeo,
-    pinned: [337, 8_086],
   },
   {
     name: 'bare and full while the recipient connects',
@@ -24,7 +23,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, available()] }, { jid: balcony, does: [chat(romeo), normal(orchard), normal(romeo)] }],
     erased: romeo,
-    pinned: [379, 9_090],
   },
   {
     name: 'a flush races live delivery',
@@ -33,7 +31,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), close] }, { jid: balcony, does: [chat(orchard), chat(romeo)] }],
-    pinned: [350, 8_591],
   },
   {
     name: 'a flush races live delivery, and the transport dies',
@@ -42,7 +39,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), cut, connect, available()] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
-    pinned: [4_631, 161_987],
   },
   {
     name: 'a flush towards two resources',
@@ -51,7 +47,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...[orchard, street].map((jid) => ({ jid, does: [connect, roster] }))],
     clients: [{ jid: orchard, does: [available(), available(1)] }, { jid: street, does: [available(), cut] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [16_642, 597_845],
   },
   {
     name: 'one of two resources leaves',
@@ -61,7 +56,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: [...present(orchard, street), ...connected(balcony)],
     clients: [{ jid: orchard, does: [unavailable, close] }, { jid: street, does: [available(1), unavailable] }, { jid: balcony, does: [chat(romeo), chat(orchard)] }],
     erased: romeo,
-    pinned: [90, 2_970],
   },
   {
     name: 'both resources leave',
@@ -70,7 +64,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(orchard, street), ...connected(balcony)],
     clients: [{ jid: orchard, does: [close] }, { jid: street, does: [cut, connect, available()] }, { jid: balcony, does: [chat(romeo), normal(orchard), chat(romeo)] }],
-    pinned: [700, 30_216],
   },
   {
     name: 'opting out and in again',
@@ -79,7 +72,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: connected(balcony, orchard),
     clients: [{ jid: orchard, does: [available(-1), available()] }, { jid: balcony, does: [chat(romeo), chat(orchard), chat(romeo)] }],
-    pinned: [183, 4_564],
   },
   {
     name: 'a conflict races a message',
@@ -88,7 +80,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(orchard), ...connected(balcony)],
     clients: [{ jid: orchard, device: 'telephone', does: [connect, available()] }, { jid: orchard, does: [directed(balcony), chat(juliet)] }, { jid: balcony, does: [chat(orchard), chat(romeo)] }],
-    pinned: [31, 939],
   },
   {
     name: 'a conflict amid a flush',
@@ -97,7 +88,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available()] }, { jid: orchard, device: 'telephone', does: [connect, available()] }, { jid: balcony, does: [chat(orchard)] }],
-    pinned: [391, 12_700],
   },
   {
     name: 'two senders, and two resources',
@@ -106,7 +96,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(street), ...connected(balcony, hall)],
     clients: [{ jid: orchard, does: [connect, available()] }, { jid: street, does: [close] }, { jid: balcony, does: [chat(romeo), chat(orchard)] }, { jid: hall, does: [chat(romeo)] }],
-    pinned: [1_753, 75_399],
   },
   {
     name: 'what can\'t be delivered, and a sender who leaves',
@@ -116,7 +105,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: balcony, does: [normal(street), headline(orchard), close] }, { jid: orchard, does: [connect, available()] }],
     erased: romeo,
-    pinned: [35, 700],
   },
   {
     name: 'the store fails while a user comes',
@@ -126,7 +114,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, available(), available(1)] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
     mayFail: 'roster.read',
-    pinned: [659, 16_071],
   },
   {
     name: 'the store fails while a user connects',
@@ -136,7 +123,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, available()] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
     mayFail: 'account.read',
-    pinned: [85, 1_903],
   },
   {
     name: 'the store fails to read what is kept',
@@ -146,7 +132,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), unavailable, available()] }, { jid: balcony, does: [chat(romeo)] }],
     mayFail: 'offline.read',
-    pinned: [337, 8_598],
   },
   {
     name: 'the store fails to forget what was flushed',
@@ -156,7 +141,6 @@ export const messageProgrammes: readonly Programme[] = [
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), close] }, { jid: balcony, does: [chat(romeo)] }],
     mayFail: 'offline.remove',
-    pinned: [106, 2_455],
   },
   {
     name: 'one of two to whom the store is emptied dies',
@@ -165,7 +149,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [{ jid: orchard, does: [cut] }, { jid: street, does: [available()] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [542, 17_252],
   },
   {
     name: 'a held message does not fall behind when its route goes',
@@ -174,7 +157,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony, hall), { jid: hall, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [{ jid: orchard, does: [available(), cut] }, { jid: balcony, does: [chat(orchard), chat(street)] }],
-    pinned: [1_257, 51_340],
   },
   {
     name: 'a stored message does not fall behind when its reader goes',
@@ -183,7 +165,6 @@ export const messageProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [{ jid: orchard, does: [available(), cut] }, { jid: street, does: [available(1)] }, { jid: balcony, does: [chat(street)] }],
-    pinned: [3_645, 120_693],
   },
   {
     name: 'the store fails to keep a message',
@@ -193,6 +174,5 @@ export const messageProgrammes: readonly Programme[] = [
     before: connected(balcony),
     clients: [{ jid: balcony, does: [chat(romeo), close] }, { jid: orchard, does: [connect, available()] }],
     mayFail: 'offline.append',
-    pinned: [64, 1_354],
   },
 ];

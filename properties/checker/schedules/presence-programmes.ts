@@ -13,7 +13,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: connected(balcony, orchard),
     clients: [{ jid: balcony, does: [directed(orchard), ping(), chat(romeo), close] }, { jid: orchard, does: [available(), unavailable] }],
-    pinned: [70, 1_540],
   },
   {
     name: 'presence and a headline for who is about to be available',
@@ -22,7 +21,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: connected(balcony, orchard, street),
     clients: [{ jid: balcony, does: [directed(romeo), headline(romeo)] }, { jid: orchard, does: [available()] }, { jid: street, does: [together(roster, available())] }],
-    pinned: [50, 1_480],
   },
   {
     name: 'directed presence, broadcast, and a dead transport',
@@ -31,7 +29,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...connected(balcony), ...present(orchard)],
     clients: [{ jid: balcony, does: [directed(romeo), available(), directed(orchard), cut] }, { jid: orchard, does: [unavailable, available()] }],
-    pinned: [63, 1_575],
   },
   {
     name: 'an approval races the presence that it shows',
@@ -40,7 +37,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(balcony, orchard), ...connected(chamber), { jid: orchard, does: [subscription('subscribe', juliet)] }],
     clients: [{ jid: balcony, does: [subscription('subscribed', romeo), subscription('unsubscribed', romeo)] }, { jid: chamber, does: [available(), available(1)] }],
-    pinned: [84, 3_360],
   },
   {
     name: 'a cancellation races a broadcast',
@@ -49,7 +45,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony, orchard), ...subscribed, ...connected(chamber)],
     clients: [{ jid: balcony, does: [subscription('unsubscribed', romeo)] }, { jid: chamber, does: [available(), close] }],
-    pinned: [10, 390],
   },
   {
     name: 'a subscriber comes and goes while its contact does',
@@ -58,7 +53,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(balcony, orchard), ...subscribed, { jid: orchard, does: [close, connect] }, { jid: balcony, does: [unavailable] }],
     clients: [{ jid: orchard, does: [available(), unavailable] }, { jid: balcony, does: [available(), unavailable, close] }],
-    pinned: [40, 1_680],
   },
   {
     name: 'a subscriber gives up while its contact goes',
@@ -67,7 +61,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(balcony, orchard), ...subscribed],
     clients: [{ jid: orchard, does: [subscription('unsubscribe', juliet)] }, { jid: balcony, does: [directed(orchard), unavailable, available(), cut] }],
-    pinned: [35, 1_200],
   },
   {
     name: 'two users who subscribe to each other come and go',
@@ -76,7 +69,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'full',
     before: [...present(balcony, orchard), ...mutual, { jid: balcony, does: [unavailable] }, { jid: orchard, does: [close] }],
     clients: [{ jid: balcony, does: [available(), unavailable, close] }, { jid: orchard, does: [connect, available(), cut] }],
-    pinned: [112, 5_264],
   },
   {
     name: 'a stranger asks',
@@ -86,7 +78,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: connected(hall),
     clients: [{ jid: balcony, does: [connect, available(), unavailable] }, { jid: hall, does: [probe(juliet), ping(balcony)] }],
     stranger: { jid: hall, of: juliet },
-    pinned: [445, 10_372],
   },
   {
     name: 'a stranger shows itself',
@@ -96,7 +87,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: connected(hall),
     clients: [{ jid: balcony, does: [connect, available()] }, { jid: hall, does: [directed(balcony), chat(juliet), ping(balcony)] }],
     stranger: { jid: hall, of: juliet },
-    pinned: [83, 1_947],
   },
   {
     name: 'a stranger asks of a user who closes',
@@ -106,7 +96,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: present(hall, balcony),
     clients: [{ jid: balcony, does: [close, connect, available()] }, { jid: hall, does: [probe(balcony), ping(balcony), subscription('subscribe', juliet)] }],
     stranger: { jid: hall, of: juliet },
-    pinned: [669, 26_051],
   },
   {
     name: 'held presence, and a goodbye of who it is for',
@@ -115,7 +104,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony, orchard), ...subscribed, { jid: orchard, does: [close] }, { jid: balcony, does: [unavailable, chat(romeo)] }, { jid: orchard, does: [connect] }],
     clients: [{ jid: orchard, does: [available(), unavailable] }, { jid: balcony, does: [available(), unavailable] }],
-    pinned: [140, 6_440],
   },
   {
     name: 'held presence between two resources',
@@ -124,7 +112,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard, street)],
     clients: [{ jid: orchard, does: [available(), unavailable] }, { jid: street, does: [available(), unavailable] }],
-    pinned: [2_810, 96_652],
   },
   {
     name: 'an approval races a goodbye',
@@ -133,7 +120,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony, chamber, orchard), { jid: orchard, does: [subscription('subscribe', juliet)] }],
     clients: [{ jid: balcony, does: [subscription('subscribed', romeo)] }, { jid: chamber, does: [unavailable] }],
-    pinned: [4, 152],
   },
   {
     name: 'an approval races a refusal',
@@ -142,7 +128,6 @@ export const presenceProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony, chamber, orchard), { jid: orchard, does: [subscription('subscribe', juliet)] }],
     clients: [{ jid: balcony, does: [subscription('subscribed', romeo)] }, { jid: chamber, does: [subscription('unsubscribed', romeo), cut] }],
-    pinned: [46, 1_815],
   },
   {
     name: 'an approval and a refusal, and the store fails',
@@ -152,7 +137,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: [...present(balcony, chamber, orchard), { jid: orchard, does: [subscription('subscribe', juliet)] }],
     clients: [{ jid: balcony, does: [subscription('subscribed', romeo)] }, { jid: chamber, does: [subscription('unsubscribed', romeo), unavailable] }],
     mayFail: 'roster.write',
-    pinned: [161, 6_503],
   },
   {
     name: 'an approval that the store fails to keep',
@@ -162,7 +146,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: [...present(balcony, orchard), ...connected(chamber), { jid: orchard, does: [subscription('subscribe', juliet)] }],
     clients: [{ jid: balcony, does: [subscription('subscribed', romeo)] }, { jid: chamber, does: [available(), unavailable] }],
     mayFail: 'roster.write',
-    pinned: [26, 956],
   },
   {
     name: 'a cancellation that the store fails to keep',
@@ -172,7 +155,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: [...present(balcony, chamber, orchard), ...subscribed],
     clients: [{ jid: balcony, does: [subscription('unsubscribed', romeo)] }, { jid: chamber, does: [unavailable, available()] }],
     mayFail: 'roster.write',
-    pinned: [26, 1_086],
   },
   {
     name: 'a pre-approval is used and given up',
@@ -182,7 +164,6 @@ export const presenceProgrammes: readonly Programme[] = [
     before: [...present(balcony, chamber, orchard), { jid: balcony, does: [subscription('subscribed', romeo)] }],
     clients: [{ jid: orchard, does: [subscription('subscribe', juliet), subscription('unsubscribe', juliet)] }, { jid: chamber, does: [unavailable, available()] }],
     mayFail: 'roster.write',
-    pinned: [627, 26_016],
   },
   {
     name: 'a stranger counts those who connect',
@@ -192,6 +173,5 @@ export const presenceProgrammes: readonly Programme[] = [
     before: present(balcony, hall),
     clients: [{ jid: hall, does: [subscription('subscribe', juliet)] }],
     stranger: { jid: hall, of: juliet },
-    pinned: [1, 25],
   },
 ];

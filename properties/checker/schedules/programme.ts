@@ -77,8 +77,6 @@ export interface Programme {
   readonly erased?: string;
   /** T5: who must not see, whether this account is there at all. */
   readonly stranger?: { readonly jid: string; readonly of: string };
-  /** Schedules and steps of the core, once they have been counted: a difference is a change of the core. */
-  readonly pinned: readonly [schedules: number, steps: number];
 }
 
 /** Opens a stream and binds. */

@@ -17,7 +17,6 @@ export const returnProgrammes: readonly Programme[] = [
     before: [...connected(balcony), ...returning(orchard)],
     clients: [{ jid: orchard, does: [vanish, resume] }, { jid: balcony, does: [chat(romeo), chat(orchard), chat(romeo)] }],
     erased: romeo,
-    pinned: [10, 316],
   },
   {
     name: 'a client comes back three times',
@@ -26,7 +25,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), ...returning(orchard)],
     clients: [{ jid: orchard, does: [vanish, cut, resume, vanish, resume, cut, resume] }, { jid: balcony, does: [chat(romeo), chat(romeo)] }],
-    pinned: [36, 1_600],
   },
   {
     name: 'a client comes back, or its time runs out',
@@ -36,7 +34,6 @@ export const returnProgrammes: readonly Programme[] = [
     before: [...connected(balcony), ...returning(orchard), ...present(street)],
     clients: [{ jid: orchard, does: [vanish, cut, resume] }, { jid: balcony, does: [chat(orchard)] }],
     mayRunOut: true,
-    pinned: [26, 1_063],
   },
   {
     name: 'another client takes the name of one that is away',
@@ -45,7 +42,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), ...returning(orchard)],
     clients: [{ jid: orchard, does: [vanish, resume] }, { jid: orchard, device: 'another', does: [connect] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [31, 1_170],
   },
   {
     name: 'what a client has said waits for the store',
@@ -54,7 +50,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(hall), { jid: hall, does: [close] }, ...returning(orchard)],
     clients: [{ jid: orchard, does: [chat(nurse), request, chat(nurse), vanish, chat(nurse), resume] }],
-    pinned: [18, 631],
   },
   {
     name: 'stored messages are on their way when a transport dies',
@@ -63,7 +58,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, { jid: orchard, does: [connect, enable] }],
     clients: [{ jid: orchard, does: [available(), vanish, cut, resume] }, { jid: balcony, does: [chat(romeo)] }],
-    pinned: [79, 2_578],
   },
   {
     name: 'stored messages are on their way, and nobody comes back',
@@ -74,7 +68,6 @@ export const returnProgrammes: readonly Programme[] = [
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, { jid: orchard, does: [connect, enable, roster] }, { jid: street, does: [connect, roster] }],
     clients: [{ jid: orchard, does: [available(), vanish, cut] }, { jid: street, does: [available()] }],
     mayRunOut: true,
-    pinned: [344, 12_727],
   },
   {
     name: 'a contact goes and comes while a client is away',
@@ -83,7 +76,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony), ...returning(orchard), ...mutual],
     clients: [{ jid: orchard, does: [vanish, cut, resume] }, { jid: balcony, does: [unavailable, available(), close] }],
-    pinned: [20, 914],
   },
   {
     name: 'a client is away, and its contacts are told when it does not come back',
@@ -93,7 +85,6 @@ export const returnProgrammes: readonly Programme[] = [
     before: [...present(balcony), ...returning(orchard), ...mutual],
     clients: [{ jid: orchard, does: [vanish, cut, resume] }, { jid: balcony, does: [chat(romeo), ping(orchard)] }],
     mayRunOut: true,
-    pinned: [177, 8_837],
   },
   {
     name: 'three resources are away, and none comes back',
@@ -103,7 +94,6 @@ export const returnProgrammes: readonly Programme[] = [
     before: [...connected(balcony), ...returning(orchard, street, tomb), ...[orchard, street, tomb].map((jid) => ({ jid, does: [vanish, cut] }))],
     clients: [{ jid: balcony, does: [chat(romeo)] }],
     mayRunOut: true,
-    pinned: [516, 25_620],
   },
   {
     name: 'two streams ask for one session',
@@ -112,7 +102,6 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...connected(hall), { jid: hall, does: [close] }, ...returning(orchard)],
     clients: [{ jid: orchard, does: [chat(nurse), chat(nurse), resume, vanish, resume] }],
-    pinned: [14, 546],
   },
   {
     name: 'a subscription comes while a client is away',
@@ -121,6 +110,5 @@ export const returnProgrammes: readonly Programme[] = [
     run: 'test',
     before: [...present(balcony), ...returning(orchard), ...present(street)],
     clients: [{ jid: orchard, does: [vanish, cut, resume] }, { jid: balcony, does: [subscription('subscribe', romeo)] }, { jid: street, does: [subscription('subscribed', juliet)] }],
-    pinned: [588, 27_276],
   },
 ];
