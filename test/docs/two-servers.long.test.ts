@@ -1,4 +1,4 @@
-/** docs/guides/run.md, "Two servers on one machine": its commands, run as they stand, but for other ports and another
+/** docs/guides/two-servers.md: its commands, run as they stand, but for other ports and another
  *  directory. @module */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -10,12 +10,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { codeBlocks, pages, root } from './pages.ts';
+import { codeBlocks, root } from './pages.ts';
 
-const guide = 'docs/guides/run.md';
-const text = pages.find(({ path }) => path === guide)?.text ?? '';
-const lineOf = (heading: string): number => text.slice(0, text.indexOf(`\n## ${heading}\n`)).split('\n').length;
-const blocks = codeBlocks.filter(({ page, line }) => page === guide && line > lineOf('Two servers on one machine') && line < lineOf('Other servers'));
+const guide = 'docs/guides/two-servers.md';
+const blocks = codeBlocks.filter(({ page }) => page === guide);
 const [configure = '', verona = '', mantua = '', use = ''] = blocks.filter(({ language }) => language === 'sh').map(({ code }) => code);
 const outcome = blocks.find(({ language }) => language === 'text')?.code;
 
@@ -63,6 +61,6 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-test('docs: two servers on one machine find each other by the commands of docs/guides/run.md', async () => {
+test('docs: two servers on one machine find each other by the commands of docs/guides/two-servers.md', async () => {
   expect((await run(use)).stdout).toContain(outcome);
 });
