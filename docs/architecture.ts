@@ -16,7 +16,7 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
 
 /** Without a box: the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
  *  running core; and what only a cluster loads. */
-const aside: readonly string[] = ['src/testing', 'src/monitors', 'src/cluster', 'src/workers', 'src/nodes'];
+const aside: readonly string[] = ['src/testing', 'src/judges', 'src/monitors', 'src/cluster', 'src/workers', 'src/nodes'];
 
 const width = 900;
 const box = { height: 62, gap: 16, between: 46, margin: 20 };

@@ -26,12 +26,13 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/cluster', 'src/core', 'machines'],
   ['src/workers', 'src/cluster', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/nodes', 'src/cluster', 'src/core', 'src/stores', 'src/runtime', 'machines'],
-  ['src/monitors', 'src/core', 'machines'],
+  ['src/judges', 'src/core', 'machines'],
+  ['src/monitors', 'src/judges', 'src/core', 'machines'],
   ['src/inspector', 'src/core', 'src/cluster/inquiries.ts', 'src/cluster/status.ts', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/cli', 'src', 'machines', 'properties'],
-  ['properties', 'machines', 'src/core', 'src/cluster', 'src/export'],
+  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster', 'src/export'],
 ];
 
 /** The folders of the core, each of which builds only on those before it. */

@@ -4,7 +4,7 @@ import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
 import { messageOfErrand } from './arrival.ts';
 import type { Fault, Watch } from './monitor.ts';
-import { Newest } from './newest.ts';
+import { Newest } from '../judges/newest.ts';
 
 /** Messages that nobody has begun with, and so nobody has said whose they are. */
 const MOST_WAITING = 64;
@@ -30,14 +30,14 @@ export class InOrder implements Watch {
   premises = 0;
   #numbers = 0;
   /** By who has sent it, and its id. */
-  readonly #sent = new Newest<Sent>();
+  #sent = new Newest<Sent>(10_000);
   /** By the two streams, the number of what came last. */
-  readonly #last = new Newest<number>();
+  #last = new Newest<number>(10_000);
   #waiting: Waiting[] = [];
 
   paused(): void {
-    this.#sent.clear();
-    this.#last.clear();
+    this.#sent = new Newest(10_000);
+    this.#last = new Newest(10_000);
     this.#waiting = [];
   }
 

@@ -8,7 +8,7 @@ import type { Decision, Fate, Transition } from '../core/observer.ts';
 import type { Core } from '../core/server.ts';
 import { messageOfErrand } from './arrival.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
-import { Newest } from './newest.ts';
+import { Newest } from '../judges/newest.ts';
 import { InOrder } from './order.ts';
 
 const attributeOf = (xml: string, name: string): string => new RegExp(`^<[^>]* ${name}="([^"]*)"`).exec(xml)?.[1] ?? '';
@@ -161,9 +161,9 @@ interface Come {
 class OneFate implements Watch {
   premises = 0;
   /** By who has sent it and its id; the oldest give way. */
-  readonly #messages = new Newest<Come>();
+  #messages = new Newest<Come>(10_000);
   /** By id, messages that wait for their turn: until then nobody says whose they are. */
-  readonly #waiting = new Newest<number>();
+  #waiting = new Newest<number>(10_000);
   #touched: Fate[] = [];
 
   fate(fate: Fate): undefined {
@@ -172,15 +172,15 @@ class OneFate implements Watch {
   }
 
   paused(): void {
-    this.#messages.clear();
-    this.#waiting.clear();
+    this.#messages = new Newest(10_000);
+    this.#waiting = new Newest(10_000);
     this.#touched = [];
   }
 
   /** A fate may be told in the same step in which the message has come. */
   stepped(input: Input | Order): Fault | undefined {
     // What has not left is decided about once more, though it counted as delivered.
-    if (input.type === 'stream.unsent') this.#messages.clear();
+    if (input.type === 'stream.unsent') this.#messages = new Newest(10_000);
     const attrs = input.type === 'stream.element' && input.element.name === 'message' ? input.element.attrs : messageOfErrand(input);
     const come = attrs && this.#note(attrs);
     if (this.#touched.length === 0) return undefined;

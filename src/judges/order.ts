@@ -1,0 +1,45 @@
+/** T4: what is sent on one channel is read by each reader in that order. Spec: RFC 6120 §10.1.
+ *  Not here: messages that are read twice or never (ledger.ts). @module */
+import { Newest } from './newest.ts';
+
+interface Sent {
+  readonly id: string;
+  readonly channel: string;
+  readonly number: number;
+}
+
+/** Judges the order of messages. The caller names channels and readers: usually a channel is one stream of a sender and
+ *  one account or room that it writes to, and a reader is one session. */
+export class OrderJudge {
+  /** How often a reader has read a message after another of the same channel. */
+  premises = 0;
+  #count = 0;
+  /** By id; null where the id was used again, so that nobody can say which message is read. */
+  readonly #sent: Newest<Sent | null>;
+  /** By reader and channel, the latest message that was read. */
+  readonly #latest: Newest<Sent>;
+
+  /** @param limit how many messages are remembered; older ones are not judged */
+  constructor(limit = Infinity) {
+    this.#sent = new Newest(limit);
+    this.#latest = new Newest(limit);
+  }
+
+  /** A message was sent. Its id is unique among all channels. */
+  sent(channel: string, id: string): void {
+    this.#count += 1;
+    this.#sent.set(id, this.#sent.get(id) === undefined ? { id, channel, number: this.#count } : null);
+  }
+
+  /** A message was read; returns the fault, or undefined. A late message leaves the judge as it was, so the caller may
+   *  ignore the fault where lateness is allowed. An unknown id is no fault. */
+  read(reader: string, id: string): string | undefined {
+    const sent = this.#sent.get(id);
+    if (sent === undefined || sent === null) return undefined;
+    const pair = `${reader} ${sent.channel}`;
+    const latest = this.#latest.get(pair);
+    if (latest !== undefined) this.premises += 1;
+    if (latest === undefined || latest.number <= sent.number) return void this.#latest.set(pair, sent);
+    return `${reader} reads message ${id} after message ${latest.id}, which was sent later`;
+  }
+}
