@@ -5,6 +5,8 @@ import type { Element } from 'ltx';
 import type { Kernel } from '../kernel.ts';
 import type { StreamId } from '../input.ts';
 import { isForStore } from '../messages/deliver.ts';
+import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
+import type { QueueState } from '../ordered-queue.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import type { Lanes } from './lanes.ts';
@@ -29,15 +31,22 @@ export interface Turn {
 }
 
 /** What has come over one stream, and waits. */
-export class Inbox {
+export class Inbox implements QueueState<Turn> {
+  static readonly #turns = new OrderedQueue<Kernel, Inbox, Turn>({
+    mayBegin: (_, inbox, turn) => inbox.#mayBegin(turn),
+    begin: (_, inbox, turn) => inbox.#begin(turn),
+    setPaused({ effects, reading }, inbox, isPaused) {
+      effects.push(...(isPaused ? reading.pause(inbox.#stream, 'backlog') : reading.resume(inbox.#stream, 'backlog')));
+    },
+  });
+
+  queue: Turn[] = [];
+  tasks = 0;
+  isStoring = false;
+  isPaused = false;
+  isProceeding = false;
   readonly #kernel: Kernel;
   readonly #stream: StreamId;
-  #waiting: Turn[] = [];
-  #tasks = 0;
-  #isStoring = false;
-  #isPaused = false;
-  #isProceeding = false;
-
   readonly #lanes: Lanes;
 
   constructor(kernel: Kernel, stream: StreamId, lanes: Lanes) {
@@ -48,48 +57,30 @@ export class Inbox {
 
   /** How much waits. */
   get waiting(): number {
-    return this.#waiting.length;
+    return this.queue.length;
   }
 
   /** Processes something now, or once what came before is done with. */
   take(turn: Turn): void {
-    this.#waiting.push(turn);
     if (turn.domain !== undefined) this.#lanes.enter(turn.domain, this);
-    this.proceed();
-    if (this.#isPaused || this.#waiting.length < this.#kernel.config.backlogLimit) return;
-    this.#isPaused = true;
-    this.#kernel.effects.push(...this.#kernel.reading.pause(this.#stream, 'backlog'));
+    Inbox.#turns.add(this.#kernel, this, turn);
   }
 
   /** Forgets what waits. */
   clear(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.queue;
+    this.queue = [];
     for (const { domain } of waiting.reverse()) if (domain !== undefined) this.#lanes.forget(domain, this);
   }
 
   /** Processes what may be processed now. */
   proceed(): void {
-    // What is processed may be done with at once: then the loop that is at work goes on.
-    if (this.#isProceeding) return;
-    this.#isProceeding = true;
-    try {
-      for (let next = this.#waiting[0]; next !== undefined && this.#mayBegin(next); next = this.#waiting[0]) {
-        this.#waiting.shift();
-        this.#kernel.concerned = this.#stream;
-        this.#begin(next);
-      }
-    } finally {
-      this.#isProceeding = false;
-    }
-    if (!this.#isPaused || this.#waiting.length >= this.#kernel.config.backlogLimit / 2) return;
-    this.#isPaused = false;
-    this.#kernel.effects.push(...this.#kernel.reading.resume(this.#stream, 'backlog'));
+    Inbox.#turns.drain(this.#kernel, this);
   }
 
   #mayBegin(turn: Turn): boolean {
     if (turn.domain !== undefined && !this.#lanes.mayBegin(turn.domain, this)) return false;
-    return this.#tasks === 0 || (this.#isStoring && this.#tasks < this.#kernel.config.backlogLimit && turn.isForStore());
+    return this.tasks === 0 || (hasRoomForWrite(this.#kernel, this) && turn.isForStore());
   }
 
   /** Who waits for a stanza does not wait for one at which an invariant broke. */
@@ -109,13 +100,14 @@ export class Inbox {
 
   #begin(turn: Turn): void {
     const { domain } = turn;
+    this.#kernel.concerned = this.#stream;
     if (domain !== undefined) this.#lanes.begin(domain);
     const task = this.#start(turn);
     if (task === undefined) return this.#leave(turn);
-    this.#tasks += 1;
-    this.#isStoring = turn.isForStore();
+    this.tasks += 1;
+    this.isStoring = turn.isForStore();
     const done = (): void => {
-      this.#tasks -= 1;
+      this.tasks -= 1;
       this.#leave(turn);
       this.#kernel.concerned = this.#stream;
       this.proceed();

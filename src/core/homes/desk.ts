@@ -4,6 +4,8 @@ import type { Errand } from '../errand.ts';
 import type { Home } from '../home.ts';
 import type { Input, Order } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
+import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
+import type { QueueState } from '../ordered-queue.ts';
 import { DOOR, FIRST_SHARD, shardOf } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { isTask } from '../task.ts';
@@ -29,17 +31,21 @@ interface Job {
   readonly answer: (reply?: unknown) => void;
 }
 
-interface Lane {
-  readonly waiting: Job[];
-  tasks: number;
-  isStoring: boolean;
-  isProceeding: boolean;
+/** The jobs for one bare JID. */
+interface Lane extends QueueState<Job> {
+  readonly name: string;
 }
 
 export class Desk {
   readonly #kernel: Kernel;
   readonly #home: Home;
   readonly #lanes = new Map<string, Lane>();
+  /** A waiting job is not answered, so its sender's stream fills its own backlog and is paused there. The link
+   *  between the nodes is never paused for a lane: it also carries the answers that running jobs wait for. */
+  readonly #jobs = new OrderedQueue<Kernel, Lane, Job>({
+    mayBegin: (kernel, lane, job) => lane.tasks === 0 || (hasRoomForWrite(kernel, lane) && this.#isForStore(job)),
+    begin: (_, lane, job) => this.#beginInLane(lane, job),
+  });
 
   constructor(kernel: Kernel, home: Home) {
     this.#kernel = kernel;
@@ -94,27 +100,20 @@ export class Desk {
   }
 
   #enqueue(name: string, job: Job): void {
-    const lane = this.#lanes.get(name) ?? { waiting: [], tasks: 0, isStoring: false, isProceeding: false };
+    const lane = this.#lanes.get(name)
+      ?? { name, queue: [], tasks: 0, isStoring: false, isProceeding: false, isPaused: false };
     this.#lanes.set(name, lane);
-    lane.waiting.push(job);
-    this.#proceed(name, lane);
+    this.#jobs.add(this.#kernel, lane, job);
   }
 
-  #proceed(name: string, lane: Lane): void {
-    if (lane.isProceeding) return;
-    lane.isProceeding = true;
-    const done = (): void => {
+  #beginInLane(lane: Lane, job: Job): void {
+    const isFirst = (lane.tasks += 1) === 1;
+    this.#begin(job, () => {
       lane.tasks -= 1;
-      this.#proceed(name, lane);
-    };
-    for (let next = lane.waiting[0]; next !== undefined && (lane.tasks === 0 || (lane.isStoring && this.#isForStore(next))); next = lane.waiting[0]) {
-      lane.waiting.shift();
-      const isFirst = (lane.tasks += 1) === 1;
-      this.#begin(next, done);
-      if (isFirst && lane.tasks > 0) lane.isStoring = this.#isForStore(next);
-    }
-    lane.isProceeding = false;
-    if (lane.tasks === 0) this.#lanes.delete(name);
+      this.#jobs.drain(this.#kernel, lane);
+      if (lane.tasks + lane.queue.length === 0) this.#lanes.delete(lane.name);
+    });
+    if (isFirst && lane.tasks > 0) lane.isStoring = this.#isForStore(job);
   }
 
   #isForStore({ errand }: Job): boolean {

@@ -3,11 +3,24 @@
 import { arriveOrNot } from '../messages/coming.ts';
 import { isForStore, isHandedOver } from '../messages/deliver.ts';
 import type { Kernel } from '../kernel.ts';
+import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime } from './acknowledgements.ts';
 import { receive } from './receive.ts';
 import { takeNextStep } from './sasl2.ts';
 import type { Queued, Stream } from '../resources.ts';
+
+const inputs = new OrderedQueue<Kernel, Stream, Queued>({
+  mayBegin: mayProceed,
+  begin(kernel, stream, input) {
+    receive(kernel, stream, input);
+    // Only an input that has waited in the queue can have been awaited.
+    if (stream.isProceeding) settle(kernel, stream);
+  },
+  setPaused({ effects, reading }, { id }, isPaused) {
+    effects.push(...(isPaused ? reading.pause(id, 'backlog') : reading.resume(id, 'backlog')));
+  },
+});
 
 /** Processes an input of a stream, or keeps it until the ones before it are done with. */
 export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
@@ -18,13 +31,8 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
     stream.queue = [];
     return receive(kernel, stream, input);
   }
-  if (stream.queue.length === 0 && mayProceed(kernel, stream, input)) return receive(kernel, stream, input);
-  stream.queue.push(input);
-  if (input.type === 'stream.element') answerInTime(kernel, stream, input.element);
-  if (!stream.isPaused && stream.queue.length >= kernel.config.backlogLimit) {
-    stream.isPaused = true;
-    kernel.effects.push(...kernel.reading.pause(stream.id, 'backlog'));
-  }
+  const isWaiting = inputs.add(kernel, stream, input);
+  if (isWaiting && input.type === 'stream.element') answerInTime(kernel, stream, input.element);
 }
 
 /** An input may be processed when nothing is before it; a message for the store, or what a client publishes, also behind others
@@ -32,7 +40,7 @@ export function enqueue(kernel: Kernel, stream: Stream, input: Queued): void {
  *  of them are durable. */
 function mayProceed(kernel: Kernel, stream: Stream, input: Queued): boolean {
   if (!stream.isBusy) return true;
-  if (!stream.isStoring || stream.tasks >= kernel.config.backlogLimit || input.type !== 'stream.element') return false;
+  if (!hasRoomForWrite(kernel, stream) || input.type !== 'stream.element') return false;
   return (stream.isHandingOver && isHandedOver(kernel, input.element)) || isForStore(kernel, input.element) || (stream.resource !== undefined && isWrite(kernel, stream.resource, input.element));
 }
 
@@ -43,22 +51,7 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
   stream.isStoring = false;
   stream.isShowing = false;
   settle(kernel, stream);
-  // What is received may be done with at once: then the loop that is at work goes on.
-  if (stream.isProceeding) return;
-  stream.isProceeding = true;
-  try {
-    for (let next = stream.queue[0]; next !== undefined && mayProceed(kernel, stream, next); next = stream.queue[0]) {
-      stream.queue.shift();
-      receive(kernel, stream, next);
-      settle(kernel, stream);
-    }
-  } finally {
-    stream.isProceeding = false;
-  }
-  if (stream.isPaused && stream.queue.length < kernel.config.backlogLimit / 2) {
-    stream.isPaused = false;
-    kernel.effects.push(...kernel.reading.resume(stream.id, 'backlog'));
-  }
+  inputs.drain(kernel, stream);
 }
 
 /** What waits for the presence that the stream brings may be able to go on. */
