@@ -7,6 +7,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
+import { mayRead } from './access.ts';
 import { isAdministrator, mayChangeAffiliation, mayChangeRole } from './affiliations.ts';
 import type { Standing } from './affiliations.ts';
 import { answer, confirm, refuse } from './answer.ts';
@@ -26,6 +27,7 @@ const isRole = (text: string | undefined): text is Role => text !== undefined &&
 
 /** A request of muc#admin. */
 export function receiveAdmin(room: Room, received: Received, query: Element): readonly Sent[] {
+  if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
   const items = ownChildren(query, 'item');
   if (items.length === 0) return refuse(received, 'bad-request');
   if (items.length > room.surroundings.limits.items) return refuse(received, beyond(room.surroundings.limits.items, 'items of one request'));
@@ -140,7 +142,7 @@ function mayListAffiliation(room: Room, received: Received, affiliation: Affilia
   const { affiliation: own, role } = standingOf(room, received);
   if (affiliation === 'owner' || affiliation === 'admin') return own === 'owner';
   if (isAdministrator(own)) return true;
-  if (affiliation !== 'member' || own === 'outcast') return false;
+  if (affiliation !== 'member') return false;
   const { memberList, whois, isMembersOnly } = room.configuration;
   if (role !== 'none' && memberList.includes(role)) return true;
   return whois === 'anyone' && (own === 'member' || (isMembersOnly && role !== 'none'));

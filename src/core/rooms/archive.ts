@@ -1,4 +1,4 @@
-/** The archive of a room: what goes in, who may read it, and what comes out. Spec: XEP-0313 §6.1.2, XEP-0424 §4, XEP-0425. Not here: when a message goes out
+/** The archive of a room: what goes in, and what comes out. Spec: XEP-0313 §6.1.2, XEP-0424 §4, XEP-0425. Not here: when a message goes out
  *  (archiving.ts), how a question is read (archive/query.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -12,6 +12,7 @@ import { StoreFailure, ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
+import { mayRead } from './access.ts';
 import { answer, refuse } from './answer.ts';
 import { messageIdOf, occupantIdElement } from './identifiers.ts';
 import { affiliationOf, everybody, occupantAt, occupantJid, roleOf } from './room.ts';
@@ -52,19 +53,9 @@ const handlers: Readonly<Record<string, Handler>> = {
   },
 };
 
-/** Who may enter may read: others learn no more than that there is such a room (XEP-0313 §6.1.2). */
-function refusalOf(room: Room, { from }: Received): StanzaError | undefined {
-  const { isMembersOnly, isPasswordProtected } = room.configuration;
-  const affiliation = affiliationOf(room, from.bare);
-  if (affiliation === 'outcast') return new StanzaError('forbidden');
-  if (occupantAt(room, from) !== undefined || affiliation !== 'none') return undefined;
-  return isMembersOnly || isPasswordProtected ? new StanzaError('forbidden') : undefined;
-}
-
 function reading(read: (room: Room) => Element | Task<Element>): Handler {
   return function* (room, received) {
-    const refusal = refusalOf(room, received);
-    if (refusal !== undefined) return refuse(received, refusal);
+    if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
     const payload = read(room);
     return answer(received, payload instanceof Element ? payload : yield* payload);
   };
@@ -72,8 +63,7 @@ function reading(read: (room: Room) => Element | Task<Element>): Handler {
 
 function* query(room: Room, received: Received, payload: Element): Task<readonly Sent[]> {
   const { jid: { bare }, archiveIds: ids } = room;
-  const refusal = refusalOf(room, received);
-  if (refusal !== undefined) return refuse(received, refusal);
+  if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
   const question = questionOf(payload, bare, ids, room.surroundings.pageLength);
   if (question instanceof StanzaError) return refuse(received, question);
   const read = yield* ask({ op: 'archive.read', ...question.query });

@@ -72,6 +72,10 @@ function count(name: string, type: string, label: string, key: 'maxUsers' | 'max
 const sizes = [10, 20, 50, 100, 200, 500, 1_000];
 
 const archiving = toggle('muc#roomconfig_enablearchiving', 'Keep what is said, for who may enter?', 'isArchived');
+const protection = toggle(
+  'muc#roomconfig_passwordprotectedroom', 'Does it take a password to enter?', 'isPasswordProtected',
+);
+const secret = text('muc#roomconfig_roomsecret', 'text-private', 'The password', 'password');
 
 /** In the order in which they are shown. */
 const options: readonly Option[] = [
@@ -83,8 +87,8 @@ const options: readonly Option[] = [
   toggle('muc#roomconfig_moderatedroom', 'Is voice granted by moderators only?', 'isModerated'),
   toggle('muc#roomconfig_membersonly', 'May only members enter?', 'isMembersOnly'),
   toggle('muc#roomconfig_allowinvites', 'May members invite others to a members-only room?', 'mayInvite'),
-  toggle('muc#roomconfig_passwordprotectedroom', 'Does it take a password to enter?', 'isPasswordProtected'),
-  text('muc#roomconfig_roomsecret', 'text-private', 'The password', 'password'),
+  protection,
+  secret,
   choice('muc#roomconfig_whois', 'Who may see the addresses of occupants', 'whois', [['moderators', 'Moderators only'], ['anyone', 'Everybody']]),
   toggle('muc#roomconfig_changesubject', 'May participants change the subject?', 'mayChangeSubject'),
   choice('muc#roomconfig_allowpm', 'Who may send private messages', 'privateMessages', [['anyone', 'Everybody'], ['participants', 'Who has voice'], ['moderators', 'Moderators only'], ['none', 'Nobody']]),
@@ -123,7 +127,18 @@ export function configured(before: Configuration, submitted: Submitted, limits: 
     configuration = next;
   }
   if (configuration.isPasswordProtected && configuration.password === '') return new StanzaError('not-acceptable', 'A password is needed.');
-  return configuration;
+  return withPasswordEnforced(before, configuration, submitted);
+}
+
+/** An owner who sets a password must not be left with an open room. A form with only the password switches the
+ *  protection on; a form with a new password and the protection off is refused. */
+function withPasswordEnforced(
+  before: Configuration, after: Configuration, submitted: Submitted,
+): Configuration | StanzaError {
+  if (after.isPasswordProtected || after.password === '' || !submitted.has(secret.var)) return after;
+  if (!submitted.has(protection.var)) return { ...after, isPasswordProtected: true };
+  if (after.password === before.password) return after;
+  return new StanzaError('not-acceptable', `A password has no effect unless ${protection.var} is on.`);
 }
 
 /** The configuration that was kept; what makes no sense under the present limits stays at its default. */

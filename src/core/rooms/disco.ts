@@ -2,6 +2,7 @@
  *  (service-disco.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
+import { mayRead } from './access.ts';
 import { answer, refuse } from './answer.ts';
 import { isArchiving } from './archive.ts';
 import { hashIn } from './card.ts';
@@ -37,17 +38,17 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
   ];
   const identity = { category: 'conference', type: 'text', name: name === '' ? room.jid.local ?? '' : name };
   const query = infoElement([identity], [...features, ...kinds, ...(isArchiving(room) ? archiveFeatures : [])]);
-  query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, description)));
+  query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, description, received)));
   return answer(received, query);
 }
 
 /** XEP-0045 §16.5.4. */
-function roomInfo(room: Room, description: string): readonly FormField[] {
+function roomInfo(room: Room, description: string, { from }: Received): readonly FormField[] {
   const { language, maxHistory, mayChangeSubject, pubsub } = room.configuration;
   const text = (name: string, value: string): readonly FormField[] => (value === '' ? [] : [{ var: name, type: 'text-single', values: [value] }]);
   return [
     ...text('muc#roominfo_description', description), ...text('muc#roominfo_lang', language), ...text('muc#roomconfig_pubsub', pubsub),
-    ...text('muc#roominfo_subject', room.configuration.isMembersOnly || room.configuration.isPasswordProtected ? '' : room.subject?.texts[0]?.subject ?? ''),
+    ...text('muc#roominfo_subject', mayRead(room, from.bare) ? room.subject?.texts[0]?.subject ?? '' : ''),
     ...text('muc#roominfo_avatarhash', hashIn(room)), // XEP-0486 §5
     ...text('muc#roominfo_occupants', String(room.occupants.size)), ...text('muc#maxhistoryfetch', String(maxHistory)),
     { var: 'muc#roominfo_contactjid', type: 'jid-multi', values: room.configuration.whois === 'anyone' ? withAffiliation(room, 'owner').map(([user]) => user) : [] },

@@ -1,9 +1,10 @@
-/** Registering with a room: a user becomes a member, and a nick is its own. Spec: XEP-0045 §7.10, XEP-0077 §3. A members-only
- *  room takes no registrations; its admins add members. @module */
+/** Registering with a room: a user becomes a member, and a nick is its own. Spec: XEP-0045 §7.10, XEP-0077 §3. Not here:
+ *  who may register (access.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
+import { mayRegister } from './access.ts';
 import { answer, confirm, refuse } from './answer.ts';
 import { formElement, formIn, readForm } from '../stanzas/forms.ts';
 import { noteChange } from './lifecycle.ts';
@@ -17,10 +18,12 @@ const formType = `${NS.muc}#register`;
 /** A request of `jabber:iq:register`. */
 export function receiveRegistration(room: Room, received: Received, query: Element): readonly Sent[] {
   const { stanza, from } = received;
-  const affiliation = affiliationOf(room, from.bare);
-  if (affiliation === 'outcast' || (affiliation === 'none' && room.configuration.isMembersOnly)) return refuse(received, 'not-allowed');
+  const isRemoval = ownChildren(query, 'remove').length > 0;
+  // A user can always look up and cancel a registration of its own.
+  const isOwn = room.affiliations.get(from.bare)?.nick !== undefined && (stanza.attrs.type === 'get' || isRemoval);
+  if (!isOwn && !mayRegister(room, from.bare)) return refuse(received, 'not-allowed');
   if (stanza.attrs.type === 'get') return answer(received, requirementsOf(room, received));
-  if (ownChildren(query, 'remove').length > 0) return unregister(room, received);
+  if (isRemoval) return unregister(room, received);
   const form = formIn(query);
   return form === undefined ? refuse(received, 'bad-request') : register(room, received, form);
 }
