@@ -25,6 +25,13 @@ const others: Readonly<Record<string, string>> = {
   'nats-server': 'carries frames between nodes',
   kill: 'ends a server of a trial',
   rm: 'removes the folder of a trial',
+  set: 'stops a script at its first error',
+  umask: 'keeps a backup private',
+  cp: 'copies files to and from a backup',
+  mv: 'moves old data aside',
+  mktemp: 'makes a folder for old data',
+  grep: 'checks the output of a command',
+  '[': 'tests whether a file exists',
 };
 
 const scripts: Readonly<Record<string, string>> = packageFile.scripts;
@@ -35,10 +42,14 @@ const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'pack']);
 const helps = new Map([...(pages.find(({ path }) => path === 'docs/reference/cli.md')?.text ?? '').matchAll(/^```text\nUsage: waystate((?: [a-z]+)*)(.*?)^```/gms)]
   .map(([, words = '', text = '']) => [words.trim(), text] as const));
 
+/** What is no command: subshell brackets, the keywords of loops and conditions, and assignments. */
+const shellSyntax = /^(?:[()]|for \w+ in .*|do|done|fi|(?:\w+=[\w/-]+ ?)+)$|^(?:if |then |\w+=\$\()/;
+
 /** The commands of a block, each as its words; what a file is written from is none. */
 export function commandsIn(code: string): readonly (readonly string[])[] {
   const withoutDocuments = code.replace(/<<'(\w+)'\n[\s\S]*?\n\1\n/g, '\n').replaceAll('\\\n', ' ');
-  return withoutDocuments.split('\n').flatMap((line) => line.replace(/^\$ /, '').replace(/(^|\s)#.*$/, '').split(/ (?:&&|\|) /))
+  return withoutDocuments.split('\n').flatMap((line) => line.replace(/^\$ /, '').replace(/(^|\s)#.*$/, '').split(/ (?:&&|\|) |; (?=then |do$|fi$)/))
+    .map((command) => command.trim().replace(shellSyntax, ''))
     .map((command) => (command.match(/'[^']*'|"[^"]*"|[^\s'"]+(?:'[^']*')?/g) ?? []).map((word) => word.replace(/^(['"])(.*)\1$/, '$2')))
     .filter((words) => words.length > 0);
 }
