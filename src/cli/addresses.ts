@@ -2,6 +2,18 @@
  *  reached from elsewhere. @module */
 import { isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { isLoopback } from '../runtime/address.ts';
+
+interface ClientHosts {
+  readonly host: readonly string[];
+  readonly httpHost?: readonly string[];
+}
+
+/** The addresses on which `ports.http` listens. */
+export const httpHostOf = ({ host, httpHost = host }: ClientHosts): readonly string[] => httpHost;
+
+/** Whether every port for clients listens on loopback only. */
+export const isLoopbackOnly = (hosts: ClientHosts): boolean => [...hosts.host, ...httpHostOf(hosts)].every(isLoopback);
 
 /** The addresses behind the key `host`.
  *  @param given what the key holds; undefined when it was left out. */

@@ -2,6 +2,7 @@
  *  @module */
 import { relative } from 'node:path';
 import { isLoopback } from '../runtime/address.ts';
+import { httpHostOf } from './addresses.ts';
 import type { Config, ConfigArguments } from './config.ts';
 import type { Addresses } from './serve.ts';
 import { placeOf } from './store.ts';
@@ -18,7 +19,7 @@ export interface Invocation {
  *  @param addresses where it really listens, in `host:port` form, and the address of the inspector. */
 export function banner(config: Config, addresses: Addresses & { readonly inspector?: string | undefined }, version: string, invocation: Invocation): string {
   // Off loopback a WebSocket without TLS is refused, unless a proxy is in front (RFC 7395 §6).
-  const plainWebSocket = config.webSocket.behindProxy || config.host.every(isLoopback);
+  const plainWebSocket = config.webSocket.behindProxy || httpHostOf(config).every(isLoopback);
   const rows: (readonly [string, string | false | undefined])[] = [
     ['Clients', addresses.c2s && `${addresses.c2s} (STARTTLS)`],
     ['Clients', addresses.c2sTls && `${addresses.c2sTls} (TLS from the start)`],
@@ -49,8 +50,13 @@ function accountsLine(config: Config, { program, storeOptions }: Invocation): st
   return 'none, and nobody can create one: start with --open-registration or --data';
 }
 
-function warnings({ insecurePlain, s2s, ports, componentHost }: Config): readonly string[] {
+function warnings(config: Config): readonly string[] {
+  const { insecurePlain, s2s, ports, componentHost, webSocket } = config;
+  const exposed = httpHostOf(config).filter((address) => !isLoopback(address));
   const sentences = [
+    webSocket.behindProxy && ports.http !== false && exposed.length > 0
+      && `  ports.http accepts unencrypted passwords on ${exposed.join(', ')} (webSocket.behindProxy): `
+        + 'make sure that only the proxy can reach it, for example with httpHost.',
     insecurePlain && '  Passwords may be unencrypted (insecurePlain): use this only for tests on this machine.',
     s2s.enabled && !s2s.requireTls && '  Connections with other servers may be unencrypted (s2s.requireTls).',
     ports.component !== false && !componentHost.every(isLoopback) && '  Connections of components are unencrypted (ports.component): make sure that nobody else can reach that port.',

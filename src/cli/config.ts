@@ -9,7 +9,7 @@ import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
 import type { Limits } from '../runtime/limits.ts';
 import { savedText } from '../runtime/saved-text.ts';
-import { addressesOf } from './addresses.ts';
+import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
@@ -32,6 +32,8 @@ export interface Config extends OtherDomains {
   readonly domain: string;
   /** The addresses to listen on: IPv4 or IPv6, never a name. */
   readonly host: readonly string[];
+  /** The addresses on which `ports.http` listens; those of `host` unless given. */
+  readonly httpHost?: readonly string[];
   /** Where `ports.component` is open. */
   readonly componentHost: readonly string[];
   readonly ports: {
@@ -148,10 +150,11 @@ function combine(sources: readonly ConfigSource[]): Config {
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map(withAbsolutePaths).reduce(merge);
-  const { $schema, nodes, ...settings } = merge(defaults(), given);
+  const { $schema, nodes, httpHost, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
+  const hosts = { host, ...(httpHost !== undefined && { httpHost: addressesOf(httpHost as Hosts, domain) }) };
   const others = otherDomains({ ...config, domain }, sources);
   const complete: Config = {
     ...config,
@@ -159,13 +162,13 @@ function combine(sources: readonly ConfigSource[]): Config {
     ...nodesOf(nodes as WrittenNodes, config, sources),
     domain,
     ports: others.s2s.enabled ? config.ports : { ...config.ports, s2s: false, s2sTls: false },
-    host,
+    ...hosts,
     componentHost: componentHostOf(config.componentHost, host),
     data: resolve(sources[0]?.directory ?? '', config.data),
     admins: accountsOf('admins', config.admins, domain, sources),
     ...(config.pushText && { pushText: accountsOf('pushText', config.pushText, domain, sources) }),
     registration: config.registration || config.openRegistration,
-    inspector: inspectorOf(config.inspector, domain === 'localhost' && host.every(isLoopback)),
+    inspector: inspectorOf(config.inspector, domain === 'localhost' && isLoopbackOnly(hosts)),
   };
   refuseInsecurePlain(complete, sources);
   refuseTwoSecrets(complete, sources);
@@ -173,6 +176,8 @@ function combine(sources: readonly ConfigSource[]): Config {
   refuseRecordOfCluster(complete, sources);
   return complete;
 }
+
+type Hosts = string | readonly string[];
 
 /** What is given of the configuration and its defaults. */
 type Written = Omit<Config, 'host' | 'componentHost' | 'inspector' | keyof OtherDomains> & WrittenDomains & {

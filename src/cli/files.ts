@@ -4,13 +4,13 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { FilesConfig } from '../core/config.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { isLoopback } from '../runtime/address.ts';
 import { diskFiles } from '../runtime/files/disk.ts';
 import type { FilesOptions } from '../runtime/files/door.ts';
 import { memoryFiles } from '../runtime/files/memory.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
 import type { ListenerAddress } from '../runtime/listener.ts';
 import type { Log } from '../runtime/log.ts';
+import { isLoopbackOnly } from './addresses.ts';
 import type { FilesSettings } from './config-federation.ts';
 import type { Config } from './config.ts';
 
@@ -62,9 +62,9 @@ export class Files {
 
   /** Clients that have no TLS are on this machine, like all others then: a page there would refuse the server's own certificate. */
   #addressFor(isSecure: boolean): string {
-    const { domain, host, files } = this.#config;
+    const { domain, files } = this.#config;
     if (files?.url !== undefined) return files.url.replace(/\/+$/, '');
-    const plain = host.every(isLoopback) ? this.#listening.find(({ kind }) => kind === 'http') : undefined;
+    const plain = isLoopbackOnly(this.#config) ? this.#listening.find(({ kind }) => kind === 'http') : undefined;
     const secure = this.#listening.find(({ kind }) => kind === 'https');
     if (secure !== undefined && (isSecure || plain === undefined)) return new URL(path, `https://${domain}:${secure.port}`).href;
     const name = domain === 'localhost' ? domain : isIP(plain?.host ?? '') === 6 ? `[${plain?.host}]` : plain?.host;
@@ -73,9 +73,10 @@ export class Files {
 }
 
 /** Without TLS nobody but this machine is served (XEP-0363 §4). */
-function hasAddress({ files, host, ports, webSocket }: Config): boolean {
+function hasAddress(config: Config): boolean {
+  const { files, ports, webSocket } = config;
   if (files?.url !== undefined) return ports.https !== false || ports.http !== false;
-  return ports.https !== false || (ports.http !== false && host.every(isLoopback) && !webSocket.behindProxy);
+  return ports.https !== false || (ports.http !== false && isLoopbackOnly(config) && !webSocket.behindProxy);
 }
 
 /** Removes the files of an account whose server doesn't run.

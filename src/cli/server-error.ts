@@ -82,7 +82,13 @@ function explainListen({ code, address, port }: SystemError, config: Config): st
   if (code === 'EADDRINUSE') return `${place} is in use by another program.${other}`;
   if (code === 'EACCES') return `This user may not open ${place}; ports below 1024 need special rights.${other}`;
   if (code === 'EADDRNOTAVAIL' || code === 'EAFNOSUPPORT') {
-    return `${address} is not an address of this machine. Choose another address with --host or the key host.`;
+    return `${address} is not an address of this machine. Choose another address with ${hostKeyOf(address, config)}.`;
   }
   return `${place} can't be opened (${code}).${other}`;
+}
+
+/** The setting from which a listening address comes. */
+function hostKeyOf(address: string | undefined, { host, httpHost, componentHost }: Config): string {
+  const key = Object.entries({ host, httpHost, componentHost }).find(([, all]) => all?.includes(address ?? ''))?.[0];
+  return key === undefined || key === 'host' ? '--host or the key host' : `the key ${key}`;
 }

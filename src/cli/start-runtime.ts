@@ -6,6 +6,7 @@ import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../runtime/sasl/credentials.ts';
 import type { ServerOptions } from '../runtime/server.ts';
+import { httpHostOf } from './addresses.ts';
 import { authoritiesOf } from './certificates.ts';
 import type { Config } from './config.ts';
 import type { Addresses } from './serve.ts';
@@ -42,10 +43,12 @@ export function saslOptionsOf({ auth }: Config, store: Store, secret: string | u
 
 const kinds: readonly ListenerKind[] = ['c2s', 'c2sTls', 'http', 'https', 's2s', 's2sTls', 'component'];
 
-function listenersOf({ host, componentHost, ports }: Config): readonly ListenerAddress[] {
+function listenersOf(config: Config): readonly ListenerAddress[] {
+  const { host, componentHost, ports } = config;
+  const ownHosts: Partial<Record<ListenerKind, typeof host>> = { http: httpHostOf(config), component: componentHost };
   return kinds.flatMap((kind) => {
     const port = ports[kind];
-    return port === false ? [] : (kind === 'component' ? componentHost : host).map((address) => ({ kind, host: address, port }));
+    return port === false ? [] : (ownHosts[kind] ?? host).map((address) => ({ kind, host: address, port }));
   });
 }
 

@@ -99,6 +99,8 @@ describe('files: the address that clients get', () => {
     ['of a domain that is not ASCII', { domain: 'münchen.example' }, 'https://xn--mnchen-3ya.example:5443/files', 'https://xn--mnchen-3ya.example:5443/files'],
     ['of a domain that only this machine can reach', { domain: 'verona.test', host: '127.0.0.1', ports: { https: false } }, 'http://127.0.0.1:5280/files', 'http://127.0.0.1:5280/files'],
     ['behind a proxy', { domain: 'example.org', ports: { https: false }, files: { url: 'https://example.org/files/' } }, 'https://example.org/files', 'https://example.org/files'],
+    ['nowhere: only this machine reaches HTTP', { domain: 'example.org', httpHost: '::1', ports: { https: false } },
+      undefined, undefined],
     ['nowhere: there is no port for it', { domain: 'example.org', ports: { https: false } }, undefined, undefined],
     ['nowhere: the proxy has an address that nobody has told', { host: '127.0.0.1', ports: { https: false }, webSocket: { behindProxy: true } }, undefined, undefined],
     ['nowhere: a component is the upload service', { domain: 'example.org', ports: { component: 0 }, components: [{ domain: 'upload.example.org', secret: 'a' }] }, undefined, undefined],

@@ -133,6 +133,7 @@ describe('serve: why it did not start', () => {
   test('an address of another machine is named with its option and its key (RFC 5737)', async () => {
     const error: unknown = await listening(createServer(), 0, '192.0.2.1').catch((reason: unknown) => reason);
     expect(explainError(error, configOf({ host: '192.0.2.1' }))).toBe('192.0.2.1 is not an address of this machine. Choose another address with --host or the key host.');
+    expect(explainError(error, configOf({ httpHost: '192.0.2.1' }))).toMatch(/address with the key httpHost\.$/);
   });
 
   const system = (facts: object): Error => Object.assign(new Error('as it came'), facts);
@@ -171,6 +172,18 @@ describe('serve: the banner', () => {
     expect(text).toMatch(/ npx node src\/cli\/main\.ts account add juliet@localhost$/m);
     expect(text).not.toContain('wss:');
     expect(shown({ host: '192.0.2.1' })).not.toContain('ws:');
+  });
+
+  test.each<[string, JsonObject, string | undefined]>([
+    ['every address of host', { host: ['127.0.0.1', '192.0.2.1'] }, '192.0.2.1'],
+    ['httpHost', { httpHost: '0.0.0.0' }, '0.0.0.0'],
+    ['loopback, by httpHost', { host: '192.0.2.1', httpHost: 'localhost' }, undefined],
+    ['loopback, by default', {}, undefined],
+    ['no address', { host: '192.0.2.1', ports: { http: false } }, undefined],
+    ['an address where it serves nobody', { host: '192.0.2.1', webSocket: { behindProxy: false } }, undefined],
+  ])('it warns if others can reach the port for the proxy: on %s', (_title, options, exposed) => {
+    const text = shown({ webSocket: { behindProxy: true }, ...options });
+    expect(/unencrypted passwords on (.*) \(webSocket\.behindProxy\).*httpHost/.exec(text)?.[1]).toBe(exposed);
   });
 
   test('it says where servers and components connect, and no secret', () => {

@@ -87,3 +87,14 @@ test('start: when the thread of the store ends that is told once, and a log-in t
   const errors = log.lines.filter(({ level }) => level === 'error');
   expect(errors).toMatchObject([{ sentence: 'a SASL exchange failed', facts: { err: { message: 'the thread of the store has stopped unexpectedly' } } }]);
 });
+
+test.each([[undefined, '127.0.0.1'], ['127.0.0.2', '127.0.0.2']])(
+  'start: with httpHost %s the HTTP port listens on %s, and the other ports on host',
+  async (httpHost, expected) => {
+    const ports = { c2s: 0, c2sTls: false, http: 0, https: 0 };
+    const { server: { addresses } } = await started({ memory: true, ports, ...(httpHost && { httpHost }) });
+    expect([addresses.c2s, addresses.https, addresses.http].map((address) => address?.split(':')[0]))
+      .toEqual(['127.0.0.1', '127.0.0.1', expected]);
+    expect((await fetch(`http://${addresses.http}/.well-known/host-meta`)).status).toBe(200);
+  },
+);
