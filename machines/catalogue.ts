@@ -5,6 +5,7 @@ import { stepAcknowledged } from './acknowledged.ts';
 import { stepComponent } from './component.ts';
 import { stepDirectedPresence } from './directed-presence.ts';
 import { stepFarewell } from './farewell.ts';
+import { stepHome } from './home.ts';
 import { stepIq } from './iq.ts';
 import { stepLink } from './link.ts';
 import { stepPeer } from './peer.ts';
@@ -170,6 +171,12 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: true },
       { type: 'configuration.changed', affiliation: 'none', moderated: false, membersOnly: false },
       { type: 'room.destroyed' }, { type: 'service.stopped' },
+    ],
+  }),
+  entry({
+    name: 'home', about: 'The life of the core that serves one shard of a cluster.', spec: 'DESIGN D13', step: stepHome,
+    alphabet: [
+      { type: 'work.done' }, { type: 'drain.requested' }, { type: 'move.requested' }, { type: 'close.requested' },
     ],
   }),
 ];

@@ -20,6 +20,8 @@ export { directedPresenceMachine, stepDirectedPresence } from './directed-presen
 export type { DirectedPresenceEvent } from './directed-presence.ts';
 export { farewellMachine, stepFarewell } from './farewell.ts';
 export type { FarewellContext, FarewellEvent } from './farewell.ts';
+export { homeMachine, stepHome } from './home.ts';
+export type { HomeContext, HomeEvent, HomeState } from './home.ts';
 export { iqMachine, stepIq } from './iq.ts';
 export type { IqEvent } from './iq.ts';
 export { linkMachine, stepLink } from './link.ts';

@@ -104,7 +104,7 @@ describe('machines', () => {
     expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 
-  const citation = /^(RFC \d+ §(A\.)?\d+(\.\d+)*(\.\d+)?|RFC \d+ §A(\.\d+)*|XEP-\d{4} §\d+(\.\d+)*|DESIGN D\d)$/;
+  const citation = /^(RFC \d+ §(A\.)?\d+(\.\d+)*(\.\d+)?|RFC \d+ §A(\.\d+)*|XEP-\d{4} §\d+(\.\d+)*|DESIGN D\d+)$/;
   const isCited = (meta: unknown): boolean => [(meta as { spec?: string | string[] } | undefined)?.spec ?? []].flat().length > 0
     && [(meta as { spec: string | string[] }).spec].flat().every((spec) => citation.test(spec));
 

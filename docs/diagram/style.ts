@@ -30,7 +30,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   subscription: 'purple', roster: 'purple',
   route: 'vermilion',
   room: 'sky', occupant: 'sky', farewell: 'sky',
-  iq: 'grey',
+  iq: 'grey', home: 'grey',
 };
 
 /** The paper, which the hues must stand out from. */

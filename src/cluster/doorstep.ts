@@ -1,5 +1,5 @@
 /** Brings a home that moves to rest, however much is sent to it. Errands of other homes are left for its successor. Those of homes that move themselves are
- *  taken until it packs: two would wait for each other's answers. Not here: its states (lifecycle.ts), what it takes along (src/core/homes/luggage.ts). @module */
+ *  taken until it packs: two would wait for each other's answers. Not here: its states (machines/home.ts), what it takes along (src/core/homes/luggage.ts). @module */
 import type { FromHome } from './parcel.ts';
 
 type Arrival = Extract<FromHome, { type: 'errand' }>;

@@ -8,7 +8,7 @@ import { DOOR, shardOf } from '../core/shards.ts';
 import type { HomeConfig } from '../core/shards.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { Edge } from './edge.ts';
-import type { HomeState } from './lifecycle.ts';
+import type { HomeState } from '../../machines/home.ts';
 import { Link } from './link.ts';
 import type { Address, Inquiry, Parcel } from './parcel.ts';
 import { Switchboard } from './switchboard.ts';

@@ -1,5 +1,5 @@
 /** How a whole server stands, put together from what each node says of itself. `waystate status --json` prints it as it is. @module */
-import type { HomeState } from './lifecycle.ts';
+import type { HomeState } from '../../machines/home.ts';
 
 /** Only a node that is `serving` is ready for clients. */
 export type NodeState = 'starting' | 'serving' | 'without lease' | 'stopping';

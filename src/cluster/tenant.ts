@@ -1,5 +1,5 @@
 /** One core on its node, a home or the door: parcels become its inputs, and its effects go to the edges of its streams, to other homes, and to the store. Not
- *  here: its states (lifecycle.ts), what waits for other homes (courier.ts). @module */
+ *  here: its states (machines/home.ts), what waits for other homes (courier.ts). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Errand, HomeRequest, Word } from '../core/errand.ts';
 import { isOrder } from '../core/input.ts';
@@ -11,8 +11,8 @@ import { unpack } from '../core/xml/packed.ts';
 import { Courier } from './courier.ts';
 import { Doorstep } from './doorstep.ts';
 import type { Edge } from './edge.ts';
-import { stepHome } from './lifecycle.ts';
-import type { HomeEvent, HomeState } from './lifecycle.ts';
+import { stepHome } from '../../machines/home.ts';
+import type { HomeEvent, HomeState } from '../../machines/home.ts';
 import type { Address, FromEdge, FromHome, Parcel, Post, StreamEffect, ToEdge } from './parcel.ts';
 
 type Asking = Extract<Effect, { type: 'store' }>;
@@ -24,7 +24,7 @@ const graceMs = 250;
 const peerGraceMs = 1_000;
 
 /** What the core is to do, by the machine's action. */
-const errandOf = { finish: 'home.close', part: 'home.part', comeToRest: 'home.settle', pack: 'home.pack' } as const;
+const errandOf = { finish: 'home.close', detachClients: 'home.part', quiesce: 'home.settle', writeHandoffState: 'home.pack' } as const;
 
 /** A stream of this core, and where its socket is. */
 interface Guest {
@@ -75,11 +75,11 @@ export class Tenant {
   }
 
   open(): void {
-    if (this.address.shard === DOOR) return this.#advance({ type: 'settled' });
+    if (this.address.shard === DOOR) return this.#advance({ type: 'work.done' });
     this.run({ type: 'home.open' }, (reply) => {
       if (this.state !== 'opening') return;
       if (reply === undefined) this.#startTimer('open', retryMs, () => this.open());
-      else this.#advance({ type: 'settled' });
+      else this.#advance({ type: 'work.done' });
       for (const event of this.#postponed.splice(0)) this.#advance(event);
     });
   }
@@ -94,7 +94,7 @@ export class Tenant {
   proceed(): void {
     // Errands may have opened links to other servers since it began to settle.
     if (this.state === 'settling' && this.#isAtRest) this.run({ type: 'home.settle' });
-    if (this.#isDone) this.#advance({ type: 'settled' });
+    if (this.#isDone) this.#advance({ type: 'work.done' });
   }
 
   /** The core is told nothing any more. */
@@ -154,9 +154,9 @@ export class Tenant {
     for (const { type } of effects) {
       if (type === 'serve') for (const [from, said] of this.#early.splice(0)) this.hear(from, said);
       // Also at the end: errands may have opened links to other servers since.
-      if (type === 'sendClientsAway' || type === 'finish') this.feed({ type: 'server.stopping' });
-      if (type === 'part' || type === 'comeToRest') this.#hurryLater(graceMs);
-      if (type === 'comeToRest' || type === 'pack') this.courier.announce(type === 'pack' ? 'moved' : 'moving');
+      if (type === 'shutDownStreams' || type === 'finish') this.feed({ type: 'server.stopping' });
+      if (type === 'detachClients' || type === 'quiesce') this.#hurryLater(graceMs);
+      if (type === 'quiesce' || type === 'writeHandoffState') this.courier.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
       if (Object.hasOwn(errandOf, type)) this.run({ type: errandOf[type as keyof typeof errandOf] });
     }
   }

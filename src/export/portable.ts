@@ -187,6 +187,7 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       isGivenVoice: all(configured, not(event('moderated')), not(all(event('membersOnly'), isNobody))),
     },
   },
+  home: { guards: { isMoving: context('isMoving') }, updates: { noteMoving: { isMoving: true } } },
 };
 
 /** What a machine says in functions; nothing, where it has none. */

@@ -178,6 +178,11 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['never owes anything and never rests', 'farewell: the machine: begin in asked', 'T12 leaves', 1],
   ['has two states for one', 'presence: invisibleNegative on presence.available #1: remove the guard isNegative', 'T12 distinct', 3],
   ['counts without end', 'stream: negotiating.binding on bind.failed #1: drop the transition', 'T12 bounded', 11],
+  ['leaves waiting what came during recovery', 'home: opening on work.done: drop serve', 'recovery first', 2],
+  ['moves with its clients attached', 'home: serving on move.requested: drop detachClients', 'clients leave once', 3],
+  ['moves without coming to rest', 'home: draining on close.requested #1: drop quiesce', 'one way to close', 4],
+  ['moves without its sessions', 'home: settling on work.done: drop writeHandoffState', 'handoff at rest', 5],
+  ['never gives up its shard', 'home: closing on work.done: drop the transition', 'what the node reads', 3],
 ];
 
 const machineOf = (mutant: string): string => mutant.split(':')[0] ?? '';

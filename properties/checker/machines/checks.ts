@@ -4,6 +4,7 @@ import { acknowledgedCheck } from './acknowledged.ts';
 import { componentCheck } from './component.ts';
 import { directedPresenceCheck } from './directed-presence.ts';
 import { farewellCheck } from './farewell.ts';
+import { homeCheck } from './home.ts';
 import { iqCheck } from './iq.ts';
 import { linkCheck } from './link.ts';
 import { occupantCheck } from './occupant.ts';
@@ -17,7 +18,7 @@ import { streamCheck } from './stream.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, roomCheck, occupantCheck];
+export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, roomCheck, occupantCheck, homeCheck];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];

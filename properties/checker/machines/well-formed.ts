@@ -31,6 +31,7 @@ export const alike: Readonly<Record<string, readonly { readonly states: readonly
     reason: 'A client whose SASL has failed in the clear may do what it might before; the machine says that it has failed, and its count says how often.',
   }],
   iq: [{ states: ['answered', 'expired'], reason: 'Both are the end; whoever inspects a request wants to know which.' }],
+  home: [{ states: ['packing', 'closing'], reason: 'Both only wait; the node gives a home that packs no input.' }],
 };
 
 /** Machines that neither end nor begin again, and why. */
@@ -156,6 +157,7 @@ const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   stream: [185, 5735, 14], session: [5, 40, 2], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [36, 306, 8], acknowledged: [343, 4459, 10],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2],
   room: [4, 28, 1], occupant: [4, 108, 1],
+  home: [11, 44, 5],
 };
 
 /** The tables of the machines. A machine's own check is made for it alone, so that another one is not

@@ -1,5 +1,5 @@
 /** A home that moves lets go of its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120 §4.9.3.20. Not here: when it does what
- *  (src/cluster/lifecycle.ts), what it takes along (luggage.ts). @module */
+ *  (machines/home.ts), what it takes along (luggage.ts). @module */
 import type { Home } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
 import { roomsOf } from '../rooms/service.ts';

@@ -1,5 +1,6 @@
 /** The view of nodes and shards, and of where an address has its home. @module */
 import { h, setText } from './dom.js';
+import { addressOf } from './sheets.js';
 
 /** @import { Shown, Tell } from './view.js' */
 /** @import { ShardStatus, Status } from '../../cluster/status.ts' */
@@ -63,14 +64,20 @@ function tablesOf({ nodes, silent, shards }) {
       ...silent.map((name) => [name, 'no answer']),
     ]),
     tableOf('Shards', ['Shard', 'State', 'Node', 'Epoch', 'Sessions', 'Errands that wait for it'],
-      shards.map((each) => [each.shard, each.state, ...('node' in each ? [each.node, each.epoch, each.sessions] : ['', '', '']), each.errands])));
+      shards.map((each) => [each.shard, each.state, ...('node' in each ? [each.node, each.epoch, each.sessions] : ['', '', '']), each.errands]), homeStateOf));
 }
+
+/** A shard's state, linked to its place in the diagram of the home machine.
+ *  @param {string} state */
+const homeStateOf = (state) => (state === 'unserved' ? state : h('a', { href: addressOf('home', state) }, state));
 
 /** @param {string} title
  *  @param {readonly string[]} heads
- *  @param {readonly (readonly (string | number)[])[]} rows each with its state in the second column */
-function tableOf(title, heads, rows) {
+ *  @param {readonly (readonly (string | number)[])[]} rows each with its state in the second column
+ *  @param {(state: string) => string | HTMLElement} [stateOf] */
+function tableOf(title, heads, rows, stateOf = (state) => state) {
   return h('section', { 'aria-label': title }, h('h2', {}, title), h('div.wide', {}, h('table', {},
     h('thead', {}, h('tr', {}, ...heads.map((head) => h('th', { scope: 'col' }, head)))),
-    h('tbody', {}, ...rows.map((row) => h('tr', { class: row[1] !== 'serving' && 'fault' }, ...heads.map((_, column) => h('td', {}, row[column]))))))));
+    h('tbody', {}, ...rows.map((row) => h('tr', { class: row[1] !== 'serving' && 'fault' }, ...heads.map((_, column) =>
+      h('td', {}, column === 1 ? stateOf(String(row[1])) : row[column]))))))));
 }
