@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { encodeTrace } from '../src/core/traces/trace.ts';
 import type { Trace } from '../src/core/traces/trace.ts';
-import { holdsForLists } from './prove/deliveries.ts';
+import { contradictionOf, holdsForLists } from './prove/deliveries.ts';
 import { failingTrace } from './prove/failing-trace.ts';
 import { prove } from './prove/induction.ts';
 import type { Failing, Part } from './prove/induction.ts';
@@ -48,9 +48,11 @@ async function isProved(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer 
   if (failing !== undefined) tell(theorem, failing, wrong);
   let isListProved = true;
   for (const lemma of lemmas) {
-    const holds = await holdsForLists(ask, lemma);
+    const contradiction = contradictionOf(lemma);
+    const holds = contradiction === undefined && await holdsForLists(ask, lemma);
     isListProved &&= holds;
     console.log(`  ${holds ? 'holds ' : 'FAILED'}  ${lemma.words}   (${taken()})`);
+    if (contradiction !== undefined) console.log(`    The code does otherwise for ${contradiction}.`);
   }
   const proved = failing === undefined && isListProved;
   if (proved) console.log(`  proved, over ${ways} kinds of steps`);

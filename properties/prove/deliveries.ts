@@ -1,7 +1,14 @@
 /** What the delivery decision does with lists of any length, by induction over the list: one route after another, each of which may be
- *  anything. test/properties/prove.test.ts holds machines/whether.ts and machines/which.ts to these formulas. Not here: which route a
- *  resource has (theorems.ts). @module */
+ *  anything. The loops are written again as formulas, so each lemma is also compared with machines/whether.ts or
+ *  machines/which.ts on every short list. Not here: which route a resource has (theorems.ts). @module */
+import type { MessageType } from '../../machines/vocabulary.ts';
+import { whetherToBare } from '../../machines/whether.ts';
+import { which } from '../../machines/which.ts';
+import type { View } from '../checker/view.ts';
 import type { Solver } from './solver.ts';
+
+/** The types of message that are delivered when they are sent to a bare JID (RFC 6121 §8.5.2.1.1). */
+export const deliveredTypes: readonly MessageType[] = ['chat', 'normal', 'headline'];
 
 /** A statement about a loop over a list. */
 export interface Lemma {
@@ -12,6 +19,8 @@ export interface Lemma {
   readonly route: Readonly<Record<string, 'Int' | 'Bool'>>;
   /** What holds after any number of routes. */
   readonly invariant: string;
+  /** Whether the server's code does for one list what the lemma says. */
+  isTrueOf(type: MessageType, routes: readonly View[]): boolean;
 }
 
 const isEligible = '(and (not isDraining) (not hasOptedOut))';
@@ -25,6 +34,12 @@ export const someEligible: Lemma = {
   },
   route: { isDraining: 'Bool', hasOptedOut: 'Bool' },
   invariant: '(and (>= eligible 0) (= wasThere (> eligible 0)))',
+  isTrueOf(type, routes) {
+    const reach = whetherToBare(type, routes);
+    const eligible = reach.reach === 'eligible' ? reach.routes : [];
+    const counted = routes.filter(({ isDraining, hasOptedOut }) => !isDraining && !hasOptedOut);
+    return eligible.length === counted.length && counted.every((route, index) => route === eligible[index]);
+  },
 };
 
 /** machines/which.ts. The list is not empty, so the first route has been chosen before the loop begins. */
@@ -33,7 +48,36 @@ export const someChosen: Lemma = {
   kept: { chosen: { sort: 'Int', first: '1', next: '(ite (> order 0) 1 (ite (= order 0) (+ chosen 1) chosen))' } },
   route: { order: 'Int' },
   invariant: '(> chosen 0)',
+  isTrueOf(type, [first, ...rest]) {
+    if (first === undefined) return true;
+    const chosen = which(type, [first, ...rest]);
+    return chosen.length > 0 && chosen.every((route) => route === first || rest.includes(route));
+  },
 };
+
+/** The code is compared with a lemma on all lists up to this length. */
+const longestList = 3;
+
+const views: readonly View[] = Array.from({ length: 32 }, (_, bits) => ({
+  isDraining: (bits & 1) !== 0, hasOptedOut: (bits & 2) !== 0, isAvailable: (bits & 4) !== 0,
+  isDetached: (bits & 8) !== 0, priority: bits >> 4,
+}));
+
+function* listsOf(length: number): Generator<readonly View[]> {
+  if (length === 0) return yield [];
+  for (const list of listsOf(length - 1)) for (const view of views) yield [...list, { ...view }];
+}
+
+/** The shortest list for which the server's code contradicts a lemma, in words; undefined if there is none. */
+export function contradictionOf(lemma: Lemma): string | undefined {
+  for (let length = 0; length <= longestList; length += 1) {
+    for (const routes of listsOf(length)) {
+      const type = deliveredTypes.find((each) => !lemma.isTrueOf(each, routes));
+      if (type !== undefined) return `a ${type} message and the routes ${JSON.stringify(routes)}`;
+    }
+  }
+  return undefined;
+}
 
 /** Whether a lemma holds for lists of any length. */
 export async function holdsForLists(ask: Solver, { kept, route, invariant }: Lemma): Promise<boolean> {

@@ -1,10 +1,14 @@
 /** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB over the variables of
  *  one resource (resource.ts). A machine's state has its name, `next.…` is a value after a step, `by.…` what has caused the step, and `said.…`
  *  what comes out of it. Not here: the proof (induction.ts). @module */
+import { stepPresence } from '../../machines/presence.ts';
+import { stepRoute } from '../../machines/route.ts';
+import type { MessageType } from '../../machines/vocabulary.ts';
+import { decided } from '../checker/composed.ts';
 import type { Variant } from '../checker/generation.ts';
 import { viewOf } from '../checker/view.ts';
 import type { Lemma } from './deliveries.ts';
-import { someEligible, someChosen } from './deliveries.ts';
+import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
 import { isIn } from './formula-table.ts';
 
 /** Something that is so in every state that a resource comes to. */
@@ -43,6 +47,7 @@ const both = (...parts: readonly string[]): string => `(and ${parts.join(' ')})`
 const either = (...parts: readonly string[]): string => `(or ${parts.join(' ')})`;
 const not = (part: string): string => `(not ${part})`;
 const hasEnded = isIn('session', ['ended']);
+const negativeStates = ['availableNegative', 'invisibleNegative'];
 const isDraining = both('routed', isIn('route', ['draining']));
 const closes = both('routed', not('next.routed'));
 
@@ -55,7 +60,7 @@ const sessions: readonly Invariant[] = [
 const ending: Invariant = { words: 'The route of a session that has ended has left the routing table, or it drains.', formula: implies(both(hasEnded, 'routed'), isIn('route', ['draining'])) };
 const draining: Invariant = { words: 'While a route drains, so does its stream.', formula: implies(isDraining, isIn('stream', ['draining', 'suspended'])) };
 const timers: Invariant = { words: 'The timer of a drain runs exactly while the route drains.', formula: `(= timer ${isDraining})` };
-const priorities: Invariant = { words: 'Only a client that has sent a negative priority has opted out of messages.', formula: implies(isIn('presence', ['availableNegative', 'invisibleNegative']), '(< presence.priority 0)') };
+const priorities: Invariant = { words: 'Only a client that has sent a negative priority has opted out of messages.', formula: implies(isIn('presence', negativeStates), '(< presence.priority 0)') };
 const farewells: readonly Invariant[] = [
   { words: 'The server counts the visits to a room as they are: those of this session, those of former sessions, and whether the room has the resource in.',
     formula: both('(= farewell.visits visits)', '(= farewell.former formerly)', '(>= visits 0)', '(>= formerly 0)', '(= farewell.requests 0)',
@@ -64,14 +69,27 @@ const farewells: readonly Invariant[] = [
   { words: 'A route drains only while a goodbye is owed to it.', formula: implies(isDraining, '(> route.owed 0)') },
 ];
 
-/** The states in which the delivery decision takes a resource for eligible, or those in which it doesn't, as the function says that makes
- *  its view. Whether a resource has opted out is another question. */
-function isEligible(expected: boolean, eligible: Variant['eligible']): string {
-  const found = ['open', 'detached', 'draining', 'retired', 'closed'].flatMap((route) => ['connected', 'hidden', 'available', 'invisible', 'availableNegative', 'invisibleNegative', 'ended'].flatMap((presence) => {
-    const view = viewOf({ isRouted: true, route, presence }, 0, eligible);
-    return (view !== undefined && !view.isDraining) === expected ? [both(isIn('route', [route]), isIn('presence', [presence]))] : [];
-  }));
-  return expected ? both('routed', either(...found)) : either(not('routed'), ...found);
+/** The states in which a message reaches a resource, as a formula. The server's own view and decision are run in each
+ *  pair of route and presence states, so a fault in either changes the formula.
+ *  @param to the address of the message: the bare JID of the user, or the full JID of the resource */
+function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['eligible']): string {
+  const states = Object.keys(stepRoute.machine.states)
+    .flatMap((route) => Object.keys(stepPresence.machine.states).map((presence) => ({ route, presence })));
+  const reached = states.filter(({ route, presence }) => {
+    const view = viewOf({ isRouted: true, route, presence }, negativeStates.includes(presence) ? -1 : 0, eligible);
+    return view !== undefined && decided(type, [view], to === 'bare' ? to : view).chosen.includes(view);
+  });
+  const formulas = reached.map(({ route, presence }) => both(isIn('route', [route]), isIn('presence', [presence])));
+  return both('routed', either('false', ...formulas));
+}
+
+/** T1.a: until its session ends, a resource gets messages to its full JID, and those to the bare JID unless its
+ *  priority is negative. The right-hand sides name states, not the view, so that they can't share a fault with it. */
+function reachability(eligible?: Variant['eligible']): string {
+  return both(...deliveredTypes.flatMap((type) => [
+    `(= ${isReached(type, 'full', eligible)} ${not(hasEnded)})`,
+    `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(isIn('presence', negativeStates)))})`,
+  ]));
 }
 
 /** The theorems, in the order of their numbers. */
@@ -79,7 +97,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
   {
     name: 'T1.a', statement: 'A message to a user reaches a connected resource, whatever presence it has sent. A negative priority is the only way to opt out.',
     invariants: [...sessions, ending, priorities], lemmas: [someEligible, someChosen],
-    always: (eligible) => both(implies(not(hasEnded), not(isEligible(false, eligible))), implies(hasEnded, not(isEligible(true, eligible)))),
+    always: reachability,
     assumes: ['The delivery decision goes through its routes as the lemmas say.'],
   },
   {

@@ -10,6 +10,7 @@ import { stepRoster } from '../../machines/roster.ts';
 import { stepRoute } from '../../machines/route.ts';
 import { stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
+import { viewOf } from '../../machines/view.ts';
 import type { BareJid, FullJid } from '../../machines/vocabulary.ts';
 import type { Eligibility } from '../../machines/whether.ts';
 import type { PresenceView } from '../../machines/which.ts';
@@ -346,8 +347,7 @@ export class Resource implements Eligibility, PresenceView {
   }
 
   get isDraining(): boolean {
-    const { value } = this.route;
-    return value === 'draining' || value === 'closed' || value === 'retired';
+    return viewOf(this.route.value, this.presence.value).isDraining;
   }
 
   /** Its stream is lost, and may be resumed. */
@@ -362,8 +362,7 @@ export class Resource implements Eligibility, PresenceView {
 
   /** It has said that it is available, to whomever. */
   get isAvailable(): boolean {
-    const { value } = this.presence;
-    return value === 'available' || value === 'availableNegative' || value === 'invisible' || value === 'invisibleNegative';
+    return viewOf(this.route.value, this.presence.value).isAvailable;
   }
 
   /** It hears presence that is sent to the bare JID: one in invisible mode also before it has sent any
@@ -378,7 +377,7 @@ export class Resource implements Eligibility, PresenceView {
   }
 
   get hasOptedOut(): boolean {
-    return this.presence.value === 'availableNegative' || this.presence.value === 'invisibleNegative';
+    return viewOf(this.route.value, this.presence.value).hasOptedOut;
   }
 
   get isInterested(): boolean {

@@ -1,0 +1,49 @@
+/** `npm run prove` fails when the code that decides about delivery is wrong. Each fault is put into the source text as
+ *  Node loads it. Not here: wrong machines and wrong wiring (prove.long.test.ts). @module */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+
+const root = new URL('../../', import.meta.url);
+
+/** Proves T1.a with one piece of one file replaced. */
+function proveWith(file: string, right: string, wrong: string) {
+  const url = new URL(file, root);
+  expect(readFileSync(url, 'utf8').split(right)).toHaveLength(2);
+  const hook = `import { registerHooks } from 'node:module';
+    const [file, right, wrong] = ${JSON.stringify([url.href, right, wrong])};
+    registerHooks({ load(url, context, next) {
+      const loaded = next(url, context);
+      return url === file ? { ...loaded, source: String(loaded.source).replace(right, wrong) } : loaded;
+    } });`;
+  const traces = mkdtempSync(join(tmpdir(), 'waystate-proof-'));
+  onTestFinished(() => rmSync(traces, { recursive: true }));
+  const command = ['properties/prove.ts', '--theorem', 'T1.a', '--traces', traces];
+  const options = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`];
+  return spawnSync(process.execPath, [...options, ...command], { cwd: root, encoding: 'utf8' });
+}
+
+const isEligible = '!route.isDraining && !route.hasOptedOut';
+const theorem = 'FAILED  the theorem follows from it';
+const lemma = 'The code does otherwise for a chat message';
+
+test('the proof succeeds after a replacement that changes nothing', () => {
+  const { status, stdout } = proveWith('machines/whether.ts', isEligible, `(${isEligible})`);
+  expect([status, stdout]).toEqual([0, expect.stringContaining('Proved for any number')]);
+});
+
+test.each([
+  ['the shared view takes no presence for opting out', 'machines/view.ts',
+    'hasOptedOut = isNegative', 'hasOptedOut = !isAvailable', theorem],
+  ['the explorer\'s view takes no presence for opting out', 'properties/checker/view.ts',
+    'hasOptedOut, isAvailable, priority', 'hasOptedOut: !isAvailable, isAvailable, priority', theorem],
+  ['nobody is eligible', 'machines/whether.ts', isEligible, 'false', theorem],
+  ['only the first route can be eligible', 'machines/whether.ts',
+    'const route of routes', 'const route of [...routes].slice(0, 1)', lemma],
+  ['nobody is chosen among several routes', 'machines/which.ts', 'chosen = [route]', 'return []', lemma],
+])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
+  const { status, stdout } = proveWith(file, right, wrong);
+  expect([status, stdout]).toEqual([1, expect.stringContaining(failure)]);
+});
