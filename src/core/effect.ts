@@ -32,8 +32,9 @@ export type Effect =
   /** Send the stream header, or `<open/>`. */
   | { readonly type: 'open'; readonly stream: StreamId; readonly header: ServerHeader }
   /** Send one first-level element. Its content namespace and the prefixes `stream` and, between servers, `db` (XEP-0220)
-   *  are those that a TCP stream declares in its header; a framing that has no header adds them. */
-  | { readonly type: 'send'; readonly stream: StreamId; readonly xml: string }
+   *  are those that a TCP stream declares in its header; a framing that has no header adds them.
+   *  `isProbe`: the element is the question that `stream.silent` has called for, which the peer must answer. */
+  | { readonly type: 'send'; readonly stream: StreamId; readonly xml: string; readonly isProbe?: true }
   /** Send the closing tag, or `<close/>`; nothing is sent after it. The peer's own closing tag, or
    *  `disconnect`, ends the connection. */
   | { readonly type: 'close'; readonly stream: StreamId }

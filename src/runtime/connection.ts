@@ -6,6 +6,7 @@
  *  holds reading back when it came too fast. @module */
 import type { ServerHeader } from '../core/effect.ts';
 import type { Channel, PeerKind, StreamId } from '../core/input.ts';
+import { requestXml } from '../core/stanzas/acknowledgements.ts';
 import type { ReaderEvent } from '../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { SaslChannel } from './authenticator.ts';
@@ -72,6 +73,8 @@ export abstract class Connection implements Transport, Flushable, Taker {
   /** Who waits for what was sent to leave the process. */
   #unsettled: Set<(sent: boolean) => void> | undefined;
   #pulse: Pulse | undefined;
+  /** An `<r/>` has been sent and no `<a/>` has come since. The core doesn't ask twice (XEP-0198 §4). */
+  #owesAck = false;
 
   constructor(surroundings: Surroundings, framing: Framing, security: Security) {
     this.surroundings = surroundings;
@@ -126,7 +129,9 @@ export abstract class Connection implements Transport, Flushable, Taker {
     this.#push(this.framing.open(header));
   }
 
-  send(xml: string): void {
+  send(xml: string, isProbe = false): void {
+    if (xml === requestXml) this.#owesAck = true;
+    if (isProbe) this.#pulse?.asked();
     this.#push(this.framing.element(xml), xml);
   }
 
@@ -144,15 +149,21 @@ export abstract class Connection implements Transport, Flushable, Taker {
 
   trust(): void {
     this.regime = this.surroundings.regimes.trusted;
-    this.#pulse ??= this.surroundings.liveness.watch({ ask: () => this.ask(), giveUp: () => this.#giveUp(), ...(this.keepOpen && { keepOpen: this.keepOpen }) });
+    this.#pulse ??= this.surroundings.liveness.watch({
+      ask: () => this.ask(),
+      isBehind: () => this.#owesAck || this.unsent > 0,
+      isPaused: () => this.#pausedByCore && this.unsent === 0,
+      giveUp: () => this.#giveUp(),
+      ...(this.keepOpen && { keepOpen: this.keepOpen }),
+    });
   }
 
   /** Asks the peer for a sign of life; what that can be over TCP is known by the core.
-   *  @returns whether it was asked */
+   *  @returns whether a question is outstanding */
   protected ask(): boolean {
     const { count } = this.#output;
     this.surroundings.driver.feed({ type: 'stream.silent', stream: this.#stream });
-    return this.#output.count > count;
+    return this.#owesAck || this.#output.count > count;
   }
 
   /** Sends something that means nothing, where the transport has it. */
@@ -257,6 +268,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
         return driver.feedHeader(this.#stream, event.header);
       case 'element':
         this.#elements += 1;
+        if (event.element.name === 'a') this.#owesAck = false;
         if (this.#elements > this.regime.maxElements) return this.break('policy-violation', 'Too much before authentication');
         return driver.feed({ type: 'stream.element', stream: this.#stream, element: event.element });
       case 'error':

@@ -9,8 +9,12 @@ import type { Limits } from './limits.ts';
 /** A connection, to whoever watches it. */
 export interface Watched {
   /** Asks the peer for what it must answer.
-   *  @returns false when there is nothing that it must */
+   *  @returns false when no question is outstanding yet; one that is sent later is told by {@link Pulse.asked} */
   ask(): boolean;
+  /** Whether the peer has yet to answer or to read something, however long ago that was written. */
+  isBehind?(): boolean;
+  /** Whether the server itself does not read from the peer, and so can't hear its answer. */
+  isPaused?(): boolean;
   /** Sends something for which a proxy between the two counts the line as used. */
   readonly keepOpen?: () => void;
   /** The peer has not answered. */
@@ -25,6 +29,8 @@ export class Pulse {
   /** Written to, and not heard of since. */
   #isOwed = false;
   #owedSince: number | undefined;
+  /** When a question was last called for, and since when one has been outstanding. */
+  #triedAt: number | undefined;
   #askedAt: number | undefined;
   #spokenAt: number;
 
@@ -45,17 +51,25 @@ export class Pulse {
     this.#isOwed = true;
   }
 
+  /** The question that was called for has been sent: in a cluster it comes from another process, a moment later. */
+  asked(): void {
+    this.#askedAt ??= this.#triedAt;
+  }
+
   /** Does what is due. Times are those of the looks, so that nothing has to be timed as it goes by. */
   look(now: number, { silenceMs, answerMs, keepOpenMs }: LivenessTimes): void {
-    if (this.#wasHeard) this.#owedSince = this.#askedAt = undefined;
+    if (this.#wasHeard || this.#watched.isPaused?.() === true) {
+      this.#owedSince = this.#triedAt = this.#askedAt = undefined;
+    }
     if (this.#hasSpoken) this.#spokenAt = now;
     this.#wasHeard = this.#hasSpoken = false;
-    if (this.#isOwed) this.#owedSince ??= now;
+    if (this.#isOwed || this.#watched.isBehind?.() === true) this.#owedSince ??= now;
     if (this.#askedAt !== undefined) {
       if (now - this.#askedAt < answerMs) return;
       this.#askedAt = Infinity;
       this.#watched.giveUp();
     } else if (this.#owedSince !== undefined && now - this.#owedSince >= silenceMs) {
+      this.#triedAt = now;
       if (this.#watched.ask()) this.#askedAt = now;
       else this.#owedSince = now;
     } else if (this.#watched.keepOpen !== undefined && now - this.#spokenAt >= keepOpenMs) {

@@ -119,7 +119,7 @@ export class Performer {
   #performOn(attached: Attached, effect: Exclude<Extract<Effect, { stream: StreamId }>, { type: 'abort' | 'connect' | 'report' }>): void {
     const { transport } = attached;
     switch (effect.type) {
-      case 'send': return transport.send(effect.xml);
+      case 'send': return transport.send(effect.xml, effect.isProbe);
       case 'open': return transport.open(effect.header);
       case 'close': return transport.close();
       case 'disconnect': return transport.disconnect();

@@ -16,7 +16,8 @@ export interface Transport {
   /** What a SASL exchange may know of the connection at this moment. */
   readonly saslChannel: SaslChannel;
   open(header: ServerHeader): void;
-  send(xml: string): void;
+  /** @param isProbe the element asks a silent peer for a sign of life */
+  send(xml: string, isProbe?: boolean): void;
   close(): void;
   disconnect(): void;
   startTls(): void;

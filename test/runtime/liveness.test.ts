@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { Pulse } from '../../src/runtime/liveness.ts';
+import type { Watched } from '../../src/runtime/liveness.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input } from '../../src/core/input.ts';
 import { header, Peer } from './peer.ts';
@@ -36,6 +37,30 @@ describe('liveness: who is asked when', () => {
     { who: 'it answers, and then dies', does: { 10: 'w', 80: 'r', 90: 'w' }, seen: ['70 asked', '150 asked'] },
   ])('$who: $seen (RFC 6120 §4.6.1)', ({ does, seen }) => {
     expect(play(does, 170)).toEqual(seen);
+  });
+
+  /** When a peer that never answers is given up, with a look every 10 ms. */
+  function endOf(watched: Partial<Watched>, between: (pulse: Pulse, now: number) => void): number | undefined {
+    let isGivenUp = false;
+    const pulse = new Pulse({ ask: () => true, giveUp: () => void (isGivenUp = true), ...watched }, 0);
+    for (let now = 10; now <= 500; now += 10) {
+      between(pulse, now);
+      pulse.look(now, times);
+      if (isGivenUp) return now;
+    }
+    return undefined;
+  }
+
+  test('a question that another process sends a moment later counts from when it was called for', () => {
+    expect(endOf({ ask: () => false }, (pulse, now) => (now === 80 ? pulse.asked() : pulse.spoke()))).toBe(100);
+  });
+
+  test('a peer that spoke last and still owes an answer is given up', () => {
+    expect(endOf({ isBehind: () => true }, (pulse, now) => void (now === 20 && pulse.heard()))).toBe(110);
+  });
+
+  test('a peer that the server does not read from is not given up for its silence', () => {
+    expect(endOf({ isPaused: () => true }, (pulse) => pulse.spoke())).toBeUndefined();
   });
 
   test('of whom nothing can be asked, nothing follows from its silence', () => {

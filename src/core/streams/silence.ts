@@ -15,11 +15,17 @@ export function pingXml(from: string, to: string, id: string): string {
   return serialize(iq);
 }
 
-/** Asks the other end of a stream, whatever it is. */
+/** Asks the other end of a stream, whatever it is. The question is marked as one: in a cluster the process that has
+ *  the socket can't tell it from other output, and must not give up a peer that could not be asked. */
 export function askPeer(kernel: Kernel, stream: StreamId): void {
+  const { effects } = kernel;
+  const before = effects.length;
   const client = kernel.streams.get(stream);
   if (client === undefined) kernel.peers.get(stream)?.ask();
   else askClient(kernel, client);
+  const at = effects.findLastIndex((effect) => effect.type === 'send' && effect.stream === stream);
+  const question = effects[at];
+  if (at >= before && question?.type === 'send') effects[at] = { ...question, isProbe: true };
 }
 
 /** One that has not bound a resource has a deadline anyway. */
