@@ -9,7 +9,7 @@ import type { Identity } from './stanzas/info.ts';
 import type { Jid } from './stanzas/jid.ts';
 import type { StanzaError } from './stanzas/error.ts';
 import type { Task } from './task.ts';
-import type { Resource } from './resources.ts';
+import type { ResourceView } from './resource-view.ts';
 import type { Service } from './service.ts';
 
 /** A request that the server answers itself, or on behalf of an account (RFC 6121 §8.5.2.1.3). */
@@ -19,7 +19,7 @@ export interface IqRequest {
   /** Who asks. */
   readonly from: Jid;
   /** The resource that asks; undefined for somebody of another server, a room or a component. */
-  readonly resource: Resource | undefined;
+  readonly resource: ResourceView | undefined;
   /** The account that is asked; undefined for the server itself. */
   readonly account: BareJid | undefined;
 }
@@ -82,7 +82,7 @@ export interface EnteringStanza {
   /** Whom it is for; undefined for presence that is for whoever may see it (RFC 6121 §4.2.1). */
   readonly to: Jid | undefined;
   /** The client that has sent it; undefined for somebody elsewhere. */
-  readonly resource: Resource | undefined;
+  readonly resource: ResourceView | undefined;
 }
 
 /** What is to become of a stanza: `undefined`, it goes on; an element, that goes on in its place, under the same addresses; an
@@ -95,7 +95,7 @@ export interface PassedPresence {
   readonly stanza: Element;
   readonly from: Jid;
   /** The client of this server that has sent it to all who may see it; undefined for somebody elsewhere. */
-  readonly resource: Resource | undefined;
+  readonly resource: ResourceView | undefined;
   /** The account that somebody elsewhere has sent it to. */
   readonly account: BareJid | undefined;
 }
@@ -112,9 +112,9 @@ export interface ReachedMessage {
   readonly account: BareJid;
   readonly message: Element;
   /** All clients of the account, those whose streams are lost included. */
-  readonly clients: Iterable<Resource>;
+  readonly clients: Iterable<ResourceView>;
   /** The one client that it is for, where it is for no other: what is said in a room, for example. */
-  readonly only?: Resource;
+  readonly only?: ResourceView;
 }
 
 /** Facts that service discovery tells beside identities and features (XEP-0128). */
@@ -151,7 +151,7 @@ export interface CommandCall {
   /** Who runs it. */
   readonly from: Jid;
   /** The client; undefined for somebody of another server. */
-  readonly resource: Resource | undefined;
+  readonly resource: ResourceView | undefined;
   /** What was filled in, by the names of the fields. Required fields have a value; fields that the form does not have may be there too. */
   readonly values: Submitted;
 }
@@ -215,7 +215,7 @@ export interface Feature {
   /** Changes what a request for a vCard is answered with, or does more with one that is saved (XEP-0054); undefined when it does neither. */
   vcard?(host: Host, request: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> | undefined;
   /** Adds to available presence that a client sends, before anything is done with it; a task when it needs the store. */
-  complete?(host: Host, presence: Element, resource: Resource): Task | undefined;
+  complete?(host: Host, presence: Element, resource: ResourceView): Task | undefined;
   /** Told of each message that has reached an account. */
   reached?(host: Host, reached: ReachedMessage): void;
   /** Told of available and unavailable presence once it has been passed on; not of what is directed to one address by a client of this server. */

@@ -18,6 +18,7 @@ export { standardFeatures } from './features/all.ts';
 export { passwordChange, register } from './features/register.ts';
 export type { RegistrationLimit } from './features/register.ts';
 export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './feature.ts';
+export type { AccountView, AcknowledgementsView, ResourceView, StreamView } from './resource-view.ts';
 export type { Identity } from './stanzas/info.ts';
 export type { Service } from './service.ts';
 export { StanzaError } from './stanzas/error.ts';

@@ -2,7 +2,7 @@
  *  of it, and where machines stand. Data. Not here: who watches (watching/observers.ts), who decides (machines). @module */
 import type { BareJid, MessageType } from '../../machines/vocabulary.ts';
 import type { Reach } from '../../machines/whether.ts';
-import type { Resource } from './resources.ts';
+import type { ResourceView } from './resource-view.ts';
 
 /** Who wants to watch the core at work. */
 export interface Observer {
@@ -54,7 +54,7 @@ export interface Decision {
   readonly isToFull: boolean;
   /** Every route of the account. */
   readonly routes: readonly RouteView[];
-  readonly reach: Reach<Resource>['reach'];
+  readonly reach: Reach<ResourceView>['reach'];
   /** The full JIDs that are eligible, and of them those that get it. */
   readonly eligible: readonly string[];
   readonly chosen: readonly string[];

@@ -24,6 +24,7 @@ import type { Outbox, Receipt } from './outbox.ts';
 import type { Privacy } from './privacy/list.ts';
 import type { Collection, Node } from './pubsub/nodes.ts';
 import type { Recent } from './recent.ts';
+import type { ResourceView } from './resource-view.ts';
 import type { Jid } from './stanzas/jid.ts';
 import type { RosterRecord } from './store.ts';
 
@@ -265,7 +266,7 @@ export interface Claim {
 }
 
 /** A resource from resource binding until its route has closed (RFC 6120 §7.1, DESIGN D1). */
-export class Resource implements Eligibility, PresenceView {
+export class Resource implements Eligibility, PresenceView, ResourceView {
   readonly jid: FullJid;
   readonly account: Account;
   /** The present one, or the last (XEP-0198 §5). */

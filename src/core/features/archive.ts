@@ -7,7 +7,7 @@ import type { ArchivePage } from '../archive/operations.ts';
 import { finOf, metadataOf, questionForm, questionOf, writePage } from '../archive/query.ts';
 import type { Question } from '../archive/query.ts';
 import { pageLengthOf } from '../config.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel.ts';
 import type { Resource } from '../resources.ts';
@@ -16,6 +16,7 @@ import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { write } from '../write.ts';
 import { NS } from '../xml/namespaces.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** A core has it when its configuration has `archive`. */
 export const archive: Feature = {
@@ -31,7 +32,7 @@ export const archive: Feature = {
 };
 
 /** Sends a page, then the answer (§4.2). */
-function* query(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'archives belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   const owner = resource.account.jid;
@@ -57,7 +58,7 @@ function noteRead(resource: Resource, { query: { with: peer, ids, start, end, af
   (resource.fetched ??= new Fetched()).add(isBehind ? after : first - 1, isBefore ? before - 1 : last);
 }
 
-function* metadata(host: Host, { resource }: IqRequest): Task<IqAnswer> {
+function* metadata(host: Host, { resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'archives belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   return yield* metadataOf(resource.account.jid, idsOf(host, resource.account.jid));

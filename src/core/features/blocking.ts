@@ -2,7 +2,7 @@
  *  themselves (privacy-lists.ts), what blocking does (privacy/). @module */
 import { Element } from 'ltx';
 import { rosterOf } from '../accounts/account.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { Kernel } from '../kernel.ts';
@@ -14,6 +14,7 @@ import type { Resource } from '../resources.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import type { Task } from '../task.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** What the default list is called that the first block makes. */
 const DEFAULT_NAME = 'blocked';
@@ -29,7 +30,7 @@ export const blocking: Feature = {
   ],
 };
 
-function blockList(_host: Host, { resource }: IqRequest): IqAnswer {
+function blockList(_host: Host, { resource }: CoreRequest): IqAnswer {
   if (resource === undefined) return new StanzaError('forbidden');
   resource.knowsBlocked = true;
   const answer = new Element('blocklist', { xmlns: NS.blocking });
@@ -37,7 +38,7 @@ function blockList(_host: Host, { resource }: IqRequest): IqAnswer {
   return answer;
 }
 
-function* block(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* block(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'privacy lists belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   const jids = itemsOf(payload);
@@ -54,7 +55,7 @@ function* block(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
   return null;
 }
 
-function* unblock(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* unblock(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'privacy lists belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   const jids = itemsOf(payload);

@@ -1,7 +1,8 @@
 /** Whether a client wants copies of what its account sends and gets elsewhere. Spec: XEP-0280 §4, §5. Not here: the copies (messages/carbons.ts). @module */
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** XEP-0280. */
 export const carbons: Feature = {
@@ -9,13 +10,13 @@ export const carbons: Feature = {
   serverFeatures: [NS.carbons],
   accountFeatures: [NS.carbons],
   iq: [
-    { name: 'enable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: IqRequest) => want(request, true) },
-    { name: 'disable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: IqRequest) => want(request, false) },
+    { name: 'enable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: CoreRequest) => want(request, true) },
+    { name: 'disable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: CoreRequest) => want(request, false) },
   ],
 };
 
 /** Once more is no fault (§4). */
-function want({ resource }: IqRequest, isWanted: boolean): IqAnswer {
+function want({ resource }: CoreRequest, isWanted: boolean): IqAnswer {
   if (resource === undefined) return new StanzaError('forbidden');
   resource.hasCarbons = isWanted;
   return null;

@@ -1,12 +1,13 @@
 /** The invisible command: presence without `to` goes to nobody for the rest of the session, or until the client
  *  wants to be visible again. Spec: XEP-0186. Not here: what the mode does (machines/presence.ts). @module */
 import { rosterOf } from '../accounts/account.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import type { Task } from '../task.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** XEP-0186 §3. */
 export const invisible: Feature = {
@@ -19,7 +20,7 @@ export const invisible: Feature = {
 };
 
 /** Without a word about probes there are none (§3.1); the attribute is an xs:boolean. */
-function* hide(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
+function* hide(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'presence belongs to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   const { probe = 'false' } = payload.attrs;
@@ -29,7 +30,7 @@ function* hide(host: Host, { payload, resource }: IqRequest): Task<IqAnswer> {
   return null;
 }
 
-function reveal(host: Host, { resource }: IqRequest): IqAnswer {
+function reveal(host: Host, { resource }: CoreRequest): IqAnswer {
   invariant(host instanceof Kernel, 'presence belongs to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   host.wiring.presence(resource, { type: 'presence.visible' });

@@ -1,10 +1,23 @@
 /** The core behind the host that extensions see, for the core's own. Not here: what every extension may use (../feature.ts). @module */
-import type { Host } from '../feature.ts';
+import type { Host, IqRequest } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel.ts';
+import type { ResourceView } from '../resource-view.ts';
+import { Resource } from '../resources.ts';
 
 /** The kernel that a host is. */
 export function kernelOf(host: Host): Kernel {
   invariant(host instanceof Kernel, 'the extensions of the core run in the core');
   return host;
+}
+
+/** The mutable resource behind a view. */
+export function resourceOf(view: ResourceView): Resource {
+  invariant(view instanceof Resource, 'the extensions of the core are given the resources of the core');
+  return view;
+}
+
+/** A request as the core makes it, for a handler of the core's own that changes the resource. */
+export interface CoreRequest extends IqRequest {
+  readonly resource: Resource | undefined;
 }

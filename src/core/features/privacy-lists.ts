@@ -3,7 +3,7 @@
 import { Element } from 'ltx';
 import { rosterOf } from '../accounts/account.ts';
 import { detached } from '../xml/detached.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -14,6 +14,7 @@ import type { Resource, Roster } from '../resources.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import type { Task } from '../task.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** XEP-0016. */
 export const privacyLists: Feature = {
@@ -22,7 +23,7 @@ export const privacyLists: Feature = {
   iq: [{ name: 'query', xmlns: NS.privacy, types: ['get', 'set'], to: ['own'], answer }],
 };
 
-function* answer(host: Host, { type, payload, resource }: IqRequest): Task<IqAnswer> {
+function* answer(host: Host, { type, payload, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'privacy lists belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   resource.knowsLists = true;

@@ -4,7 +4,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Feature, Host, IqAnswer, IqRequest, ReachedMessage } from '../feature.ts';
 import { Recent } from '../recent.ts';
-import type { Resource } from '../resources.ts';
+import type { ResourceView } from '../resource-view.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { formIn } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -26,7 +26,7 @@ const MOST_REFUSING = 10_000;
 /** Refusals in a row after which a service is forgotten: app servers restart, and lose their data for a while. */
 const MOST_REFUSALS = 16;
 
-const nameOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
+const nameOf = ({ client, resourcepart }: ResourceView): string => client ?? resourcepart;
 
 /** §5 to §7. */
 export const push: Feature = (() => {

@@ -16,6 +16,7 @@ import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import type { Errand } from '../errand.ts';
 import { shardOf } from '../shards.ts';
+import { resourceOf } from './kernel-of.ts';
 
 /** How many accounts may be made from one place in a time. */
 export interface RegistrationLimit {
@@ -62,7 +63,7 @@ function forMembers(mayLeave: boolean): IqHandler {
     answer: (host, request) => (isRemoval(request.payload) && !mayLeave ? new StanzaError('not-allowed') : answerMember(host, request)), // §3.2
     afterwards(host, { type, payload, resource }, answer) {
       if (type !== 'set' || answer !== null || resource === undefined) return;
-      const { account, stream } = resource;
+      const { account, stream } = resourceOf(resource);
       invariant(host instanceof Kernel, 'sessions belong to the core');
       if (isRemoval(payload)) host.expel(account.jid);
       else endSessions(host, account.jid, outdated, stream);
@@ -128,7 +129,7 @@ function* answerMember(host: Host, { type, payload, resource }: IqRequest): Task
   if (isRemoval(payload)) {
     if (childElements(payload).length !== 1) return new StanzaError('bad-request'); // §3.2
     invariant(host instanceof Kernel, 'accounts belong to the core');
-    return (yield* removeAccount(host, account, resource)) ? null : new StanzaError('registration-required');
+    return (yield* removeAccount(host, account, resourceOf(resource))) ? null : new StanzaError('registration-required');
   }
   const wanted = wantedBy(payload);
   if (wanted instanceof StanzaError) return wanted;

@@ -5,7 +5,7 @@ import { rosterOf } from '../accounts/account.ts';
 import { advanceRoster, isFull, pushContact, storedItems, writeContact } from '../accounts/contacts.ts';
 import { versionOf } from '../accounts/shared.ts';
 import { detached } from '../xml/detached.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { parseBare } from '../stanzas/jid.ts';
 import { Kernel } from '../kernel.ts';
 import { invariant } from '../invariant.ts';
@@ -15,6 +15,7 @@ import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements, ownChildren } from '../stanzas/stanza.ts';
 import { removeContact } from '../presence/subscriptions.ts';
 import type { Task } from '../task.ts';
+import type { CoreRequest } from './kernel-of.ts';
 
 /** Characters of a name, or of a group's. */
 const MOST_CHARACTERS = 1023;
@@ -26,7 +27,7 @@ export const roster: Feature = {
   iq: [{ name: 'query', xmlns: NS.roster, types: ['get', 'set'], to: ['own', 'contact'], answer }],
 };
 
-function* answer(host: Host, request: IqRequest): Task<IqAnswer> {
+function* answer(host: Host, request: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'rosters belong to the core');
   const { resource } = request;
   if (resource === undefined) return new StanzaError('forbidden'); // §2.1.5

@@ -3,7 +3,7 @@
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../feature.ts';
-import { kernelOf } from '../kernel-of.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel.ts';
 import type { Resource } from '../../resources.ts';
 import { createAccount } from '../../sessions/creation.ts';
@@ -59,7 +59,8 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
 }
 
 /** The client that runs the command, if it is one of this account's. */
-const ownClient = ({ resource }: CommandCall, account: BareJid): Resource | undefined => (resource?.account.jid === account ? resource : undefined);
+const ownClient = ({ resource }: CommandCall, account: BareJid): Resource | undefined =>
+  (resource?.account.jid === account ? resourceOf(resource) : undefined);
 
 /** Those that are there are removed also when others are not. */
 function* remove(host: Host, call: CommandCall): Outcome {

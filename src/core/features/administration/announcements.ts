@@ -2,7 +2,7 @@
  *  is kept of a message of the day (message-of-the-day.ts). @module */
 import { Element } from 'ltx';
 import type { Command, CommandCall, Feature, Host } from '../../feature.ts';
-import { kernelOf } from '../kernel-of.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel.ts';
 import type { Account } from '../../resources.ts';
 import type { FormField } from '../../stanzas/forms.ts';
@@ -49,7 +49,8 @@ function greetEverybody(kernel: Kernel): void {
 export function announcements(): Pick<Feature, 'passed'> & { readonly commands: readonly Command[] } {
   return {
     passed(host, { resource, stanza }) {
-      if (resource !== undefined && stanza.attrs.type === undefined) motdOf(host).greet(kernelOf(host), resource);
+      if (resource === undefined || stanza.attrs.type !== undefined) return;
+      motdOf(host).greet(kernelOf(host), resourceOf(resource));
     },
     commands: [
       adminCommand('announce', 'Send an announcement to all users online', {

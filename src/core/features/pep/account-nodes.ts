@@ -26,7 +26,7 @@ import { ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { defaultPubsubLimits } from '../../config.ts';
 import type { Errand } from '../../errand.ts';
-import { kernelOf } from '../kernel-of.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../xml/packed.ts';
 import { greetFromHomes, hearersAmong, tellHomes } from './neighbours.ts';
 
@@ -102,7 +102,8 @@ export class AccountNodes {
 
   /** Takes note of presence: who comes hears what there is already of what he asks for (§4.3.2). */
   see(presence: PassedPresence): void {
-    const { resource, account, from } = presence;
+    const { account, from } = presence;
+    const resource = presence.resource && resourceOf(presence.resource);
     if (resource !== undefined) this.#audience.come(presence, resource, (nodes) => this.#kernel.run(this.#greetByAll(resource, from, nodes)));
     else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.comeFromElsewhere(presence, account, (nodes) => this.#kernel.run(this.greet(from, [account], nodes)));
   }

@@ -4,7 +4,7 @@ import { Element } from 'ltx';
 import type { PubsubConfig } from '../../config.ts';
 import { defaultPubsubLimits } from '../../config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../../feature.ts';
-import { kernelOf } from '../kernel-of.ts';
+import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import type { Relation } from '../../pubsub/nodes.ts';
