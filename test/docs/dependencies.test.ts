@@ -6,7 +6,9 @@ import packageFile from '../../package.json' with { type: 'json' };
 import { pages, root } from './pages.ts';
 
 const page = pages.find(({ path }) => path === 'docs/explanation/dependencies.md')?.text ?? '';
-const rows = new Map([...page.matchAll(/^\| `([^`]+)` \|.*\| ([\w.-]+(?: OR [\w.-]+)*) \| [\d.]+ MB \|$/gm)].map(([, name = '', license = '']) => [name, license]));
+/** A package, its purpose and its license; what a user installs also has a size. */
+const row = /^\| `([^`]+)` \|.*\| ([\w.-]+(?: OR [\w.-]+)*) \|(?: [\d.]+ MB \|)?$/gm;
+const rows = new Map([...page.matchAll(row)].map(([, name = '', license = '']) => [name, license]));
 
 test('docs: every dependency of package.json has its line, and no other has', () => {
   expect([...rows.keys()].sort()).toEqual(Object.keys({ ...packageFile.dependencies, ...packageFile.devDependencies }).sort());
