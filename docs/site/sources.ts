@@ -30,6 +30,7 @@ export function sources(): readonly Source[] {
     .sort((a, b) => Number(b.endsWith('README.md')) - Number(a.endsWith('README.md')) || compare(placeOf(a), placeOf(b)) || compare(a, b));
   return [
     ...['docs/README.md', 'docs/start.md', 'README.md', 'CHANGELOG.md'].map((path) => sourceOf(path, 'Start')),
+    ...['docs/glossary.md', 'docs/contributing.md'].map((path) => sourceOf(path, 'Start')),
     ...sections.flatMap(([folder, name]) => of(folder).map((path) => sourceOf(path, name))),
   ];
 }
