@@ -2,6 +2,7 @@
  *  what a browser asks for. @module */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { sheets } from './sheets.ts';
 
 /** One file. */
@@ -28,8 +29,14 @@ export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
  *  @returns by the path under which each is served, such as `/live.js` or `/machines/route.svg` */
 export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; readonly hasOwn?: boolean }): ReadonlyMap<string, PageFile> {
   const folder = join(import.meta.dirname, 'page');
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => types[extname(name)] !== undefined && name !== 'tsconfig.json');
-  const page = names.map((name) => [name === 'index.html' ? '/' : `/${name}`, { type: types[extname(name)] ?? '', body: readFileSync(join(folder, name)) }] as const);
+  const page = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
+    // The built package has the largest files compressed.
+    const name = stored.replace(/\.gz$/, '');
+    const type = types[extname(name)];
+    if (type === undefined || name === 'tsconfig.json') return [];
+    const bytes = readFileSync(join(folder, stored));
+    return [[name === 'index.html' ? '/' : `/${name}`, { type, body: name === stored ? bytes : gunzipSync(bytes) }] as const];
+  });
   const files = new Map([...page, ...machineTexts()]);
   const first = files.get('/');
   const known = `${live === 'server' ? '' : `data-live="${live}" `}${hasOwn ? 'data-own ' : ''}`;

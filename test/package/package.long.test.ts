@@ -1,7 +1,7 @@
 /** The package as others install it: every entry point loads, in plain JavaScript and in strict TypeScript, with no side effect;
  *  machines and core also without Node. Not here: in a browser (browser.long.test.ts), under older Nodes
  *  (node.long.test.ts), as npm installs it (install.long.test.ts). @module */
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { publint } from 'publint';
 import ts from 'typescript';
@@ -74,10 +74,16 @@ describe('package', () => {
     expect(found.map(({ messageText, file: where }) => `${where?.fileName ?? ''}: ${ts.flattenDiagnosticMessageText(messageText, ' ')}`)).toEqual([]);
   });
 
-  test('its source maps lead to the text of the sources', () => {
-    const map = JSON.parse(readFileSync(join(project.folder, 'node_modules/waystate/dist/machines/route.js.map'), 'utf8')) as { readonly sources: readonly string[]; readonly sourcesContent: readonly string[] };
-    expect(map.sources).toEqual(['route.ts']);
-    expect(map.sourcesContent[0]).toContain("The life of a route");
+  test('its built code is under 8.5 MB', () => {
+    const dist = join(project.folder, 'node_modules/waystate/dist');
+    const files = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+    const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
+    expect(bytes).toBeLessThan(8_500_000);
+  });
+
+  test('its declarations have the documentation', () => {
+    const declarations = readFileSync(join(project.folder, 'node_modules/waystate/dist/machines/route.d.ts'), 'utf8');
+    expect(declarations).toContain('Advances a route by one event');
   });
 
   test('whoever takes one machine takes no other along', async () => {
