@@ -7,6 +7,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
+import { freePort } from '../network/free-port.ts';
 
 const START_MS = 30_000;
 const STOP_MS = 20_000;
@@ -146,17 +147,6 @@ async function stop(child: ChildProcess, pid: number, signal: NodeJS.Signals): P
   const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
   await ended;
   clearTimeout(timer);
-}
-
-/** A port of loopback that is free at this moment. */
-function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const server = net.createServer().once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() => (address !== null && typeof address === 'object' ? resolve(address.port) : reject(new Error('no free port'))));
-    });
-  });
 }
 
 function accepts(port: number): Promise<boolean> {

@@ -69,7 +69,7 @@ describe.skipIf(lacks)(`Gajim over TCP with STARTTLS${reasonOf(lacks)}`, () => {
 
   test('it comes back to its session each time, and has what was written to it meanwhile, once and in order (XEP-0198 §5)', async () => {
     const said: string[] = [];
-    const say = (body: string): void => hers.send(`<message to="romeo@localhost" type="chat" id="${said.push(body)}"><body>${body}</body></message>`);
+    const say = (body: string): void => void hers.send(`<message to="romeo@localhost" type="chat" id="${said.push(body)}"><body>${body}</body></message>`);
     const [enabled] = await sees(inSession('resumption.enabled'));
     // Until it has found the archive, Gajim heeds no id, and shows once more what it reads there.
     await sees(isShown);

@@ -2,14 +2,13 @@
  *  (`@xmpp/client`) that reach them over WebSocket on loopback; two servers reach each other over TCP with TLS.
  *  Not here: what is played (acts), how it is told (transcript.ts). @module */
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { client } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
 import { parseConfig } from '../../src/cli/config.ts';
 import { createLog } from '../../src/cli/log.ts';
 import { startServer } from '../../src/cli/start.ts';
 import type { Observer } from '../../src/core/observer.ts';
+import { freePorts } from '../network/free-port.ts';
 
 /** A server, and the way in. */
 export interface Stage {
@@ -60,17 +59,6 @@ async function openStages(domains: readonly string[], observer: Observer): Promi
   const free = await freePorts(domains.length);
   const ports = Object.fromEntries(domains.map((domain, index) => [domain, free[index] ?? 0]));
   return Promise.all(domains.map((domain) => openStage(domain, observer, ports)));
-}
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = await Promise.all(Array.from({ length: count }, async () => {
-    const server = createServer().listen(0, host);
-    await once(server, 'listening');
-    return server;
-  }));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }
 
 /** Makes an account as a stranger may where registration is open (XEP-0077 §3.1). */

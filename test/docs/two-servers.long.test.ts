@@ -4,12 +4,11 @@ import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { freePort } from '../network/free-port.ts';
 import { codeBlocks, root } from './pages.ts';
 
 const guide = 'docs/guides/two-servers.md';
@@ -24,14 +23,6 @@ const ports = new Map<string, number>();
 
 const here = (command: string): string => [...ports].reduce((all, [port, free]) => all.replaceAll(port, String(free)), command.replaceAll('two/', `${directory}/`).replace('mkdir -p two\n', ''));
 const run = (command: string): Promise<{ readonly stdout: string }> => promisify(execFile)('bash', ['-euc', here(command)], { cwd: root });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 /** Runs a command that goes on, until it has said where it listens. */
 async function start(command: string): Promise<void> {

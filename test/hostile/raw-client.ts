@@ -38,16 +38,17 @@ export abstract class RawClient {
   /** How the stream ended. Throws when what came is no well-formed stream. */
   abstract farewell(): Farewell;
 
-  /** Resolves with all that came since the last call, once this is part of it. */
-  async hears(text: string): Promise<string> {
+  /** Resolves with all that came since the last call, once this is part of it.
+   *  @param from where in `heard` to begin instead */
+  async hears(text: string, from?: number): Promise<string> {
     let at: number;
-    while ((at = this.heard.indexOf(text, this.#read)) < 0) {
+    while ((at = this.heard.indexOf(text, from ?? this.#read)) < 0) {
       if (this.hasEnded) throw new Error(`the connection ended without ${text}; heard: ${this.heard.slice(-500)}`);
       await this.news();
     }
-    const from = this.#read;
+    const start = from ?? this.#read;
     this.#read = at + text.length;
-    return this.heard.slice(from, this.#read);
+    return this.heard.slice(start, this.#read);
   }
 
   /** Resolves when something has come, or the connection has ended. */
@@ -71,7 +72,7 @@ export abstract class RawClient {
   }
 }
 
-/** A client over TCP or TLS. */
+/** A client over TCP or TLS. Every test client that reads a socket builds on this one. */
 export class StreamClient extends RawClient {
   readonly socket: Socket;
 

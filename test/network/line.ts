@@ -1,9 +1,9 @@
 /** A line between a client and a server that breaks, again and again, after a random number of bytes: amid a handshake, a tag, a character. Half of
  *  the times the server hears nothing of it, as when a telephone changes networks. @module */
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { Random } from '../../properties/simulator/random.ts';
+import { startRelay } from './relay.ts';
+import type { Relay } from './relay.ts';
 
 export interface Breaks {
   readonly seed: number;
@@ -20,24 +20,21 @@ export class Line {
   #bytes = Infinity;
   #draw = (): number => Infinity;
   #random = new Random(0);
-  readonly #server: Server;
-  readonly #sockets = new Set<Socket>();
+  #relay!: Relay;
 
-  private constructor(target: () => number) {
-    this.#server = createServer((near) => this.#carry(near, connect(target(), '127.0.0.1')));
-  }
+  private constructor() {}
 
   /** Opens a line on a free port. It holds until it is told otherwise.
    *  @param target the server's port, whenever somebody connects */
   static async open(target: () => number): Promise<Line> {
-    const line = new Line(target);
-    line.#server.listen(0, '127.0.0.1');
-    await once(line.#server, 'listening');
+    const line = new Line();
+    const carry = (near: Socket, far: Socket): void => line.#carry(near, far);
+    line.#relay = await startRelay(() => ({ host: '127.0.0.1', port: target() }), { carry });
     return line;
   }
 
   get port(): number {
-    return (this.#server.address() as AddressInfo).port;
+    return this.#relay.port;
   }
 
   /** It begins to break. */
@@ -48,25 +45,22 @@ export class Line {
     this.#bytes = this.#draw();
   }
 
-  async close(): Promise<void> {
-    for (const socket of this.#sockets) socket.destroy();
-    this.#server.close();
-    await once(this.#server, 'close');
+  close(): Promise<void> {
+    return this.#relay.stop();
   }
 
   #carry(near: Socket, far: Socket): void {
     let isWhole = true;
     const pass = (from: Socket, to: Socket): void => {
-      this.#sockets.add(from);
-      from.setNoDelay().on('error', () => {}).on('data', (data) => {
+      from.on('data', (data) => {
         if (!isWhole) return;
         isWhole = data.length <= this.#bytes;
         if (!to.write(isWhole ? data : data.subarray(0, this.#bytes))) from.pause();
         this.#bytes -= data.length;
         if (!isWhole) this.#break(near, far);
       }).on('drain', () => to.resume()).once('close', () => {
-        this.#sockets.delete(from);
-        to.destroy();
+        // After a break the server is not told that the client has gone.
+        if (isWhole || from === far) to.destroy();
       });
     };
     pass(near, far);
@@ -78,6 +72,6 @@ export class Line {
     this.#bytes = this.#draw();
     if (this.#random.chance(0.5)) far.end();
     // What was sent so far arrives; the rest of the connection hangs on, for as long as the server likes.
-    near.removeAllListeners('close').once('close', () => this.#sockets.delete(near)).end();
+    near.end();
   }
 }

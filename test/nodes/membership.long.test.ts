@@ -84,7 +84,7 @@ withNodes('membership', (nodes) => {
     await expect(create(b.store.perform)).rejects.toThrow('not a member');
     expect([b.cluster.hasLease(), b.shards.size]).toEqual([false, 0]);
     await sharesOf(a).toEqual([6]);
-    line.isDown = false;
+    line.up();
     await sharesOf(a, b).toEqual([3, 3]);
     expect(a.met).not.toContain(first);
     expect(await database.sql('SELECT FROM account')).toEqual([]);
@@ -128,7 +128,7 @@ withNodes('membership', (nodes) => {
     line.down();
     await sharesOf(a, b).toEqual([6, 0]);
     await eventually(() => database.sql("SELECT state FROM life WHERE node = 'b' AND renewed > born + 300")).toEqual([{ state: 'starting' }]);
-    line.isDown = false;
+    line.up();
     await apart.stop();
     await sharesOf(a, b).toEqual([3, 3]);
     expect(a.lives).toHaveLength(1);
@@ -140,7 +140,7 @@ withNodes('membership', (nodes) => {
     line.down();
     await eventually(() => database.sql('SELECT FROM pg_stat_activity WHERE client_addr IS NOT NULL')).toEqual([]);
     await sharesOf(old, await nodes.start('a')).toEqual([0, 6]);
-    line.isDown = false;
+    line.up();
     expect((await old.store.failure).message).toContain('nodes.name');
   });
 
@@ -190,7 +190,7 @@ withNodes('membership', (nodes) => {
     const single = await postgresStore({ url: line.url, busyTimeoutMs: 50_000 });
     line.down();
     await nodes.start('a');
-    line.isDown = false;
+    line.up();
     await expect(create((request) => single.perform(request))).rejects.toThrow('was taken over by the nodes of a cluster');
   });
 });

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signCertificate } from '../../src/runtime/self-signed.ts';
+import type { Endpoint } from '../network/relay.ts';
 import { Connection } from '../world/connection.ts';
 import type { Authority, Credentials } from './authority.ts';
 
@@ -30,10 +31,7 @@ export interface PeerOptions {
   readonly modules?: readonly string[];
 }
 
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
+export type { Endpoint };
 
 export interface Peer {
   /** The program, for a title: `Prosody`. */

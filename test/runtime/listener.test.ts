@@ -1,8 +1,8 @@
 /** Who is let in, and on what terms. Spec: RFC 6120 §13.8, §13.12, XEP-0205. @module */
-import { connect, createServer } from 'node:net';
-import type { AddressInfo } from 'node:net';
+import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it } from 'vitest';
+import { freePort } from '../network/free-port.ts';
 import { header, Peer } from './peer.ts';
 import { certificate, running } from './running.ts';
 
@@ -70,19 +70,10 @@ describe('listener: how many', () => {
 describe('listener: both families', () => {
   const hasIpv6 = Object.values(networkInterfaces()).flat().some((own) => own?.address === '::1');
 
-  /** A port that is free in both, as far as one can know. */
-  async function freePort(): Promise<number> {
-    const server = createServer();
-    await new Promise<void>((resolve) => server.listen(0, '::', resolve));
-    const { port } = server.address() as AddressInfo;
-    await new Promise((resolve) => server.close(resolve));
-    return port;
-  }
-
   it.runIf(hasIpv6).each([
     [['0.0.0.0', '::'], ['127.0.0.1', '::1']], [['::', '127.0.0.1'], ['127.0.0.1', '::1']], [['::'], ['127.0.0.1', '::1']], [['0.0.0.0'], ['127.0.0.1']],
   ])('listener: at %j it is reached by %j (RFC 3493 §5.3)', async (hosts, addresses) => {
-    const port = await freePort();
+    const port = await freePort('::');
     await running(undefined, { tls: await certificate(), listeners: hosts.map((host) => ({ kind: 'c2s', host, port })) });
     for (const address of addresses) {
       const peer = new Peer(connect(port, address));

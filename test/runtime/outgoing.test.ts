@@ -12,6 +12,7 @@ import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
 import type { Endpoint } from '../../src/runtime/endpoint.ts';
 import type { ListenerKind } from '../../src/runtime/listener.ts';
 import type { ServerOptions } from '../../src/runtime/server.ts';
+import { freePort } from '../network/free-port.ts';
 import { FakeResolver } from './fake-resolver.ts';
 import type { Zone } from './fake-resolver.ts';
 import { Issuer } from './issuing.ts';
@@ -40,15 +41,6 @@ async function listening(server: Server = createServer({ allowHalfOpen: true }),
     for (const socket of sockets) socket.destroy();
   });
   return { port: (server.address() as AddressInfo).port, sockets };
-}
-
-/** A port on which nobody listens. */
-async function closedPort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 const ourHeader: Effect = { type: 'open', stream: 'o1', header: { from: 'localhost', to: 'example.org', lang: 'en', version: '1.0' } };
@@ -101,7 +93,7 @@ describe('outgoing: finding a server', () => {
 
   it('outgoing: what refuses gives way to the next record, and the last is taken (RFC 6120 §3.2.1 rule 7)', async () => {
     const { port } = await listening();
-    const resolver = dns({ srv: srv(await closedPort(), port), addresses: { 'n0.example': ['127.0.0.1'], 'n1.example': ['127.0.0.1'] } });
+    const resolver = dns({ srv: srv(await freePort(), port), addresses: { 'n0.example': ['127.0.0.1'], 'n1.example': ['127.0.0.1'] } });
     const { core } = await called('example.org', { s2s: { resolver } });
     expect(await core.next('stream.opened', 2)).toMatchObject({ stream: 'o1' });
     expect(resolver.asked).toEqual(['_xmpp-server._tcp.example.org', '_xmpps-server._tcp.example.org', 'n0.example', 'n1.example']);
@@ -161,7 +153,7 @@ describe('outgoing: finding a server', () => {
   });
 
   it('outgoing: a target where nobody listens', async () => {
-    const { core } = await called('example.org', { s2s: { targets: to(await closedPort()) } });
+    const { core } = await called('example.org', { s2s: { targets: to(await freePort()) } });
     expect(await core.next('connect.failed')).toMatchObject({ condition: 'remote-server-timeout' });
   });
 

@@ -8,6 +8,7 @@ import { replaySession } from '../../src/core/traces/session-trace.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import { startTestServer } from '../../src/testing/server.ts';
 import type { TestServer } from '../../src/testing/server.ts';
+import { connectTcp } from '../hostile/raw-client.ts';
 import { certificate } from './running.ts';
 
 const ours: TestServer[] = [];
@@ -26,15 +27,11 @@ const header = "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx
 interface Raw { readonly socket: Socket; heard(): string; say(xml: string): Promise<void> }
 
 async function raw(server: TestServer): Promise<Raw> {
-  const socket = connect(Number(new URL(server.url).port), '127.0.0.1').setEncoding('utf8');
-  let heard = '';
-  socket.on('data', (text: string) => void (heard += text));
-  socket.on('error', () => {});
-  await once(socket, 'connect');
+  const client = await connectTcp(Number(new URL(server.url).port), { allowHalfOpen: false });
   return {
-    socket, heard: () => heard,
+    socket: client.socket, heard: () => client.heard,
     async say(xml) {
-      socket.write(xml);
+      client.send(xml);
       await server.settled();
     },
   };

@@ -1,11 +1,11 @@
 /** TLS as somebody on the line sees it: records, and who ends what. Spec: RFC 6120 §4.4, §5.3.5, §5.4.3, RFC 5246 §6.2.1. @module */
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
+import { startRelay } from '../network/relay.ts';
 import { header, Peer } from './peer.ts';
 import { certificate, running } from './running.ts';
 
@@ -26,11 +26,6 @@ interface Line {
   release(): void;
 }
 
-const ends: (() => void)[] = [];
-afterEach(() => {
-  for (const end of ends.splice(0)) end();
-});
-
 async function tapped(port: number): Promise<Line> {
   const waiting: (() => void)[] = [];
   const line: Line = {
@@ -40,13 +35,8 @@ async function tapped(port: number): Promise<Line> {
       for (const pass of waiting.splice(0)) pass();
     },
   };
-  const server = createServer({ allowHalfOpen: true }, (client: Socket) => {
-    const target = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
+  const carry = (client: Socket, target: Socket): void => {
     const pass = (work: () => void): void => void (line.isHeld ? waiting.push(work) : work());
-    for (const socket of [client, target]) {
-      socket.on('error', () => {});
-      ends.push(() => socket.destroy());
-    }
     target.on('data', (bytes) => {
       line.fromServer = Buffer.concat([line.fromServer, bytes]);
       client.write(bytes);
@@ -55,10 +45,10 @@ async function tapped(port: number): Promise<Line> {
       line.fromClient = Buffer.concat([line.fromClient, bytes]);
       pass(() => target.write(bytes));
     }).on('end', () => pass(() => target.end())).on('close', () => pass(() => target.end()));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  ends.push(() => server.close());
-  return Object.assign(line, { port: (server.address() as AddressInfo).port });
+  };
+  const relay = await startRelay({ host: '127.0.0.1', port }, { carry, allowHalfOpen: true });
+  onTestFinished(() => relay.stop());
+  return Object.assign(line, { port: relay.port });
 }
 
 /** The types of the records that these bytes are made of; nothing when they are anything else. */

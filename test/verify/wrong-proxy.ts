@@ -1,10 +1,9 @@
 /** Wrong servers: a proxy on loopback before a server that is right, which tampers with the stanzas on their way to clients. Log-ins pass as they are. For the tests of
  *  `waystate verify`. @module */
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Element } from 'ltx';
 import { StreamReader } from '../../src/core/xml/reader.ts';
+import { startRelay } from '../network/relay.ts';
 
 /** What becomes of a stanza on its way to a client: what is sent in its place.
  *  @param jid of the client */
@@ -23,29 +22,14 @@ const limits = { maxStanzaBytes: 1_000_000, maxDepth: 100, maxAttributes: 100 };
  *  @param makeTamper is called for each client, which it can remember things of
  *  @param server where it takes clients: its port on 127.0.0.1, or a host and a port. TLS is kept from the clients */
 export async function startWrongProxy(server: number | { readonly host: string; readonly port: number }, makeTamper: () => Tamper): Promise<WrongProxy> {
-  const sockets = new Set<Socket>();
-  const proxy: Server = createServer((client) => {
-    const behind = connect(typeof server === 'number' ? { host: '127.0.0.1', port: server } : server);
-    for (const socket of [client, behind]) {
-      sockets.add(socket.setNoDelay());
-      socket.on('error', () => {}).on('close', () => {
-        sockets.delete(socket);
-        client.destroy();
-        behind.destroy();
-      });
-    }
-    client.pipe(behind);
-    passOn(behind, client, makeTamper());
-  });
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  return {
-    address: `127.0.0.1:${(proxy.address() as AddressInfo).port}`,
-    async stop() {
-      for (const socket of sockets) socket.destroy();
-      proxy.close();
-      await once(proxy, 'close');
+  const relay = await startRelay(typeof server === 'number' ? { host: '127.0.0.1', port: server } : server, {
+    carry(client, behind) {
+      client.on('close', () => behind.destroy()).pipe(behind);
+      behind.on('close', () => client.destroy());
+      passOn(behind, client, makeTamper());
     },
-  };
+  });
+  return { address: `127.0.0.1:${relay.port}`, stop: () => relay.stop() };
 }
 
 /** A stream begins anew once the client has authenticated, and has stanzas once a resource is bound. */

@@ -5,28 +5,24 @@ import { connect as connectPlain } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Element } from 'ltx';
+import { StreamClient } from '../hostile/raw-client.ts';
 import { readStream } from './stream.ts';
 import { DOMAIN } from './world.ts';
 
 const headerTo = (domain: string): string =>
   `<?xml version="1.0"?><stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
-/** How long something may take to come before it counts as missing. */
-const patienceMs = 25_000;
 
 /** One end of a connection: what has come, and who waits for it. */
-export class Connection {
-  readonly socket: Socket;
+export class Connection extends StreamClient {
+  /** How long an element may take to come before it counts as missing. */
+  patienceMs = 25_000;
   readonly #domain: string;
   readonly #received: (Element | 'closed')[] = [];
-  #read: (text: string) => void;
-  #wake: (() => void) | undefined;
+  #parse = readStream((item) => this.#received.push(item));
 
-  private constructor(socket: Socket, domain: string) {
-    this.socket = socket;
+  constructor(socket: Socket, domain = DOMAIN) {
+    super(socket);
     this.#domain = domain;
-    this.#read = readStream((item) => this.#push(item));
-    socket.setEncoding('utf8').on('data', (text: string) => this.#read(text));
-    socket.on('error', () => {});
   }
 
   /** Connects to `host:port`, under TLS from the start or in the clear. The certificate is the
@@ -42,7 +38,7 @@ export class Connection {
 
   /** Opens the stream, or opens it anew, and waits for the features. */
   openStream(): Promise<Element> {
-    this.#read = readStream((item) => this.#push(item));
+    this.#parse = readStream((item) => this.#received.push(item));
     return this.ask(headerTo(this.#domain));
   }
 
@@ -71,24 +67,20 @@ export class Connection {
     await this.openStream();
   }
 
-  send(xml: string): void {
-    this.socket.write(xml);
-  }
-
   /** The next first-level element, or `closed` for the closing tag. Rejects when nothing comes. */
   async next(): Promise<Element | 'closed'> {
-    const deadline = Date.now() + patienceMs;
+    const deadline = Date.now() + this.patienceMs;
     for (;;) {
       const next = this.#received.shift();
       if (next !== undefined) return next;
       const left = deadline - Date.now();
-      if (left <= 0) throw new Error('nothing more is received');
+      if (left <= 0 || this.hasEnded) throw new Error('nothing more is received');
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, left);
-        this.#wake = () => {
+        const timer = Number.isFinite(left) ? setTimeout(resolve, left) : undefined;
+        void this.news().then(() => {
           clearTimeout(timer);
           resolve();
-        };
+        });
       });
     }
   }
@@ -109,8 +101,8 @@ export class Connection {
     this.socket.destroy();
   }
 
-  #push(item: Element | 'closed'): void {
-    this.#received.push(item);
-    this.#wake?.();
+  protected override take(text: string): void {
+    this.#parse(text);
+    super.take(text);
   }
 }

@@ -3,11 +3,11 @@
 import net from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
+import { scramClient } from '../../runtime/sasl/client.ts';
 import { Framer } from './framer.ts';
 import { INFO } from './interest.ts';
 import { PASSWORD, nextPort } from './job.ts';
 import type { Place } from './job.ts';
-import { clientFinal, clientFirst } from './scram.ts';
 
 /** libuv asks for a buffer and hands it back filled within one call, so all clients share one. */
 const received = Buffer.allocUnsafeSlow(256 * 1024);
@@ -206,11 +206,11 @@ export class Client {
   }
 
   async #scram(localpart: string): Promise<void> {
-    const first = clientFirst(localpart);
-    const challenge = await this.#sasl(`<auth xmlns='${SASL}' mechanism='SCRAM-SHA-1'>${base64(first.message)}</auth>`, '<challenge');
-    const final = await clientFinal(first, decode(challenge), PASSWORD);
-    const success = await this.#sasl(`<response xmlns='${SASL}'>${base64(final.message)}</response>`, '<success');
-    if (decode(success) !== `v=${final.serverSignature}`) throw new Error('SCRAM: wrong server signature');
+    const scram = scramClient({ hash: 'sha1', username: localpart, password: PASSWORD });
+    const challenge = await this.#sasl(`<auth xmlns='${SASL}' mechanism='SCRAM-SHA-1'>${base64(scram.first)}</auth>`, '<challenge');
+    const final = scram.final(decode(challenge));
+    const success = await this.#sasl(`<response xmlns='${SASL}'>${base64(final)}</response>`, '<success');
+    if (!scram.accepts(decode(success))) throw new Error('SCRAM: wrong server signature');
   }
 
   async #sasl(xml: string, expected: '<challenge' | '<success'): Promise<string> {

@@ -27,6 +27,17 @@ export interface ScramClient {
 
 const quoted = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C');
 
+const saltedPasswords = new Map<string, Buffer>();
+
+/** Cached, as clients do (RFC 5802 §5.1), so that a log-in of the load generator is expensive for the server only. */
+function saltedPassword(hash: ScramClientOptions['hash'], password: string, salt: string, iterations: number): Buffer {
+  const key = `${hash} ${iterations} ${salt} ${password}`;
+  const salted = saltedPasswords.get(key)
+    ?? pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, hash === 'sha1' ? 20 : 32, hash);
+  saltedPasswords.set(key, salted);
+  return salted;
+}
+
 /** Begins an exchange from the client's side. */
 export function scramClient(options: ScramClientOptions): ScramClient {
   const { hash, username, password, flag = 'n', bindingData, authzid, nonce = randomBytes(12).toString('hex') } = options;
@@ -39,7 +50,7 @@ export function scramClient(options: ScramClientOptions): ScramClient {
     final(serverFirst, otherNonce) {
       const [, r, s = '', i] = /^r=([^,]+),s=([^,]+),i=(\d+)(?:,|$)/.exec(serverFirst) ?? [];
       if (r === undefined || !r.startsWith(nonce) || r === nonce) throw new Error('the server broke the nonce');
-      const salted = pbkdf2Sync(password.normalize('NFKC'), Buffer.from(s, 'base64'), Number(i), hash === 'sha1' ? 20 : 32, hash);
+      const salted = saltedPassword(hash, password, s, Number(i));
       const c = Buffer.concat([Buffer.from(header), bindingData ?? Buffer.alloc(0)]).toString('base64');
       const withoutProof = `c=${c},r=${otherNonce ?? r}`;
       const authMessage = `${bare},${serverFirst},${withoutProof}`;

@@ -1,27 +1,21 @@
 /** A line to the database that breaks where a test wants. @module */
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { onTestFinished } from 'vitest';
+import { startRelay } from '../../network/relay.ts';
+import type { Endpoint, Relay } from '../../network/relay.ts';
 import { password } from './cluster.ts';
 
 export class Line {
   url = '';
-  /** New connections are cut at once. */
-  isDown = false;
-  readonly #sockets: Socket[] = [];
+  #relay!: Relay;
   #trap: { readonly word: string; readonly loses: 'question' | 'answer'; readonly sprung: (near: Socket) => void } | undefined;
 
   /** It ends with the test. */
-  static async to({ host, port }: { readonly host: string; readonly port: number }): Promise<Line> {
+  static async to(target: Endpoint): Promise<Line> {
     const line = new Line();
-    const server = createServer({ noDelay: true }, (near) => (line.isDown ? near.destroy() : line.#join(near, connect({ host, port, noDelay: true }))));
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    line.url = `postgres://waystate:${encodeURIComponent(password)}@127.0.0.1:${(server.address() as AddressInfo).port}/waystate`;
-    onTestFinished(() => {
-      line.down();
-      server.close();
-    });
+    line.#relay = await startRelay(target, { carry: (near, far) => line.#join(near, far) });
+    line.url = `postgres://waystate:${encodeURIComponent(password)}@127.0.0.1:${line.#relay.port}/waystate`;
+    onTestFinished(() => line.#relay.stop());
     return line;
   }
 
@@ -31,13 +25,16 @@ export class Line {
     return new Promise((sprung) => (this.#trap = { word, loses, sprung }));
   }
 
+  /** Cuts all connections, and every new one until `up`. */
   down(): void {
-    this.isDown = true;
-    for (const socket of this.#sockets.splice(0)) socket.destroy();
+    this.#relay.block();
+  }
+
+  up(): void {
+    this.#relay.unblock();
   }
 
   #join(near: Socket, far: Socket): void {
-    this.#sockets.push(near.on('error', () => {}), far.on('error', () => {}));
     let isSilent = false;
     far.on('data', (data) => isSilent || near.write(data)).on('close', () => near.end());
     near.on('close', () => isSilent || far.end()).on('data', (data) => {

@@ -64,7 +64,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
     const { line, store, back } = await behindLine({ patienceMs: 0 });
     line.down();
     await expect(append(store, 'a')).rejects.toThrow('can\'t be reached');
-    line.isDown = false;
+    line.up();
     await back;
     expect([await append(store, 'b'), await kept()]).toEqual(['stored', ['b']]);
   });
@@ -80,7 +80,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
     const { line, store, back } = await behindLine();
     await expect(open({ busyTimeoutMs: 0 })).rejects.toThrow(`is in use by process ${process.pid} on `);
     line.down();
-    line.isDown = false;
+    line.up();
     await back;
     await expect(open({ busyTimeoutMs: 0 })).rejects.toThrow('is in use by');
     expect(await append(store, 'a')).toBe('stored');
@@ -93,7 +93,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
     const other = await open();
     await append(other, 'new');
     if (how === 'has gone again') await other.close();
-    line.isDown = false;
+    line.up();
     expect([await late, await kept()]).toEqual([(await store.failure).message, ['new']]);
     expect(await late).toContain('was taken over by process');
   });
@@ -109,7 +109,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
     const { line, store } = await behindLine();
     line.down();
     await cluster.sql('UPDATE shard SET commits = commits - 1');
-    line.isDown = false;
+    line.up();
     expect((await store.failure).message).toContain('has lost writes that it had confirmed');
   });
 
