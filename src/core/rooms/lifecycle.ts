@@ -1,5 +1,5 @@
 /** The life of a room as a whole: advances it by an event, and carries out what its machine orders. Spec: XEP-0045
- *  §10.1, §10.9. Not here: the machine (machines/room.ts), the store (service.ts). @module */
+ *  §10.1, §10.9. Not here: the machine (machines/room.ts), the store (directory.ts). @module */
 import { Element } from 'ltx';
 import { stepRoom } from '../../../machines/room.ts';
 import type { RoomEvent } from '../../../machines/room.ts';

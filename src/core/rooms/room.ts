@@ -1,6 +1,6 @@
 /** A room and who is in it, as data; what goes out is data too. Operations take a room and a stanza, change the room
  *  and answer with what is to be sent. Spec: XEP-0045. Not here: what is kept of a room (record.ts), who delivers
- *  (service.ts). @module */
+ *  (inbox.ts). @module */
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { occupantMachine } from '../../../machines/occupant.ts';

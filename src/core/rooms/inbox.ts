@@ -1,0 +1,117 @@
+/** The order in which the room service takes stanzas: one at a time, never during a delivery, and behind earlier ones
+ *  that wait for the same room. Spec: RFC 6120 §10.1. Not here: what a stanza waits for (service.ts). @module */
+import { deliver } from '../destination.ts';
+import type { Kernel } from '../kernel.ts';
+import { deliverCopies } from '../routing/arrive.ts';
+import { beyond } from '../stanzas/error.ts';
+import { refuse } from './answer.ts';
+import { addressOf } from './room.ts';
+import type { Received, Sent } from './room.ts';
+
+/** What the service does with a stanza. */
+interface Receiver {
+  /** Processes the stanza, or makes it {@link RoomInbox.wait}. */
+  readonly dispatch: (received: Received) => void;
+  /** The stanza has been processed or refused. */
+  readonly finished: (received: Received) => void;
+}
+
+/** The stanzas that the room service has yet to process. */
+export class RoomInbox {
+  readonly #kernel: Kernel;
+  readonly #limit: number;
+  readonly #receiver: Receiver;
+  /** Stanzas that arrive while the service is busy, such as the bounce of a stanza that it is sending. */
+  readonly #ready: Received[] = [];
+  /** Stanzas that wait, by the address of their room; by the service's domain while the list of rooms is read. */
+  readonly #waiting = new Map<string, Received[]>();
+  #isBusy = false;
+  /** The stanza that is being dispatched has been made to wait. */
+  #isDeferred = false;
+
+  /** @param limit how many stanzas may wait under one key */
+  constructor(kernel: Kernel, limit: number, receiver: Receiver) {
+    this.#kernel = kernel;
+    this.#limit = limit;
+    this.#receiver = receiver;
+  }
+
+  push(received: Received): void {
+    this.#ready.push(received);
+    this.#proceed();
+  }
+
+  isWaitingFor(key: string): boolean {
+    return this.#waiting.has(key);
+  }
+
+  /** Holds a stanza until {@link resume} or {@link fail} is called with the key; refuses it beyond the limit.
+   *  @param start begins what the stanza waits for; called only for the first stanza under the key */
+  wait(key: string, received: Received, start?: () => void): void {
+    const waiting = this.#waiting.get(key);
+    this.#isDeferred = waiting === undefined || waiting.length < this.#limit;
+    if (waiting === undefined) {
+      this.#waiting.set(key, [received]);
+      start?.();
+    } else if (this.#isDeferred) waiting.push(received);
+    else this.send(refuse(received, beyond(this.#limit, 'stanzas that wait for a room')));
+  }
+
+  /** Dispatches the stanzas that have waited, in their order and before all others. */
+  resume(key: string): void {
+    this.#ready.unshift(...this.#release(key));
+    this.#proceed();
+  }
+
+  /** Refuses the stanzas that have waited; the next stanza tries again. */
+  fail(key: string): void {
+    const waiting = this.#release(key);
+    for (const received of waiting) this.send(refuse(received, 'internal-server-error'));
+    for (const { done } of waiting) done?.();
+  }
+
+  /** Delivers stanzas. Answers that come back at once are dispatched only after all have been delivered. */
+  send(sent: readonly Sent[]): void {
+    const wasBusy = this.#isBusy;
+    this.#isBusy = true;
+    try {
+      for (const each of sent) this.#deliver(each);
+    } finally {
+      if (!wasBusy) this.#isBusy = false;
+    }
+    this.#proceed();
+  }
+
+  #release(key: string): readonly Received[] {
+    const waiting = this.#waiting.get(key) ?? [];
+    this.#waiting.delete(key);
+    return waiting;
+  }
+
+  #proceed(): void {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    try {
+      for (let next = this.#ready.shift(); next !== undefined; next = this.#ready.shift()) this.#take(next);
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+
+  #take(received: Received): void {
+    this.#isDeferred = false;
+    try {
+      this.#receiver.dispatch(received);
+    } finally {
+      if (!this.#isDeferred) this.#receiver.finished(received);
+    }
+  }
+
+  #deliver({ stanza, to }: Sent): void {
+    const [only] = to;
+    if (to.length > 1) return deliverCopies(this.#kernel, stanza, to);
+    if (only === undefined) return;
+    stanza.attrs.to = addressOf(only);
+    deliver(this.#kernel, stanza, only);
+  }
+}
