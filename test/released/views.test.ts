@@ -9,7 +9,8 @@ test('an extension reads addresses, account, presence, machine states and flags 
   await world.account('juliet');
   await world.connect('juliet', 'chamber');
   const juliet = await world.connect('juliet', 'balcony');
-  juliet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence><show>away</show><priority>3</priority></presence>');
+  juliet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+  juliet.send('<presence><show>away</show><priority>3</priority></presence>');
   juliet.send('<iq id="c" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq><presence to="romeo@localhost"/>');
   juliet.send('<iq id="d" type="get"><describe xmlns="urn:example:describe"/></iq>');
   let answer = await juliet.next();

@@ -102,7 +102,8 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
 
   const avatars: Pick<Feature, 'vcard' | 'complete'> = {
     vcard,
-    complete(_, presence, { account }) {
+    complete(_, presence, resource) {
+      const { account } = resourceOf(resource);
       if (account.photo !== undefined) return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
       return account.exists !== true ? undefined : (function* (): Task {
         showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));

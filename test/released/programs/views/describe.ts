@@ -1,5 +1,4 @@
 /** An extension that reads all that describes a session, under the names and with the types of commit 86051ed. */
-import { Element } from 'waystate/core';
 import type { Feature, IqRequest } from 'waystate/core';
 
 type Resource = NonNullable<IqRequest['resource']>;
@@ -44,7 +43,10 @@ function stream(resource: Resource): [Text[], boolean[]] {
   const of = resource.stream;
   return [
     [typeof of.id, of.origin, of.account, of.client, of.lang, of.peer, of.version],
-    [of.channel.secure, of.resource === resource, of.isBound, of.isOpen, of.isEnded, of.isBusy, of.isPaused, of.isSilent],
+    [
+      of.channel.secure, of.resource === resource, of.isBound, of.isOpen, of.isEnded, of.isBusy, of.isPaused,
+      of.isSilent,
+    ],
   ];
 }
 
@@ -60,11 +62,10 @@ export const describe: Feature = {
   name: 'describe',
   iq: [{
     name: 'describe', xmlns: 'urn:example:describe', types: ['get'], to: ['own'],
-    answer(_host, { resource }) {
+    answer(_host, { payload, resource }) {
       const read = Object.entries(parts).map(([name, part]) => [name, resource && part(resource)]);
-      const answer = new Element('describe', { xmlns: 'urn:example:describe' });
-      answer.t(JSON.stringify(Object.fromEntries(read)));
-      return answer;
+      payload.t(JSON.stringify(Object.fromEntries(read)));
+      return payload;
     },
   }],
 };
