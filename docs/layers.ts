@@ -28,7 +28,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/nodes', 'src/cluster', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/judges', 'src/core', 'machines'],
   ['src/monitors', 'src/judges', 'src/core', 'machines'],
-  ['src/inspector', 'src/core', 'src/cluster/inquiries.ts', 'src/cluster/status.ts', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
+  ['src/inspector', 'src/core', 'src/cluster/admin-queries.ts', 'src/cluster/status.ts', 'src/stores/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/cli', 'src', 'machines', 'properties'],

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { choicesInWords, isSame, theoremsOf } from '../properties/server/profile.ts';
 import type { ProfileName } from '../properties/server/profile.ts';
-import { putTheorems, verifyServer } from '../src/cli/verify.ts';
+import { checkTheorems, verifyServer } from '../src/cli/verify.ts';
 import type { Judgement, Outcomes } from '../src/cli/verify/campaign.ts';
 import { dialogueIn, verdictOf } from '../src/cli/verify/report.ts';
 import { version } from '../src/version.ts';
@@ -35,7 +35,7 @@ async function checked(name: string, { domain, c2s, stop }: { readonly domain: s
   try {
     const { complaint } = await verifyServer(`${c2s.host}:${c2s.port}`, { domain, register: true, profile: 'strict', runs, seed, asServer: other, listen: `${loopback.spare}:5269`, s2s: `${c2s.host}:5269` }, {
       print: (text) => console.log(`${name}: ${text}`), signals: new EventEmitter(),
-      check: async (access, wanted, putting, context) => (outcomes = await putTheorems(access, wanted, { ...putting, profiles }, context)),
+      check: async (access, wanted, putting, context) => (outcomes = await checkTheorems(access, wanted, { ...putting, profiles }, context)),
     });
     if (outcomes === undefined) throw new Error(`${name}: ${complaint ?? 'not checked'}`);
     return { name, outcomes };

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { wrongSites } from '../properties/checker/federated/wrong-sites.ts';
 import { controls } from '../properties/cluster/controls.ts';
-import { listOf } from '../properties/cluster/plot.ts';
+import { listOf } from '../properties/cluster/plan.ts';
 import { disturbances, programmes } from '../properties/cluster/programmes.ts';
 import { clusterTheorems } from '../properties/cluster/theorems/all.ts';
 import { assumptions, provedTheorems } from '../properties/prove/theorems.ts';

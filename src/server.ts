@@ -19,7 +19,7 @@ export type { S2sOptions } from './runtime/outgoing.ts';
 export type { Endpoint } from './runtime/endpoint.ts';
 export { diskFiles } from './runtime/files/disk.ts';
 export type { DiskFilesOptions } from './runtime/files/disk.ts';
-export type { FilesOptions } from './runtime/files/door.ts';
+export type { FilesOptions } from './runtime/files/handler.ts';
 export { memoryFiles } from './runtime/files/memory.ts';
 export type { FileStorage, KeptFile, NewFile } from './runtime/files/storage.ts';
 export { systemResolver } from './runtime/resolver.ts';

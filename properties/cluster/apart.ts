@@ -13,7 +13,7 @@ import type { StoreReply } from '../../src/core/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
 import type { CoreMaker, Wanted } from '../world/world.ts';
 import { Notes, isForNotes } from './notes.ts';
-import { DOMAIN, accountOf } from './plot.ts';
+import { DOMAIN, accountOf } from './plan.ts';
 import { operationOf } from './tap.ts';
 
 type Name = 'a' | 'b';

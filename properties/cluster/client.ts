@@ -5,9 +5,9 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { Connection } from './connection.ts';
 import type { Machine } from './machine.ts';
-import { ROOM, accountOf } from './plot.ts';
-import type { Deed, Person } from './plot.ts';
-import type { Stage } from './stage.ts';
+import { ROOM, accountOf } from './plan.ts';
+import type { ClientAction, Person } from './plan.ts';
+import type { Simulation } from './simulation.ts';
 
 const SM = 'xmlns="urn:xmpp:sm:3"';
 const retryMs = 200;
@@ -36,7 +36,7 @@ export class Client {
   unacknowledged: string[] = [];
   /** All messages that it has written. */
   readonly messages: { readonly id: string; readonly to: string }[] = [];
-  readonly #stage: Stage;
+  readonly #simulation: Simulation;
   readonly #machineFor: (attempt: number) => Machine | undefined;
   #connection: Connection | undefined;
   #isWanted = false;
@@ -45,8 +45,8 @@ export class Client {
   #lastId = 0;
   #jid = '';
 
-  constructor(stage: Stage, person: Person, machineFor: (attempt: number) => Machine | undefined) {
-    [this.#stage, this.person, this.account, this.#machineFor] = [stage, person, accountOf(person.name), machineFor];
+  constructor(simulation: Simulation, person: Person, machineFor: (attempt: number) => Machine | undefined) {
+    [this.#simulation, this.person, this.account, this.#machineFor] = [simulation, person, accountOf(person.name), machineFor];
   }
 
   /** Its address in the room. */
@@ -54,7 +54,7 @@ export class Client {
     return `${ROOM}/${this.person.name}-${this.session?.jid.split('/')[1]}`;
   }
 
-  do(deed: Deed): void {
+  do(deed: ClientAction): void {
     const id = `${this.person.name}-${(this.#lastId += 1)}`;
     switch (deed.does) {
       case 'writes to':
@@ -87,22 +87,22 @@ export class Client {
   }
 
   lose(): void {
-    if (this.#connection !== undefined) this.#stage.remark(`${this.person.name} has no connection`);
+    if (this.#connection !== undefined) this.#simulation.remark(`${this.person.name} has no connection`);
     this.#connection?.break();
     [this.#connection, this.isReady, this.#isAuthenticated] = [undefined, false, false];
-    this.#stage.after(retryMs, () => this.#connect());
+    this.#simulation.after(retryMs, () => this.#connect());
   }
 
   hear(element: Element): void {
     const { session } = this;
     const { name, attrs } = element;
-    this.#stage.steps += 1;
+    this.#simulation.steps += 1;
     if (name === 'stream:features') return this.#negotiate();
     if (name === 'success') {
       this.#isAuthenticated = true;
       return this.#connection?.begin();
     }
-    this.#stage.tell({ type: 'heard', who: this.person.name, element });
+    this.#simulation.tell({ type: 'heard', who: this.person.name, element });
     if (attrs['h'] !== undefined) this.#forget(Number(attrs['h']));
     if (name === 'failed') this.#bind();
     else if (name === 'resumed') this.#sendAgain();
@@ -119,8 +119,8 @@ export class Client {
     const machine = this.#machineFor(this.#attempts);
     this.#attempts += 1;
     if (machine === undefined) return this.lose();
-    this.#stage.remark(`${this.person.name} connects to ${machine.life?.name}`);
-    this.#connection = new Connection(this.#stage, machine, `${this.person.name}${this.#attempts}`, this);
+    this.#simulation.remark(`${this.person.name} connects to ${machine.incarnation?.name}`);
+    this.#connection = new Connection(this.#simulation, machine, `${this.person.name}${this.#attempts}`, this);
   }
 
   #negotiate(): void {
@@ -155,13 +155,13 @@ export class Client {
     if (type !== 'unavailable' && type !== 'error') return;
     const gone = from === this.occupant ? ROOM : from;
     for (const address of beliefs.keys()) if (address === gone || address.startsWith(`${gone}/`)) beliefs.delete(address);
-    if (gone === ROOM) this.#stage.after(retryMs, () => this.session?.beliefs === beliefs && this.#enter());
+    if (gone === ROOM) this.#simulation.after(retryMs, () => this.session?.beliefs === beliefs && this.#enter());
   }
 
   #forget(handled: number): void {
     for (const { session } = this; session !== undefined && session.acknowledged < handled; session.acknowledged += 1) {
       const element = parse(this.unacknowledged.shift() ?? '<message id="what was never sent"/>');
-      if (element.attrs.id !== undefined) this.#stage.tell({ type: 'acknowledged', who: this.person.name, element });
+      if (element.attrs.id !== undefined) this.#simulation.tell({ type: 'acknowledged', who: this.person.name, element });
     }
   }
 
@@ -175,11 +175,11 @@ export class Client {
     if (!this.isReady) return;
     this.#say(xml);
     // Without a request between them, messages go to the store together.
-    this.#stage.after(requestMs, () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`));
+    this.#simulation.after(requestMs, () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`));
   }
 
   #say(xml: string): void {
-    if (!xml.startsWith('<r ')) this.#stage.tell({ type: 'said', who: this.person.name, element: parse(xml) });
+    if (!xml.startsWith('<r ')) this.#simulation.tell({ type: 'said', who: this.person.name, element: parse(xml) });
     this.#connection?.write(xml);
   }
 }

@@ -1,46 +1,46 @@
 /** What `npm run simulate -- --cluster` and `npm run explore` do and say about a cluster. @module */
 import { controls, refute } from './controls.ts';
-import { drawPlot, smallest } from './drawn.ts';
+import { randomPlan, smallest } from './random-plan.ts';
 import { play } from './play.ts';
 import type { Outcome } from './play.ts';
-import { listOf } from './plot.ts';
+import { listOf } from './plan.ts';
 import { disturbances, programmes } from './programmes.ts';
 import { search } from './search.ts';
 import type { Parts } from './world.ts';
 
 type Say = (text: string) => void;
 
-function reportOf({ failure, story }: Outcome): string {
+function reportOf({ failure, log }: Outcome): string {
   if (failure === undefined) return '';
   const { theorem: { name, title, statement }, fault } = failure;
-  return `${name} ${title}\n  ${statement}\n  A home is called by its shard and its epoch.\n\n${story().join('\n')}\n\n  ${fault}`;
+  return `${name} ${title}\n  ${statement}\n  A home is called by its shard and its epoch.\n\n${log().join('\n')}\n\n  ${fault}`;
 }
 
 export function simulateCluster(seed: number, say: Say, parts: Parts = {}): Outcome {
-  const plot = drawPlot(seed);
-  const outcome = play(plot, { parts });
-  const faults = plot.script.filter(([, happening]) => !('who' in happening) && happening.does !== 'starts');
-  say(`seed ${seed}: ${Object.keys(plot.clocks).length} nodes, ${plot.shards} shards, ${plot.people.length} people, ${faults.length} faults, ${outcome.steps.length} steps`);
+  const plan = randomPlan(seed);
+  const outcome = play(plan, { parts });
+  const faults = plan.script.filter(([, happening]) => !('who' in happening) && happening.does !== 'starts');
+  say(`seed ${seed}: ${Object.keys(plan.clocks).length} nodes, ${plan.shards} shards, ${plan.people.length} people, ${faults.length} faults, ${outcome.steps.length} steps`);
   if (outcome.failure === undefined) return outcome;
   const options = { parts, theorems: [outcome.failure.theorem] };
-  say(`\nFAILED  ${reportOf(play(smallest(plot, options), options))}\n  again: npm run simulate -- --cluster --seed ${seed} --once`);
+  say(`\nFAILED  ${reportOf(play(smallest(plan, options), options))}\n  again: npm run simulate -- --cluster --seed ${seed} --once`);
   return outcome;
 }
 
 export function exploreCluster(isFull: boolean, say: Say, fail: Say): void {
   say('\nThree real nodes: each disturbance behind each step of each programme');
-  for (const { name, plot, usual, pairs } of programmes) {
+  for (const { name, plan, usual, pairs } of programmes) {
     for (const rounds of [[isFull ? disturbances : usual], ...(isFull && pairs !== undefined ? [pairs] : [])]) {
-      const { runs, failed } = search(plot, rounds);
+      const { runs, failed } = search(plan, rounds);
       say(`  ${name}: ${runs} runs\n    bounds: one of ${rounds.map(listOf).join('; then one of ')}`);
       if (failed !== undefined) fail(reportOf(failed));
     }
   }
   say('\nWrong clusters: each must be refuted');
   for (const control of controls) {
-    const { name, refutedBy, plot } = control;
+    const { name, refutedBy, plan } = control;
     const { failure } = refute(control);
     if (failure === undefined) fail(`one that ${name} is not refuted by ${refutedBy}`);
-    else say(`\n  one that ${name}\n    ${listOf(plot.script.map(([, happening]) => happening))}\n    refutes ${refutedBy}: ${failure.fault}`);
+    else say(`\n  one that ${name}\n    ${listOf(plan.script.map(([, happening]) => happening))}\n    refutes ${refutedBy}: ${failure.fault}`);
   }
 }

@@ -4,9 +4,9 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Channel, Input, StreamId } from '../../src/core/input.ts';
 import type { Machine } from './machine.ts';
-import { DOMAIN } from './plot.ts';
-import { Lane } from './stage.ts';
-import type { Stage } from './stage.ts';
+import { DOMAIN } from './plan.ts';
+import { Lane } from './simulation.ts';
+import type { Simulation } from './simulation.ts';
 
 const channel: Channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
 const header = { wellNamed: true, xmlns: 'jabber:client', to: DOMAIN, version: '1.0' };
@@ -27,8 +27,8 @@ export class Connection {
   #isBroken = false;
   #hasEnded = false;
 
-  constructor(stage: Stage, machine: Machine, stream: StreamId, caller: Caller) {
-    [this.incoming, this.#outgoing, this.#machine, this.#stream] = [new Lane(stage), new Lane(stage), machine, stream];
+  constructor(simulation: Simulation, machine: Machine, stream: StreamId, caller: Caller) {
+    [this.incoming, this.#outgoing, this.#machine, this.#stream] = [new Lane(simulation), new Lane(simulation), machine, stream];
     const carry = (task: () => void): void => this.incoming.carry('socket', () => this.#isBroken || task());
     machine.sockets.set(stream, {
       account: caller.account,

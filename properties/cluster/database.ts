@@ -7,12 +7,12 @@ import { contentsOf } from '../world/contents.ts';
 import type { Contents } from '../world/contents.ts';
 import type { Request } from './event.ts';
 import { Notes, isForNotes } from './notes.ts';
-import type { Stage } from './stage.ts';
+import type { Simulation } from './simulation.ts';
 
 export const leaseMs = 3_000;
 
 /** One life of a member. */
-export interface Life {
+export interface Incarnation {
   readonly name: string;
   /** By how many milliseconds its clock is wrong. */
   readonly clock: number;
@@ -25,43 +25,43 @@ export class Database {
   contents: Contents;
   readonly notes = new Notes();
   /** `deaths`: how many of its homes have died, or missed a deadline of their move. */
-  readonly shards: { owner: Life | undefined; epoch: number; deaths: number }[];
+  readonly shards: { owner: Incarnation | undefined; epoch: number; deaths: number }[];
   /** Those whose leases hold. */
-  readonly lives = new Set<Life>();
+  readonly incarnations = new Set<Incarnation>();
   protected readonly accounts: readonly BareJid[];
-  protected readonly stage: Stage;
+  protected readonly simulation: Simulation;
   #lastAt = 0;
-  #lastLife = 0;
+  #lastIncarnation = 0;
   #leastEpoch = 0;
 
-  constructor(stage: Stage, accounts: readonly BareJid[], shards: number) {
-    this.stage = stage;
+  constructor(simulation: Simulation, accounts: readonly BareJid[], shards: number) {
+    this.simulation = simulation;
     this.accounts = accounts;
     this.contents = contentsOf(accounts);
     this.shards = Array.from({ length: shards }, () => ({ owner: undefined, epoch: 0, deaths: 0 }));
   }
 
   nameFor(machine: string): string {
-    return `${machine}${(this.#lastLife += 1)}`;
+    return `${machine}${(this.#lastIncarnation += 1)}`;
   }
 
-  join(life: Life): void {
-    this.lives.add(life);
-    this.stage.remark(`${life.name} joins`);
+  join(incarnation: Incarnation): void {
+    this.incarnations.add(incarnation);
+    this.simulation.remark(`${incarnation.name} joins`);
     this.#announce();
   }
 
   /** Its lease is over, or it has left. */
-  expire(life: Life): void {
-    if (!this.lives.delete(life)) return;
-    this.stage.remark(`${life.name} is no member any more`);
-    for (const row of this.shards) if (row.owner === life) Object.assign(row, { owner: undefined, deaths: row.deaths + 1 });
+  expire(incarnation: Incarnation): void {
+    if (!this.incarnations.delete(incarnation)) return;
+    this.simulation.remark(`${incarnation.name} is no member any more`);
+    for (const row of this.shards) if (row.owner === incarnation) Object.assign(row, { owner: undefined, deaths: row.deaths + 1 });
     this.#announce();
   }
 
   /** The fence. */
-  admits(life: Life): boolean {
-    return this.lives.has(life);
+  admits(incarnation: Incarnation): boolean {
+    return this.incarnations.has(incarnation);
   }
 
   perform(request: Request): unknown {
@@ -71,14 +71,14 @@ export class Database {
   }
 
   /** A shard goes to this member if that can take it, or else to another. */
-  give(shard: number, wanted?: Life): void {
+  give(shard: number, wanted?: Incarnation): void {
     const row = this.shards[shard];
     if (row === undefined) return;
-    const willing = [...this.lives].filter(({ isLeaving }) => !isLeaving);
-    row.owner = willing.find((life) => life === wanted) ?? willing[shard % willing.length];
+    const willing = [...this.incarnations].filter(({ isLeaving }) => !isLeaving);
+    row.owner = willing.find((incarnation) => incarnation === wanted) ?? willing[shard % willing.length];
     if (row.owner === undefined) return;
     row.epoch = this.epochAfter(Math.max(row.epoch, this.#leastEpoch), row.owner);
-    this.stage.remark(`${row.owner.name} has home ${shard}.${row.epoch}`);
+    this.simulation.remark(`${row.owner.name} has home ${shard}.${row.epoch}`);
     row.owner.tell({ type: 'shard.taken', shard, epoch: row.epoch });
   }
 
@@ -87,12 +87,12 @@ export class Database {
     this.#leastEpoch += 100;
   }
 
-  protected epochAfter: (epoch: number, owner: Life) => number = (epoch) => epoch + 1;
+  protected epochAfter: (epoch: number, owner: Incarnation) => number = (epoch) => epoch + 1;
 
   #announce(): void {
-    const names = [...this.lives].map(({ name }) => name);
-    for (const life of this.lives) life.tell({ type: 'nodes.met', names });
+    const names = [...this.incarnations].map(({ name }) => name);
+    for (const incarnation of this.incarnations) incarnation.tell({ type: 'nodes.met', names });
     // Those that start together share the shards.
-    this.stage.after(50, () => this.shards.forEach(({ owner }, shard) => owner ?? this.give(shard)));
+    this.simulation.after(50, () => this.shards.forEach(({ owner }, shard) => owner ?? this.give(shard)));
   }
 }

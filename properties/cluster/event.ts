@@ -1,11 +1,11 @@
 /** What can be seen of a cluster from outside, and how it is told. @module */
 import type { Element } from 'ltx';
-import type { Errand } from '../../src/core/errand.ts';
+import type { ShardRequest } from '../../src/core/shard-request.ts';
 import type { AnyRequest } from '../../src/core/pubsub/operations.ts';
 import type { HomeConfig, NoteRequest } from '../../src/core/shards.ts';
 import { unpack } from '../../src/core/xml/packed.ts';
-import { DOMAIN, wordsOf } from './plot.ts';
-import type { Happening } from './plot.ts';
+import { DOMAIN, wordsOf } from './plan.ts';
+import type { Happening } from './plan.ts';
 
 export type Request = AnyRequest | NoteRequest;
 
@@ -14,7 +14,7 @@ export interface Asked {
   readonly number: number;
   readonly by: HomeConfig;
   readonly shard: number;
-  readonly errand: Errand;
+  readonly request: ShardRequest;
   isAnswered: boolean;
 }
 
@@ -34,7 +34,7 @@ export const nameOf = ({ shard, epoch }: HomeConfig): string => `home ${shard}.$
 
 const brief = (text: string): string => text.replaceAll('\\"', '"').replace(/ xmlns(:\w+)?="[^"]*"| xml:lang="en"/g, '').replaceAll(`@${DOMAIN}`, '').slice(0, 200);
 
-export const errandOf = ({ number, errand }: Asked): string => `errand ${number} ${brief('stanza' in errand ? unpack(errand.stanza).toString() : JSON.stringify(errand))}`;
+export const requestText = ({ number, request }: Asked): string => `errand ${number} ${brief('stanza' in request ? unpack(request.stanza).toString() : JSON.stringify(request))}`;
 
 export function lineOf(event: Event): string | undefined {
   switch (event.type) {
@@ -43,7 +43,7 @@ export function lineOf(event: Event): string | undefined {
     case 'remarked': return `! ${event.text}`;
     case 'reported': return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
     case 'committed': return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
-    case 'asked': return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${errandOf(event.asked)}`;
+    case 'asked': return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${requestText(event.asked)}`;
     case 'arrived': return `${nameOf(event.home)} takes errand ${event.asked.number}`;
     case 'answered': return `${nameOf(event.asked.by)} has the answer to errand ${event.asked.number}`;
     case 'said': return `${event.who} says ${brief(event.element.toString())}`;

@@ -5,11 +5,11 @@ import type { Node, NodeOrder } from '../../src/cluster/node.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input, Order, StreamId } from '../../src/core/input.ts';
 import type { StoreReply } from '../../src/core/store.ts';
-import type { Carrier } from './carrier.ts';
+import type { Network } from './network.ts';
 import { leaseMs } from './database.ts';
-import type { Database, Life } from './database.ts';
-import { Lane } from './stage.ts';
-import type { Stage } from './stage.ts';
+import type { Database, Incarnation } from './database.ts';
+import { Lane } from './simulation.ts';
+import type { Simulation } from './simulation.ts';
 import type { Tap } from './tap.ts';
 
 const beginning = Date.UTC(2026, 0, 1);
@@ -28,16 +28,16 @@ export interface Socket {
 }
 
 interface Surroundings {
-  readonly stage: Stage;
+  readonly simulation: Simulation;
   readonly database: Database;
-  readonly carrier: Carrier;
+  readonly network: Network;
   readonly tap: Tap;
 }
 
 export class Machine {
   readonly node: Node;
   readonly sockets = new Map<StreamId, Socket>();
-  life: Life | undefined;
+  incarnation: Incarnation | undefined;
   isDead = false;
   readonly #name: string;
   readonly #clock: number;
@@ -53,7 +53,7 @@ export class Machine {
 
   constructor(name: string, clock: number, node: Node, around: Surroundings) {
     [this.#name, this.#clock, this.node, this.#around] = [name, clock, node, around];
-    [this.#loop, this.#requests, this.#replies] = [new Lane(around.stage), new Lane(around.stage), new Lane(around.stage)];
+    [this.#loop, this.#requests, this.#replies] = [new Lane(around.simulation), new Lane(around.simulation), new Lane(around.simulation)];
     this.#join();
   }
 
@@ -81,14 +81,14 @@ export class Machine {
   }
 
   /** Gives up a shard in order, if it has it. */
-  move(shard: number, to: Life | undefined): void {
-    const { life, node } = this;
+  move(shard: number, to: Incarnation | undefined): void {
+    const { incarnation, node } = this;
     const { database } = this.#around;
     const giveUp = (isInTime: boolean): void => {
       const row = database.shards[shard];
       if (row !== undefined && !isInTime) row.deaths += 1;
       this.#moving.delete(shard);
-      this.#requests.carry('database', () => row?.owner === life && database.give(shard, to));
+      this.#requests.carry('database', () => row?.owner === incarnation && database.give(shard, to));
     };
     const close = (): void => {
       this.#step({ type: 'shard.closing', shard });
@@ -109,50 +109,50 @@ export class Machine {
 
   /** Gives up its shards one after the other, sends its clients to other machines, and ends. */
   stop(): void {
-    const { life } = this;
-    const { database, stage } = this.#around;
-    if (life === undefined) return;
-    life.isLeaving = true;
-    const shard = database.shards.findIndex(({ owner }) => owner === life);
+    const { incarnation } = this;
+    const { database, simulation } = this.#around;
+    if (incarnation === undefined) return;
+    incarnation.isLeaving = true;
+    const shard = database.shards.findIndex(({ owner }) => owner === incarnation);
     if (shard >= 0) {
       this.move(shard, undefined);
-      return stage.after(50, () => this.#run(() => this.life === life && this.stop()));
+      return simulation.after(50, () => this.#run(() => this.incarnation === incarnation && this.stop()));
     }
     this.feed({ type: 'server.stopping' });
     this.#until(() => this.sockets.size === 0, deadlines.drain, () => {
-      this.#requests.carry('database', () => database.expire(life));
+      this.#requests.carry('database', () => database.expire(incarnation));
       this.die();
     });
   }
 
   #join(): void {
-    const { database, carrier } = this.#around;
+    const { database, network } = this.#around;
     const name = database.nameFor(this.#name);
-    const tell = (order: NodeOrder): void => this.#run(() => this.life === life && this.#step(order));
-    const life: Life = { name, clock: this.#clock, isLeaving: false, tell: (order) => this.#replies.carry('database', () => tell(order)) };
-    this.life = life;
-    carrier.listeners.set(name, { machine: this.#name, receive: (from, frame) => tell({ type: 'frame.received', from, frame }) });
+    const tell = (order: NodeOrder): void => this.#run(() => this.incarnation === incarnation && this.#step(order));
+    const incarnation: Incarnation = { name, clock: this.#clock, isLeaving: false, tell: (order) => this.#replies.carry('database', () => tell(order)) };
+    this.incarnation = incarnation;
+    network.listeners.set(name, { machine: this.#name, receive: (from, frame) => tell({ type: 'frame.received', from, frame }) });
     this.#requests.carry('database', () => {
-      if (this.isDead || this.life !== life) return;
-      life.tell({ type: 'node.joined', name });
-      database.join(life);
+      if (this.isDead || this.incarnation !== incarnation) return;
+      incarnation.tell({ type: 'node.joined', name });
+      database.join(incarnation);
     });
   }
 
   #missRenewals(ms: number, noticedMs = leaseMs - renewalMs): void {
-    const { life } = this;
-    const { stage, database } = this.#around;
-    if (ms < leaseMs - renewalMs || life === undefined) return;
-    this.#leaseEnd = Math.min(this.#leaseEnd, stage.now + noticedMs);
-    stage.after(noticedMs, () => this.#run(() => {}));
-    stage.after(leaseMs, () => database.expire(life));
+    const { incarnation } = this;
+    const { simulation, database } = this.#around;
+    if (ms < leaseMs - renewalMs || incarnation === undefined) return;
+    this.#leaseEnd = Math.min(this.#leaseEnd, simulation.now + noticedMs);
+    simulation.after(noticedMs, () => this.#run(() => {}));
+    simulation.after(leaseMs, () => database.expire(incarnation));
   }
 
   #depose(): void {
-    const { life } = this;
-    const { stage, database } = this.#around;
-    stage.remark(`${life?.name} finds that its lease is over`);
-    stage.after(leaseMs, () => life && database.expire(life));
+    const { incarnation } = this;
+    const { simulation, database } = this.#around;
+    simulation.remark(`${incarnation?.name} finds that its lease is over`);
+    simulation.after(leaseMs, () => incarnation && database.expire(incarnation));
     this.#leaseEnd = Infinity;
     this.#waiting.clear();
     this.#moving.clear();
@@ -164,7 +164,7 @@ export class Machine {
   #run(task: () => void): void {
     this.#loop.pass(() => {
       if (this.isDead) return;
-      if (this.#around.stage.now >= this.#leaseEnd) this.#depose();
+      if (this.#around.simulation.now >= this.#leaseEnd) this.#depose();
       task();
       for (const look of this.#waiting) look();
     });
@@ -174,49 +174,49 @@ export class Machine {
     const end = (): void => void (this.#waiting.delete(look) && then());
     const look = (): void => void (isDone() && end());
     this.#waiting.add(look);
-    this.#around.stage.after(mostMs, () => this.#run(end));
+    this.#around.simulation.after(mostMs, () => this.#run(end));
   }
 
   #step(told: Input | Order | NodeOrder): void {
-    const { stage, carrier } = this.#around;
-    stage.steps += 1;
+    const { simulation, network } = this.#around;
+    simulation.steps += 1;
     if (told.type === 'stream.lost') this.sockets.delete(told.stream);
-    for (const effect of this.node.step(told, beginning + stage.now + this.#clock)) this.#perform(effect);
-    for (const { to, frame } of this.node.frames()) carrier.send(this.life?.name ?? '', to, frame);
+    for (const effect of this.node.step(told, beginning + simulation.now + this.#clock)) this.#perform(effect);
+    for (const { to, frame } of this.node.frames()) network.send(this.incarnation?.name ?? '', to, frame);
   }
 
   #perform(effect: Effect): void {
-    const { stage } = this.#around;
+    const { simulation } = this.#around;
     switch (effect.type) {
       case 'store': return this.#ask(effect);
-      case 'report': return stage.tell({ type: 'reported', error: effect.error });
+      case 'report': return simulation.tell({ type: 'reported', error: effect.error });
       case 'cancelTimer': return void this.#timers.delete(effect.timer);
       case 'startTimer':
         this.#timers.set(effect.timer, effect);
-        return stage.after(effect.delayMs, () => this.#run(() => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer })));
+        return simulation.after(effect.delayMs, () => this.#run(() => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer })));
       case 'send': return this.sockets.get(effect.stream)?.write(effect.xml);
       case 'close': return this.sockets.get(effect.stream)?.close();
       case 'disconnect':
         this.sockets.get(effect.stream)?.disconnect();
-        return stage.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
+        return simulation.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
       case 'authenticate': {
         const account = this.sockets.get(effect.stream)?.account;
-        return account && stage.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }));
+        return account && simulation.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }));
       }
     }
   }
 
   /** Who meets the fence knows by that that its lease is over, before any home hears of a failure. */
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>): void {
-    const { life } = this;
-    const { stage, database, tap } = this.#around;
-    if (life === undefined || (after !== undefined && !this.sockets.has(after))) return stage.after(0, () => this.feed({ type: 'store.failed', request }));
+    const { incarnation } = this;
+    const { simulation, database, tap } = this.#around;
+    if (incarnation === undefined || (after !== undefined && !this.sockets.has(after))) return simulation.after(0, () => this.feed({ type: 'store.failed', request }));
     this.#requests.carry('database', () => {
-      stage.steps += 1;
-      if (!database.admits(life)) return this.#replies.carry('database', () => this.#run(() => this.life === life && this.#depose()));
+      simulation.steps += 1;
+      if (!database.admits(incarnation)) return this.#replies.carry('database', () => this.#run(() => this.incarnation === incarnation && this.#depose()));
       const reply = database.perform(operation) as StoreReply;
       const home = tap.homeOf.get(operation);
-      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op)) stage.tell({ type: 'committed', home, request: operation });
+      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op)) simulation.tell({ type: 'committed', home, request: operation });
       this.#replies.carry('database', () => this.feed({ type: 'store.replied', request, reply }));
     });
   }

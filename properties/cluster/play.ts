@@ -1,6 +1,6 @@
 /** Plays a plot and judges it. After its script the faults run out, dead machines start, everybody logs in, and at last out. @module */
 import { lineOf } from './event.ts';
-import type { Happening, Plot } from './plot.ts';
+import type { Happening, Plan } from './plan.ts';
 import { clusterTheorems } from './theorems/all.ts';
 import type { ClusterTheorem } from './theorems/theorem.ts';
 import { World } from './world.ts';
@@ -31,43 +31,43 @@ export interface Outcome {
   /** How often each theorem was put to the test. */
   readonly premises: Readonly<Record<string, number>>;
   /** All that has happened, up to the failure. */
-  story(): readonly string[];
+  log(): readonly string[];
 }
 
-export function play(plot: Plot, { parts = {}, theorems = clusterTheorems, interruptions = [] }: PlayOptions = {}): Outcome {
-  const world = new World(plot, parts);
-  const { stage } = world;
+export function play(plan: Plan, { parts = {}, theorems = clusterTheorems, interruptions = [] }: PlayOptions = {}): Outcome {
+  const world = new World(plan, parts);
+  const { simulation } = world;
   const premises: Record<string, number> = {};
   let failure: Failure | undefined;
   const watchers = theorems.map((theorem) => theorem.watch(world, (holds, fault) => {
     premises[theorem.name] = (premises[theorem.name] ?? 0) + 1;
     if (!holds) failure ??= { theorem, fault: fault() };
   }));
-  stage.onEvent = (event) => watchers.forEach((watcher) => watcher.see?.(event));
-  for (const [ms, happening] of plot.script) stage.after(ms, () => world.happen(happening));
+  simulation.onEvent = (event) => watchers.forEach((watcher) => watcher.see?.(event));
+  for (const [ms, happening] of plan.script) simulation.after(ms, () => world.happen(happening));
 
   let isOver = false;
-  const healedAt = Math.max(0, ...plot.script.map(([ms]) => ms)) + restMs;
-  stage.after(healedAt, () => {
+  const healedAt = Math.max(0, ...plan.script.map(([ms]) => ms)) + restMs;
+  simulation.after(healedAt, () => {
     for (const [machine, { isDead }] of world.machines) if (isDead) world.happen({ machine, does: 'starts' });
     for (const [who, { isReady }] of world.clients) if (!isReady) world.happen({ who, does: 'logs in' });
   });
-  stage.after(healedAt + restMs, () => {
+  simulation.after(healedAt + restMs, () => {
     for (const watcher of watchers) watcher.atRest?.();
     if (failure === undefined) for (const who of world.clients.keys()) world.happen({ who, does: 'logs out' });
   });
-  stage.after(healedAt + 2 * restMs, () => {
+  simulation.after(healedAt + 2 * restMs, () => {
     for (const watcher of watchers) watcher.atEnd?.();
     isOver = true;
   });
 
   const steps: (readonly [number, number])[] = [];
-  while (!isOver && failure === undefined && stage.tick()) {
-    const step = stage.steps;
-    if (stage.now >= healedAt || step === steps.at(-1)?.[0]) continue;
-    steps.push([step, stage.now]);
+  while (!isOver && failure === undefined && simulation.tick()) {
+    const step = simulation.steps;
+    if (simulation.now >= healedAt || step === steps.at(-1)?.[0]) continue;
+    steps.push([step, simulation.now]);
     for (const [behind, happening] of interruptions) if (behind === step) world.happen(happening);
   }
-  const story = (): readonly string[] => stage.events.flatMap(([ms, event]) => lineOf(event)?.replace(/^/, `${String(ms).padStart(8)} ms  `) ?? []);
-  return { failure, steps, premises, story };
+  const log = (): readonly string[] => simulation.events.flatMap(([ms, event]) => lineOf(event)?.replace(/^/, `${String(ms).padStart(8)} ms  `) ?? []);
+  return { failure, steps, premises, log };
 }

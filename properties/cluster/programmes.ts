@@ -1,9 +1,9 @@
 /** The programmes of the exhaustive check. Each has three machines and three shards: juliet's home is on b, romeo's on c, and their sockets are on a. @module */
-import type { Happening, Person, Plot, Script } from './plot.ts';
+import type { Happening, Person, Plan, Script } from './plan.ts';
 
 export interface Programme {
   readonly name: string;
-  readonly plot: Plot;
+  readonly plan: Plan;
   /** What disturbs it in the usual scope; in the full one, each of the `disturbances` does. */
   readonly usual: readonly Happening[];
   /** Only in the full scope. */
@@ -35,7 +35,7 @@ export const moves = (to: string): Happening => ({ shard: 1, does: 'moves to', t
 
 /** @param there who has logged in before
  *  @param script its times count from the end of the prelude */
-export function plotOf(there: readonly string[], script: Script, habits: Partial<Person> = {}): Plot {
+export function planOf(there: readonly string[], script: Script, habits: Partial<Person> = {}): Plan {
   return {
     clocks: { a: -5_000, b: 0, c: 5_000 },
     shards: 3,
@@ -52,11 +52,11 @@ export const programmes: readonly Programme[] = [
     name: 'two messages, and a change of the roster',
     usual: [dies('a'), dies('b'), dies('c'), { machine: 'b', does: 'freezes', ms: 4_000 }, { machine: 'c', does: 'is cut off', ms: 4_000 }, moves('a')],
     pairs: [[dies('b'), moves('a')], [dies('c')]],
-    plot: plotOf(both, [[0, writing], [1, writing], [2, { who: 'juliet', does: 'changes the roster' }]]),
+    plan: planOf(both, [[0, writing], [1, writing], [2, { who: 'juliet', does: 'changes the roster' }]]),
   },
-  { name: 'a stored message, a log-in, and a live one', usual: [dies('b'), moves('a')], plot: plotOf(['romeo'], [[0, writing], [5, { who: 'juliet', does: 'logs in' }], [25, writing]]) },
-  { name: 'a home moves between two messages', usual: [dies('a'), dies('b')], plot: plotOf(both, [[0, writing], [6, moves('a')], [7, writing]]) },
-  { name: 'a session takes the place of another', usual: [dies('b')], plot: plotOf(both, [[0, { who: 'juliet', does: 'starts anew' }]], { keepsResource: true }) },
-  { name: 'an occupant logs out', usual: [dies('b'), dies('c')], plot: plotOf(both, [[0, { who: 'juliet', does: 'logs out' }]], { isInRoom: true }) },
-  { name: 'two strangers subscribe to each other', usual: [{ does: 'the database fails over', ms: 4_000 }], plot: { ...plotOf(['romeo'], [[0, { who: 'juliet', does: 'logs in' }]]), areStrangers: true } },
+  { name: 'a stored message, a log-in, and a live one', usual: [dies('b'), moves('a')], plan: planOf(['romeo'], [[0, writing], [5, { who: 'juliet', does: 'logs in' }], [25, writing]]) },
+  { name: 'a home moves between two messages', usual: [dies('a'), dies('b')], plan: planOf(both, [[0, writing], [6, moves('a')], [7, writing]]) },
+  { name: 'a session takes the place of another', usual: [dies('b')], plan: planOf(both, [[0, { who: 'juliet', does: 'starts anew' }]], { keepsResource: true }) },
+  { name: 'an occupant logs out', usual: [dies('b'), dies('c')], plan: planOf(both, [[0, { who: 'juliet', does: 'logs out' }]], { isInRoom: true }) },
+  { name: 'two strangers subscribe to each other', usual: [{ does: 'the database fails over', ms: 4_000 }], plan: { ...planOf(['romeo'], [[0, { who: 'juliet', does: 'logs in' }]]), areStrangers: true } },
 ];

@@ -2,7 +2,7 @@
  *  disturbances the order of steps is fixed. @module */
 import { play } from './play.ts';
 import type { Interruption, Outcome } from './play.ts';
-import type { Plot } from './plot.ts';
+import type { Plan } from './plan.ts';
 import { preludeMs } from './programmes.ts';
 import type { Rounds } from './programmes.ts';
 import type { Parts } from './world.ts';
@@ -13,9 +13,9 @@ export interface Search {
   readonly failed: Outcome | undefined;
 }
 
-export function search(plot: Plot, rounds: Rounds, parts: Parts = {}): Search {
+export function search(plan: Plan, rounds: Rounds, parts: Parts = {}): Search {
   function* outcomesFrom(interruptions: readonly Interruption[]): Generator<Outcome> {
-    const outcome = play(plot, { parts, interruptions });
+    const outcome = play(plan, { parts, interruptions });
     yield outcome;
     const [last = 0] = interruptions.at(-1) ?? [];
     for (const [step] of outcome.steps.filter(([step, ms]) => step >= last && ms >= preludeMs)) {

@@ -1,16 +1,16 @@
 /** Watches the cores of a cluster from outside: which home a request to the store comes from, and what becomes of each errand. An errand carries its number in
  *  a field of its own, as one of a later release might. @module */
 import type { Effect } from '../../src/core/effect.ts';
-import type { HomeRequest, Word } from '../../src/core/errand.ts';
+import type { HomeRequest, HomeNotice } from '../../src/core/shard-request.ts';
 import type { Input, Order } from '../../src/core/input.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
 import type { StoreRequest } from '../../src/core/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import type { Asked, Request } from './event.ts';
-import type { Stage } from './stage.ts';
+import type { Simulation } from './simulation.ts';
 
-type Operation = Request | HomeRequest | Word;
+type Operation = Request | HomeRequest | HomeNotice;
 
 /** Stands between a core and its node. */
 export type Between = (told: Input | Order, step: (told: Input | Order) => readonly Effect[]) => readonly Effect[];
@@ -25,36 +25,36 @@ export const operationOf = (effect: Effect): Operation | undefined => (effect.ty
 export const asking = (request: number, operation: Operation): Effect => ({ type: 'store', request, operation: operation as StoreRequest });
 
 export class Tap {
-  readonly errands: Asked[] = [];
+  readonly requests: Asked[] = [];
   readonly homeOf = new WeakMap<object, HomeConfig>();
-  readonly #stage: Stage;
+  readonly #simulation: Simulation;
 
-  constructor(stage: Stage) {
-    this.#stage = stage;
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
   }
 
   around(core: Core, home: HomeConfig): Core {
     const open = new Map<number, Asked>();
     return wrapped(core, (told, step) => {
-      const arrived = told.type === 'errand.arrived' && 'tapped' in told.errand ? this.errands[Number(told.errand.tapped)] : undefined;
-      if (arrived !== undefined) this.#stage.tell({ type: 'arrived', asked: arrived, home });
+      const arrived = told.type === 'errand.arrived' && 'tapped' in told.errand ? this.requests[Number(told.errand.tapped)] : undefined;
+      if (arrived !== undefined) this.#simulation.tell({ type: 'arrived', asked: arrived, home });
       const answered = told.type === 'store.replied' ? open.get(told.request) : undefined;
       if (answered !== undefined) {
         answered.isAnswered = true;
-        this.#stage.tell({ type: 'answered', asked: answered });
+        this.#simulation.tell({ type: 'answered', asked: answered });
       }
       return step(told).map((effect) => {
-        if (effect.type === 'send' || effect.type === 'close') this.#stage.tell({ type: 'written', stream: effect.stream.replace(/@.*/, ''), xml: 'xml' in effect ? effect.xml : undefined });
+        if (effect.type === 'send' || effect.type === 'close') this.#simulation.tell({ type: 'written', stream: effect.stream.replace(/@.*/, ''), xml: 'xml' in effect ? effect.xml : undefined });
         if (effect.type !== 'store') return effect;
         this.homeOf.set(effect.operation, home);
         const operation = operationOf(effect);
         if (operation?.op !== 'home.ask') return effect;
-        const errand = { ...operation.errand, tapped: this.errands.length };
-        const asked = { number: errand.tapped, by: home, shard: operation.shard, errand, isAnswered: false };
-        this.errands.push(asked);
+        const request = { ...operation.errand, tapped: this.requests.length };
+        const asked = { number: request.tapped, by: home, shard: operation.shard, request, isAnswered: false };
+        this.requests.push(asked);
         open.set(effect.request, asked);
-        this.#stage.tell({ type: 'asked', asked });
-        return asking(effect.request, { ...operation, errand });
+        this.#simulation.tell({ type: 'asked', asked });
+        return asking(effect.request, { ...operation, errand: request });
       });
     });
   }

@@ -1,4 +1,4 @@
-/** A cluster without I/O: real nodes with real cores, their database, their carrier and their clients. Not here: what happens to it (plot.ts), what must hold
+/** A cluster without I/O: real nodes with real cores, their database, their carrier and their clients. Not here: what happens to it (plan.ts), what must hold
  *  (theorems/), how the two meet (play.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { Node } from '../../src/cluster/node.ts';
@@ -8,13 +8,13 @@ import { standardFeatures } from '../../src/core/features/all.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
-import { Carrier } from './carrier.ts';
+import { Network } from './network.ts';
 import { Client } from './client.ts';
 import { Database } from './database.ts';
 import { Machine } from './machine.ts';
-import { DOMAIN, ROOM, accountOf } from './plot.ts';
-import type { Fault, Happening, Plot } from './plot.ts';
-import { Stage } from './stage.ts';
+import { DOMAIN, ROOM, accountOf } from './plan.ts';
+import type { Fault, Happening, Plan } from './plan.ts';
+import { Simulation } from './simulation.ts';
 import { Tap, wrapped } from './tap.ts';
 import type { Between } from './tap.ts';
 
@@ -28,46 +28,46 @@ export interface Parts {
 }
 
 export class World {
-  readonly stage: Stage;
+  readonly simulation: Simulation;
   readonly database: Database;
-  readonly carrier: Carrier;
+  readonly network: Network;
   readonly tap: Tap;
   readonly machines = new Map<string, Machine>();
   readonly clients = new Map<string, Client>();
-  readonly plot: Plot;
+  readonly plan: Plan;
   readonly #parts: Parts;
 
-  constructor(plot: Plot, parts: Parts) {
-    [this.plot, this.#parts] = [plot, parts];
-    const accounts = plot.people.map(({ name }) => accountOf(name));
-    const names = Object.keys(plot.clocks);
-    this.stage = new Stage(plot.weather);
-    this.database = new (parts.Database ?? Database)(this.stage, accounts, plot.shards);
-    this.carrier = new Carrier(this.stage);
-    this.tap = new Tap(this.stage);
-    this.#furnish(accounts);
+  constructor(plan: Plan, parts: Parts) {
+    [this.plan, this.#parts] = [plan, parts];
+    const accounts = plan.people.map(({ name }) => accountOf(name));
+    const names = Object.keys(plan.clocks);
+    this.simulation = new Simulation(plan.conditions);
+    this.database = new (parts.Database ?? Database)(this.simulation, accounts, plan.shards);
+    this.network = new Network(this.simulation);
+    this.tap = new Tap(this.simulation);
+    this.#populate(accounts);
     for (const name of names) this.#start(name);
-    for (const person of plot.people) {
-      this.clients.set(person.name, new Client(this.stage, person, (attempt) => {
+    for (const person of plan.people) {
+      this.clients.set(person.name, new Client(this.simulation, person, (attempt) => {
         const machine = this.machines.get(names[(names.indexOf(person.at) + attempt) % names.length] ?? '');
-        return machine?.isDead === false && machine.life?.isLeaving === false ? machine : undefined;
+        return machine?.isDead === false && machine.incarnation?.isLeaving === false ? machine : undefined;
       }));
-      if (plot.areStrangers === true) for (const other of plot.people) if (other !== person) this.clients.get(person.name)?.subscribe(accountOf(other.name));
+      if (plan.areStrangers === true) for (const other of plan.people) if (other !== person) this.clients.get(person.name)?.subscribe(accountOf(other.name));
     }
   }
 
   happen(happening: Happening): void {
-    this.stage.tell({ type: 'happened', happening });
+    this.simulation.tell({ type: 'happened', happening });
     if ('who' in happening) this.clients.get(happening.who)?.do(happening);
-    else if ('machine' in happening) this.#strike(happening);
-    else if ('shard' in happening) for (const machine of this.machines.values()) machine.move(happening.shard, this.machines.get(happening.to)?.life);
+    else if ('machine' in happening) this.#injectFault(happening);
+    else if ('shard' in happening) for (const machine of this.machines.values()) machine.move(happening.shard, this.machines.get(happening.to)?.incarnation);
     else {
       for (const machine of this.machines.values()) machine.waitForDatabase(happening.ms);
       this.database.failOver();
     }
   }
 
-  #strike(fault: Extract<Fault, { machine: string }>): void {
+  #injectFault(fault: Extract<Fault, { machine: string }>): void {
     const { machine: name } = fault;
     const machine = this.machines.get(name);
     if (machine?.isDead !== false) return void (fault.does === 'starts' && this.#start(name));
@@ -75,13 +75,13 @@ export class World {
       case 'dies': return machine.die();
       case 'stops in order': return machine.stop();
       case 'pauses': case 'freezes': return machine.pause(fault.ms, fault.does === 'freezes');
-      case 'loses its frames to': return this.carrier.lose(name, fault.to, fault.ms);
-      case 'has late frames to': return this.carrier.delay(name, fault.to, fault.ms);
+      case 'loses its frames to': return this.network.lose(name, fault.to, fault.ms);
+      case 'has late frames to': return this.network.delay(name, fault.to, fault.ms);
       case 'waits for the database': return machine.waitForDatabase(fault.ms);
       case 'is cut off':
         for (const other of this.machines.keys()) {
-          this.carrier.lose(name, other, fault.ms);
-          this.carrier.lose(other, name, fault.ms);
+          this.network.lose(name, other, fault.ms);
+          this.network.lose(other, name, fault.ms);
         }
         return machine.waitForDatabase(fault.ms);
     }
@@ -93,11 +93,11 @@ export class World {
       const core = createCore({ ...config, home }, standardFeatures);
       return this.tap.around(between === undefined ? core : wrapped(core, between()), home);
     };
-    this.machines.set(name, new Machine(name, this.plot.clocks[name] ?? 0, new Kind({ shards: this.plot.shards, coreOf }), this));
+    this.machines.set(name, new Machine(name, this.plan.clocks[name] ?? 0, new Kind({ shards: this.plan.shards, coreOf }), this));
   }
 
-  #furnish(accounts: readonly BareJid[]): void {
-    for (const account of this.plot.areStrangers === true ? [] : accounts) {
+  #populate(accounts: readonly BareJid[]): void {
+    for (const account of this.plan.areStrangers === true ? [] : accounts) {
       for (const jid of accounts) if (jid !== account) this.database.perform({ op: 'roster.write', account, record: { jid, groups: [], subscription: 'both', approved: false, listed: true } });
     }
     const [room, creator] = [ROOM as BareJid, accountOf('capulet')];

@@ -2,22 +2,22 @@
 import { Node } from '../../src/cluster/node.ts';
 import type { ArchivePage } from '../../src/core/archive/operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
-import type { Errand } from '../../src/core/errand.ts';
+import type { ShardRequest } from '../../src/core/shard-request.ts';
 import type { Input, Order } from '../../src/core/input.ts';
 import { contentsOf } from '../world/contents.ts';
 import { Database } from './database.ts';
-import type { Life } from './database.ts';
+import type { Incarnation } from './database.ts';
 import type { Request } from './event.ts';
 import { asking, operationOf } from './tap.ts';
 import type { Between } from './tap.ts';
 
 type Arrival = Extract<Order, { type: 'errand.arrived' }>;
 
-const isErrand = (told: Input | Order, type: Errand['type']): told is Arrival => told.type === 'errand.arrived' && told.errand.type === type;
-const isSentAgain = (told: Input | Order): told is Arrival => isErrand(told, 'stanza.route') && 'doubtedSince' in told.errand;
+const isShardRequest = (told: Input | Order, type: ShardRequest['type']): told is Arrival => told.type === 'errand.arrived' && told.errand.type === type;
+const isSentAgain = (told: Input | Order): told is Arrival => isShardRequest(told, 'stanza.route') && 'doubtedSince' in told.errand;
 const answerTo = ({ id }: Arrival): Effect => asking(0, { op: 'home.answer', errand: id, reply: null });
 
-export const answersAtOnce = (): Between => (told, step) => (isErrand(told, 'stanza.route') ? [answerTo(told), ...step(told)] : step(told));
+export const answersAtOnce = (): Between => (told, step) => (isShardRequest(told, 'stanza.route') ? [answerTo(told), ...step(told)] : step(told));
 
 export const getsNothingAgain = (): Between => (told, step) => (isSentAgain(told) ? [] : step(told));
 
@@ -26,7 +26,7 @@ export const dropsForStaleRoutes = (): Between => (told, step) => (isSentAgain(t
 export function servesBeforeItSettles(): Between {
   let opening: Arrival | undefined;
   return (told, step) => {
-    if (!isErrand(told, 'home.open')) return step(told.type === 'timer.fired' && told.timer === 'settle' ? opening ?? told : told);
+    if (!isShardRequest(told, 'home.open')) return step(told.type === 'timer.fired' && told.timer === 'settle' ? opening ?? told : told);
     opening = told;
     return [answerTo(told), { type: 'startTimer', timer: 'settle', delayMs: 20 }];
   };
@@ -52,7 +52,7 @@ export class BlindToEpochs extends Node {
   }
 }
 
-export class TrustsTheCarrier extends Node {
+export class TrustsTheNetwork extends Node {
   readonly #sent = new Set<string>();
 
   override frames(): ReturnType<Node['frames']> {
@@ -82,7 +82,7 @@ export class KeyGoesWithRow extends Database {
 /** After a failover it takes every shard for free, whoever has a lease. */
 export class GivesTwice extends Database {
   override failOver(): void {
-    for (const shard of this.shards.keys()) this.give(shard, [...this.lives][0]);
+    for (const shard of this.shards.keys()) this.give(shard, [...this.incarnations][0]);
   }
 }
 
@@ -102,7 +102,7 @@ export class LaggingStandby extends Database {
 }
 
 export class EpochsByClock extends Database {
-  protected override epochAfter = (_: number, { clock }: Life): number => 3_600_000 + this.stage.now + clock;
+  protected override epochAfter = (_: number, { clock }: Incarnation): number => 3_600_000 + this.simulation.now + clock;
 }
 
 export class NamesComeAgain extends Database {

@@ -1,4 +1,4 @@
-/** The accounts of a server, kept from the command line. Not here: who carries it out (reach.ts), where passwords come from (password.ts).
+/** The accounts of a server, kept from the command line. Not here: who carries it out (account-access.ts), where passwords come from (password.ts).
  *  @module */
 import { existsSync } from 'node:fs';
 import { parseJid } from '../core/stanzas/jid.ts';
@@ -8,11 +8,11 @@ import { deriveCredentials } from '../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../stores/postgres/failure.ts';
 import type { Accounts } from './accounts.ts';
 import type { Config } from './config.ts';
-import { neighbours } from './neighbours.ts';
+import { localServers } from './local-servers.ts';
 import { done, failed, misused, type Outcome } from './outcome.ts';
 import { choosePassword, type PasswordOptions, type PasswordSources } from './password.ts';
 import { ask } from './prompt.ts';
-import { withAccounts } from './reach.ts';
+import { withAccounts } from './account-access.ts';
 import { explainStore } from './server-error.ts';
 import { placeOf } from './store.ts';
 
@@ -130,7 +130,7 @@ function existing({ memory, data }: Config): Outcome | undefined {
 
 /** The data directory of a server that serves an account's domain, unless one does with this. */
 async function servedElsewhere(data: string, account: BareJid): Promise<string | undefined> {
-  const servers = (await neighbours()).filter(({ owner: { domain } }) => account.endsWith(`@${domain}`));
+  const servers = (await localServers()).filter(({ owner: { domain } }) => account.endsWith(`@${domain}`));
   return servers.some((each) => each.data === data) ? undefined : servers[0]?.data;
 }
 

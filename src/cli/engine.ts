@@ -13,7 +13,7 @@ export type Phase = Exclude<NodeState, 'without lease'>;
 export interface EngineParts {
   readonly coreConfig: CoreConfig;
   readonly log: Log;
-  readonly isAttended: boolean;
+  readonly servesOperators: boolean;
   readonly phase: () => Phase;
   /** Has something done when the server stops or fails to start, before all that was named earlier. */
   readonly atStop: (end: () => unknown) => void;

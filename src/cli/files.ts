@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { FilesConfig } from '../core/config.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { diskFiles } from '../runtime/files/disk.ts';
-import type { FilesOptions } from '../runtime/files/door.ts';
+import type { FilesOptions } from '../runtime/files/handler.ts';
 import { memoryFiles } from '../runtime/files/memory.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
 import type { ListenerAddress } from '../runtime/listener.ts';

@@ -1,9 +1,9 @@
 /** What members ask each other for `waystate status`, `waystate account` and the metrics. Not here: the inspector's questions (src/inspector/cluster). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AskAll } from '../cluster/inquiries.ts';
+import type { AskAll } from '../cluster/admin-queries.ts';
 import type { RunningMember } from '../cluster/member.ts';
 import { statusOf, type NodeState, type Report, type Status } from '../cluster/status.ts';
-import { DOOR, shardOf } from '../core/shards.ts';
+import { PRE_AUTH, shardOf } from '../core/shards.ts';
 import type { Driver } from '../runtime/driver.ts';
 import type { Metric, Metrics } from '../runtime/metrics.ts';
 import { version } from '../version.ts';
@@ -39,7 +39,7 @@ export class Overview {
 
   constructor(own: Own) {
     this.#own = own;
-    this.#ask = own.member.inquiries.open<Questions>({
+    this.#ask = own.member.adminQueries.open<Questions>({
       report: () => this.#report(),
       metrics: () => own.metrics?.values() ?? [],
       regroup: () => {
@@ -88,9 +88,9 @@ export class Overview {
 
   #report(): Report {
     const { member: { node }, shards, state } = this.#own;
-    const { tenants, requests, frames } = node.survey();
-    const homes = tenants.filter(({ address }) => address.shard !== DOOR).map((home) => ({ shard: home.address.shard, state: home.state, epoch: home.address.epoch, sessions: home.core.census().resources }));
-    const errands = Array.from({ length: shards }, (_, shard) => sum(tenants.map(({ courier }) => courier.openFor(shard))));
+    const { cores, requests, frames } = node.snapshot();
+    const homes = cores.filter(({ address }) => address.shard !== PRE_AUTH).map((home) => ({ shard: home.address.shard, state: home.state, epoch: home.address.epoch, sessions: home.core.census().resources }));
+    const errands = Array.from({ length: shards }, (_, shard) => sum(cores.map(({ sender }) => sender.openFor(shard))));
     const waiting = { requests, errands: sum(errands), frames };
     return { homes, errands, node: { release: version, state: state(), connections: this.driver?.streams ?? 0, sessions: sum(homes.map(({ sessions }) => sessions)), waiting } };
   }

@@ -8,19 +8,19 @@ import type { Log } from '../runtime/log.ts';
 import { version } from '../version.ts';
 import { Channel, type Call } from '../workers/channel.ts';
 import { forkWorker } from '../workers/child.ts';
-import type { MemberCalls, Seat } from '../workers/membership.ts';
+import type { MemberCalls, WorkerSlot } from '../workers/membership.ts';
 import { makeMeshDirectory } from '../workers/mesh.ts';
 import { SharedFiles } from '../workers/shared-files.ts';
 import { SharedStore } from '../workers/shared-store.ts';
 import { Supervisor, type Worker } from '../workers/supervisor.ts';
 import { Certificates } from './certificates.ts';
 import type { Config } from './config.ts';
-import { endAll } from './endings.ts';
+import { cleanUp } from './cleanup.ts';
 import { storageOf } from './files.ts';
 import { keptSecret, makeSecret } from './secret.ts';
 import type { RunningServer } from './serve.ts';
 import { domainsOf, openStore, type OpenedStore } from './store.ts';
-import type { PrimaryCalls, Reach, WorkerCalls } from './worker.ts';
+import type { PrimaryCalls, WorkerAddresses, WorkerCalls } from './worker.ts';
 
 /** What a primary is started with, beside its configuration. */
 export interface PrimaryOptions {
@@ -41,7 +41,7 @@ interface Shared extends PrimaryOptions {
   readonly store: SharedStore;
   readonly files: SharedFiles;
   readonly ownCertificate: () => Promise<KeyAndCertificate>;
-  readonly reached: (reach: Reach) => void;
+  readonly onAddresses: (reported: WorkerAddresses) => void;
 }
 
 /** Beside the drain. Each step of a worker's stop has a deadline of its own, so this is for a worker that doesn't keep them. */
@@ -53,7 +53,7 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
   const store = await openStore(config, options.log);
   try {
     const server = await supervise(config, store, options);
-    return { ...server, stop: () => endAll(() => server.stop(), () => store.close()), ...(store.failure && { failure: store.failure }) };
+    return { ...server, stop: () => cleanUp(() => server.stop(), () => store.close()), ...(store.failure && { failure: store.failure }) };
   } catch (error) {
     await store.close().catch(() => {});
     throw error;
@@ -62,33 +62,33 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
 
 async function supervise(config: Config, store: OpenedStore, options: PrimaryOptions): Promise<RunningServer> {
   const { workers: shards, log, showInspector } = options;
-  let reach: Reach | undefined;
+  let reported: WorkerAddresses | undefined;
   const shared: Shared = {
     ...options, config,
     secret: config.memory ? makeSecret() : await keptSecret(config.data),
     store: new SharedStore(store, () => domainsOf(store, config.data)),
     files: new SharedFiles(storageOf(config)),
     ownCertificate: await certificateMaker(config, log),
-    reached(latest) {
-      if (reach !== undefined && latest.inspector !== undefined) showInspector(latest.inspector);
-      reach = latest;
+    onAddresses(latest) {
+      if (reported !== undefined && latest.inspector !== undefined) showInspector(latest.inspector);
+      reported = latest;
     },
   };
   const directory = await makeMeshDirectory();
-  const supervisor = new Supervisor({ shards, directory, log, start: (seat, calls) => startWorker(seat, calls, shared) });
+  const supervisor = new Supervisor({ shards, directory, log, start: (slot, calls) => startWorker(slot, calls, shared) });
   const leaveNothing = (): void => {
     process.off('exit', leaveNothing);
     supervisor.kill();
     rmSync(directory, { recursive: true, force: true });
   };
   process.on('exit', leaveNothing);
-  const stop = (): Promise<void> => endAll(() => supervisor.stop(2 * config.drainTimeoutMs + stopGraceMs), leaveNothing);
+  const stop = (): Promise<void> => cleanUp(() => supervisor.stop(2 * config.drainTimeoutMs + stopGraceMs), leaveNothing);
   await supervisor.start().catch(async (error: unknown) => {
     await stop();
     throw error;
   });
   return {
-    addresses: {}, ...reach, stop,
+    addresses: {}, ...reported, stop,
     renewCertificates: async () => void await Promise.all(supervisor.workers.map(({ call }) => call('renewCertificates'))),
     readGroups: async () => void await Promise.allSettled(supervisor.workers.map(({ call }) => call('readGroups'))),
   };
@@ -103,7 +103,7 @@ async function certificateMaker(config: Config, log: Log): Promise<() => Promise
   return () => (reading ??= certificates.read().finally(() => (reading = undefined)));
 }
 
-function startWorker(seat: Seat, calls: MemberCalls, shared: Shared): Worker & { readonly call: Call<WorkerCalls> } {
+function startWorker(slot: WorkerSlot, calls: MemberCalls, shared: Shared): Worker & { readonly call: Call<WorkerCalls> } {
   const { config, secret, log, logFile, ownCertificate } = shared;
   const { pid, port, ended, admit, kill } = forkWorker(shared.env);
   const store = shared.store.serve();
@@ -112,18 +112,18 @@ function startWorker(seat: Seat, calls: MemberCalls, shared: Shared): Worker & {
   void ended.then((reason) => channel.close(new Error(`A worker has ended unexpectedly (${reason}).`)));
   return {
     pid, ended, kill, call,
-    started: call('start', { version, config, seat, secret }).then((reach) => {
+    started: call('start', { version, config, slot, secret }).then((reported) => {
       admit();
-      if (seat.shard === FIRST_SHARD) shared.reached(reach);
+      if (slot.shard === FIRST_SHARD) shared.onAddresses(reported);
     }),
-    meet: (names) => call('meet', names),
+    setMembers: (names) => call('setMembers', names),
     ping: () => call('ping'),
     async stop() {
-      await call('stop').catch((error: unknown) => log.error({ err: error, worker: seat.shard }, 'a worker has not stopped in order'));
+      await call('stop').catch((error: unknown) => log.error({ err: error, worker: slot.shard }, 'a worker has not stopped in order'));
       await call('exit');
     },
     async release() {
-      rmSync(join(seat.directory, seat.name), { force: true });
+      rmSync(join(slot.directory, slot.name), { force: true });
       await store.release();
     },
   };

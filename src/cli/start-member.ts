@@ -1,13 +1,13 @@
 /** A server that is one process of several: a core for each home, inside what monitors it and shows it. Not here: who the others are (src/workers, src/nodes). @module */
 import type { Cluster } from '../cluster/cluster.ts';
-import { nodeOf } from '../cluster/inquiries.ts';
+import { nodeOf } from '../cluster/admin-queries.ts';
 import { RunningMember } from '../cluster/member.ts';
 import type { NodeState } from '../cluster/status.ts';
 import { createCore, type Core } from '../core/server.ts';
-import { DOOR, type HomeConfig } from '../core/shards.ts';
-import { Lookout } from '../inspector/cluster/lookout.ts';
+import { PRE_AUTH, type HomeConfig } from '../core/shards.ts';
+import { HomeInspector } from '../inspector/cluster/home-inspector.ts';
 import { answerersOf } from '../inspector/cluster/questions.ts';
-import type { Looked } from '../inspector/cluster/server.ts';
+import type { InspectedCluster } from '../inspector/cluster/server.ts';
 import { loadedLater, openPort, type Inspector } from '../inspector/port.ts';
 import { Recorder, recorderLimits } from '../inspector/recorder.ts';
 import { HomeMonitors } from '../monitors/homes.ts';
@@ -19,31 +19,31 @@ import { featuresOf } from './start-core.ts';
 import { stopTimeoutOf } from './start-runtime.ts';
 
 /** How long a page waits for a node. */
-const lookMs = 3_000;
+const inspectorTimeoutMs = 3_000;
 
-export async function startMember(config: Config, cluster: Cluster, { coreConfig, log, isAttended, phase, atStop }: EngineParts): Promise<Engine> {
+export async function startMember(config: Config, cluster: Cluster, { coreConfig, log, servesOperators, phase, atStop }: EngineParts): Promise<Engine> {
   const { shards } = cluster;
   const monitors = isMonitored(config) ? new HomeMonitors(({ theorem, sentence, steps }, shard) => log.error({ theorem, steps, shard }, `a theorem is broken: ${sentence}`)) : undefined;
-  const lookouts = new WeakMap<Core, Lookout>();
+  const inspectors = new WeakMap<Core, HomeInspector>();
   const coreOf = (home: HomeConfig): Core => {
     const core = createCore({ ...coreConfig, home }, featuresOf(config));
     // The theorems are about sessions, and a door has none. Any node may look, whether or not this one has an inspector.
-    const recorder = recorderOf(config, shards, monitors === undefined || home.shard === DOOR ? core : monitors.watch(core, home.shard));
-    lookouts.set(recorder.core, new Lookout(recorder, home, nodeOf(member.node.survey().name)));
+    const recorder = recorderOf(config, shards, monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard));
+    inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;
   };
   const member = new RunningMember(cluster, coreOf, stopTimeoutOf(config));
-  const { node, inquiries } = member;
+  const { node, adminQueries } = member;
 
   const failed = (error: unknown): void => log.error({ err: error }, 'a question of an operator could not be answered');
   const state = (): NodeState => (phase() !== 'serving' || (node.hasJoined && cluster.hasLease()) ? phase() : 'without lease');
   const metrics = isCounted(config) ? new Metrics(node, monitors) : undefined;
   const overview = new Overview({ domain: config.domain, shards, member, metrics, state, failed });
-  const ask = inquiries.open(answerersOf(
-    () => node.survey().tenants.flatMap(({ core }) => lookouts.get(core) ?? []),
+  const ask = adminQueries.open(answerersOf(
+    () => node.snapshot().cores.flatMap(({ core }) => inspectors.get(core) ?? []),
     () => (monitors === undefined ? [] : [{ lights: monitors.lights(), violations: [...monitors.violations] }]),
-  ), lookMs, failed);
-  const inspector = isAttended ? await openInspector(config, { ask, shards, status: () => overview.status() }) : undefined;
+  ), inspectorTimeoutMs, failed);
+  const inspector = servesOperators ? await openInspector(config, { ask, shards, status: () => overview.status() }) : undefined;
   atStop(() => inspector?.stop());
 
   let hasBegun = false;
@@ -73,9 +73,9 @@ export async function startMember(config: Config, cluster: Cluster, { coreConfig
 const recorderOf = ({ inspector }: Config, shards: number, core: Core): Recorder =>
   new Recorder(core, { keepBodies: inspector.bodies }, { ...recorderLimits, total: Math.max(2_000, Math.ceil(recorderLimits.total / shards)) });
 
-async function openInspector({ inspector: { host, port }, domain, rooms }: Config, looked: Omit<Looked, 'domains' | 'traces'>): Promise<Inspector | undefined> {
+async function openInspector({ inspector: { host, port }, domain, rooms }: Config, cluster: Omit<InspectedCluster, 'domains' | 'traces'>): Promise<Inspector | undefined> {
   return port === false ? undefined : openPort({ host, port }, () => loadedLater(async (gate) => {
     const [{ clusterInspector }, { counterexamples }] = await Promise.all([import('../inspector/cluster/server.ts'), import('./counterexamples.ts')]);
-    return clusterInspector(gate, { ...looked, domains: rooms.domain === false ? [domain] : [domain, rooms.domain], traces: { ...counterexamples() } });
+    return clusterInspector(gate, { ...cluster, domains: rooms.domain === false ? [domain] : [domain, rooms.domain], traces: { ...counterexamples() } });
   }));
 }

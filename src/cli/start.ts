@@ -5,10 +5,10 @@ import type { KeyAndCertificate } from '../runtime/certificate.ts';
 import type { FileStorage } from '../runtime/files/storage.ts';
 import type { Log } from '../runtime/log.ts';
 import { startServer as startRuntime } from '../runtime/server.ts';
-import { attend } from './attendance.ts';
+import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from './config.ts';
-import { endAll } from './endings.ts';
+import { cleanUp } from './cleanup.ts';
 import type { Engine, EngineParts, Phase } from './engine.ts';
 import { Files } from './files.ts';
 import { GroupsKeeper } from './groups.ts';
@@ -31,7 +31,7 @@ export interface Surroundings {
   /** Where this process is one of several that are the server together. */
   readonly cluster?: Cluster;
   /** False where another process of this machine is there for the operator: it has the control socket and the inspector. */
-  readonly isAttended?: boolean;
+  readonly servesOperators?: boolean;
   /** Where another process keeps the uploaded files, and the self-signed certificate. */
   readonly fileStorage?: FileStorage;
   readonly ownCertificate?: () => Promise<KeyAndCertificate>;
@@ -49,7 +49,7 @@ export async function startServer(config: Config, surroundings: Surroundings): P
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     phase = 'stopping';
-    return (stopping ??= endAll(...endings));
+    return (stopping ??= cleanUp(...endings));
   };
   try {
     const server = await startParts(config, surroundings, store, { phase: () => phase, atStop: (end) => endings.unshift(end) });
@@ -62,12 +62,12 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 }
 
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
-  const { log, observer, cluster, isAttended = true, fileStorage, ownCertificate } = surroundings;
+  const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate } = surroundings;
   const files = Files.of(config, log);
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
-  if (isAttended && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
-  const engine = await startEngine(config, cluster, { coreConfig, log, isAttended, phase, atStop });
-  const health = isAttended ? await startHealth(config, engine) : undefined;
+  if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
+  const engine = await startEngine(config, cluster, { coreConfig, log, servesOperators, phase, atStop });
+  const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);
 
@@ -88,7 +88,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   collectAfterStart(() => server.streams === 0);
 
   const addresses = addressesOf(server.addresses);
-  if (isAttended && !config.memory) atStop(await attend(config, { server, engine, store, log }, addresses.c2s ?? Object.values(addresses)[0]));
+  if (servesOperators && !config.memory) atStop(await startOperatorServices(config, { server, engine, store, log }, addresses.c2s ?? Object.values(addresses)[0]));
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),

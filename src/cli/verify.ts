@@ -10,7 +10,7 @@ import type { ProfileName } from '../../properties/server/profile.ts';
 import { encodeTrace } from '../core/traces/trace.ts';
 import { loadCertificate } from '../runtime/certificate.ts';
 import { done, failed, misused, type Outcome } from './outcome.ts';
-import { castOf, contactsOf, forgetEachOther, readAccounts, register, unregister } from './verify/accounts.ts';
+import { accountsByName, contactsOf, forgetEachOther, readAccounts, register, unregister } from './verify/accounts.ts';
 import type { WantedAccounts } from './verify/accounts.ts';
 import { verify } from './verify/campaign.ts';
 import type { Campaign, Outcomes } from './verify/campaign.ts';
@@ -49,8 +49,8 @@ export interface VerifyContext {
   readonly progress?: (played: number) => void;
   /** Where signals arrive: `process`, but for tests. */
   readonly signals: EventEmitter;
-  /** {@link putTheorems}, but for tests of what comes before it. */
-  readonly check?: typeof putTheorems;
+  /** {@link checkTheorems}, but for tests of what comes before it. */
+  readonly check?: typeof checkTheorems;
 }
 
 /** Milliseconds between two stanzas of a client to another machine. */
@@ -83,7 +83,7 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
   }
   context.print(`seed ${seed}, profile ${options.profile}, ${options.runs} histories`);
   try {
-    const outcomes = await (context.check ?? putTheorems)(access, wanted, { profiles: [options.profile], runs: options.runs, seed, ...(other && { other: { ...other, tested: { ...other.tested, domain }, ...(ca !== undefined && { ca }), ...(certificate && { certificate }) } }) }, context);
+    const outcomes = await (context.check ?? checkTheorems)(access, wanted, { profiles: [options.profile], runs: options.runs, seed, ...(other && { other: { ...other, tested: { ...other.tested, domain }, ...(ca !== undefined && { ca }), ...(certificate && { certificate }) } }) }, context);
     context.print(textOf(outcomes));
     return save(outcomes, address, options, context.print);
   } catch (error) {
@@ -93,13 +93,13 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
 }
 
 /** How the theorems are put. */
-export interface Putting extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search'> {
+export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search'> {
   readonly other?: OtherServerOptions;
 }
 
 /** Has accounts ready, and the other server where there is one, checks the server, and leaves the accounts as they were.
  *  @throws (rejects) ServerFault when the server can't be checked */
-export async function putTheorems(access: Access, { accounts, isRegistered }: WantedAccounts, { other: wanted, ...putting }: Putting, { print, progress, signals }: VerifyContext): Promise<Outcomes> {
+export async function checkTheorems(access: Access, { accounts, isRegistered }: WantedAccounts, { other: wanted, ...putting }: CheckOptions, { print, progress, signals }: VerifyContext): Promise<Outcomes> {
   let isOver = false;
   const end = (): void => {
     isOver = true;
@@ -107,7 +107,7 @@ export async function putTheorems(access: Access, { accounts, isRegistered }: Wa
   };
   const found: Campaign['found'] = ({ name }) => print(`Found a fault in "${name}". The report follows at the end, or after Ctrl-C.`);
   signals.once('SIGINT', end).once('SIGTERM', end);
-  const cast = castOf(accounts);
+  const cast = accountsByName(accounts);
   const registered: typeof accounts[number][] = [];
   let other: OtherServer | undefined;
   try {
@@ -123,7 +123,7 @@ export async function putTheorems(access: Access, { accounts, isRegistered }: Wa
       }
     }
     try {
-      return await verify({ stage: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) }, ...putting, tag: random(), isOver: () => isOver, found, ...(progress && { progress }) });
+      return await verify({ options: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) }, ...putting, tag: random(), isOver: () => isOver, found, ...(progress && { progress }) });
     } finally {
       if (!isRegistered) await forgetEachOther(access, cast).catch((error: unknown) => print(`The accounts may still have each other as contacts: ${String(error)}`));
     }

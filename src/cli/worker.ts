@@ -6,7 +6,7 @@ import type { KeyAndCertificate } from '../runtime/certificate.ts';
 import type { Log, LogLine } from '../runtime/log.ts';
 import { version } from '../version.ts';
 import { Channel, type Call, type Port } from '../workers/channel.ts';
-import { Membership, type MemberCalls, type Seat } from '../workers/membership.ts';
+import { Membership, type MemberCalls, type WorkerSlot } from '../workers/membership.ts';
 import { remoteFiles, type FileCalls, type UploadCalls } from '../workers/shared-files.ts';
 import { RemoteStore, type StoreCalls } from '../workers/shared-store.ts';
 import type { Config } from './config.ts';
@@ -18,18 +18,18 @@ import { explainError } from './server-error.ts';
 interface Assignment {
   readonly version: string;
   readonly config: Config;
-  readonly seat: Seat;
+  readonly slot: WorkerSlot;
   readonly secret: string;
 }
 
 /** Where a worker can be reached. */
-export type Reach = Pick<RunningServer, 'addresses' | 'inspector'>;
+export type WorkerAddresses = Pick<RunningServer, 'addresses' | 'inspector'>;
 
 /** What the primary asks of a worker. */
 export interface WorkerCalls extends UploadCalls {
   /** @throws (rejects) the sentence for the operator */
-  start(assignment: Assignment): Promise<Reach>;
-  meet(names: readonly string[]): void;
+  start(assignment: Assignment): Promise<WorkerAddresses>;
+  setMembers(names: readonly string[]): void;
   ping(): void;
   renewCertificates(): Promise<void>;
   readGroups(): Promise<void>;
@@ -51,21 +51,21 @@ export function runWorker(): void {
   let cluster: Membership | undefined;
   let server: Promise<RunningServer> | undefined;
   const channel: Channel<WorkerCalls, PrimaryCalls> = new Channel<WorkerCalls, PrimaryCalls>(process as Port, {
-    async start({ config, seat, secret, version: running }) {
+    async start({ config, slot, secret, version: running }) {
       if (running !== version) throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
       // A primary that was killed has left it there.
-      process.prependOnceListener('disconnect', () => rmSync(seat.directory, { recursive: true, force: true }));
+      process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
       const store = new RemoteStore(call);
-      const log = logOf(config, seat, call);
-      cluster = new Membership(seat, secret, call);
-      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), isAttended: seat.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
+      const log = logOf(config, slot, call);
+      cluster = new Membership(slot, secret, call);
+      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), isAttended: slot.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
       server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
-      return reachOf(await server.catch((error: unknown) => {
+      return addressesOf(await server.catch((error: unknown) => {
         log.debug({ err: error }, 'stopped by an error');
         throw new Error(explainError(error, config));
       }));
     },
-    meet: (names) => cluster?.meet(names),
+    setMembers: (names) => cluster?.setMembers(names),
     ping: () => {},
     nextPiece: (upload) => fileStorage.nextPiece(upload),
     renewCertificates: async () => (await server)?.renewCertificates(),
@@ -77,10 +77,10 @@ export function runWorker(): void {
   const fileStorage = remoteFiles(call);
 }
 
-const reachOf = ({ addresses, inspector }: RunningServer): Reach => ({ addresses, ...(inspector !== undefined && { inspector }) });
+const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses => ({ addresses, ...(inspector !== undefined && { inspector }) });
 
 /** Each line names the worker. Standard error is that of the primary. */
-function logOf({ logLevel: level }: Config, { shard }: Seat, call: Call<PrimaryCalls>): Log {
+function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): Log {
   const log = createLog({ level, plain: process.stderr.isTTY, destination: { write: (line) => void call('log', line) } });
   const named = (line: LogLine): LogLine => (facts, sentence) => line({ worker: shard, ...facts }, sentence);
   return { debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };

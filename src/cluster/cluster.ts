@@ -12,7 +12,7 @@ export interface Member {
   /** The lease is over: every home is dropped without a word, and every client is disconnected. */
   depose(): void;
   /** Who is there, this member included. One that was there and is not any more is dead, and never comes back under that name. */
-  meet(names: readonly string[]): void;
+  setMembers(names: readonly string[]): void;
   /** Becomes the home of a shard. No former home can write any more, and all that one has written can be read. The member tells the others itself. */
   take(shard: number, epoch: number): void;
   /** Sends the clients of a shard away in order. The home still serves other homes. Settles within a deadline, and never rejects.

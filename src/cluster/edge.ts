@@ -1,18 +1,18 @@
 /** The streams whose sockets this process has, and which core each belongs to: a client's to the door and then to the home of its account, any other to the
- *  first shard. A stream ends with its home. Not here: the other end (tenant.ts). @module */
+ *  first shard. A stream ends with its home. Not here: the other end (hosted-core.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Word } from '../core/errand.ts';
+import type { HomeNotice } from '../core/shard-request.ts';
 import type { StreamId } from '../core/input.ts';
-import { DOOR, FIRST_SHARD, shardOf } from '../core/shards.ts';
+import { PRE_AUTH, FIRST_SHARD, shardOf } from '../core/shards.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { pack } from '../core/xml/packed.ts';
-import type { Address, FromEdge, Post, StreamInput, ToEdge } from './parcel.ts';
+import type { Address, FromEdge, NodeContext, StreamInput, ToEdge } from './envelope.ts';
 
 /** How long a stream waits for a home, and how many of its inputs before it is not read any more. */
-const patienceMs = 30_000;
+const homeTimeoutMs = 30_000;
 const mostWaiting = 16;
 
-interface Line {
+interface EdgeStream {
   readonly stream: StreamId;
   readonly shard: number;
   readonly account: BareJid | undefined;
@@ -27,72 +27,72 @@ interface Line {
 }
 
 export class Edge {
-  readonly #post: Post;
+  readonly #context: NodeContext;
   readonly #shards: number;
-  readonly #lines = new Map<StreamId, Line>();
+  readonly #streams = new Map<StreamId, EdgeStream>();
   /** Those that are paused for their link. */
-  readonly #slowed = new Set<Line>();
+  readonly #slowed = new Set<EdgeStream>();
 
-  constructor(post: Post, shards: number) {
-    this.#post = post;
+  constructor(context: NodeContext, shards: number) {
+    this.#context = context;
     this.#shards = shards;
   }
 
   /** Takes what comes of a socket. */
   take(input: StreamInput): void {
     const { stream, type } = input;
-    const line = this.#lines.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? DOOR : FIRST_SHARD) : undefined);
-    if (line === undefined) return;
-    line.isDialling = false;
-    if (type === 'tls.established') line.isSecuring = false;
-    else if (type === 'stream.element' && line.shard !== DOOR && line.account === undefined) {
+    const entry = this.#streams.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? PRE_AUTH : FIRST_SHARD) : undefined);
+    if (entry === undefined) return;
+    entry.isDialling = false;
+    if (type === 'tls.established') entry.isSecuring = false;
+    else if (type === 'stream.element' && entry.shard !== PRE_AUTH && entry.account === undefined) {
       // The connection hears too late of the handshake to see what has been put behind the request for it (RFC 6120 §5.4.3.3).
-      if (line.isSecuring === true) return this.#end(line);
-      line.isSecuring = input.element.attrs.xmlns === NS.tls;
+      if (entry.isSecuring === true) return this.#end(entry);
+      entry.isSecuring = input.element.attrs.xmlns === NS.tls;
     }
-    this.#forward(line, { type: 'input', stream, input });
-    if (type === 'stream.lost' || type === 'connect.failed') this.#forget(line);
+    this.#forward(entry, { type: 'input', stream, input });
+    if (type === 'stream.lost' || type === 'connect.failed') this.#forget(entry);
   }
 
   /** The door knows whose a stream is. */
-  pass({ stream, newcomer, queue }: Extract<Word, { op: 'home.pass' }>): void {
-    const atDoor = this.#lines.get(stream);
-    if (atDoor === undefined) return;
-    this.#pause(atDoor, 'home', false);
+  pass({ stream, newcomer, queue }: Extract<HomeNotice, { op: 'home.pass' }>): void {
+    const atPreAuth = this.#streams.get(stream);
+    if (atPreAuth === undefined) return;
+    this.#pause(atPreAuth, 'home', false);
     const { account } = newcomer.success;
     this.#forward(this.#begin(stream, shardOf(account, this.#shards), account), { type: 'newcomer', stream, newcomer });
     for (const input of queue) this.take(input);
   }
 
   /** Takes what a home says. */
-  hear(shard: number, epoch: number, said: ToEdge): void {
-    const { stream } = said;
-    if (said.type === 'connect') this.#lines.set(stream, { stream, shard, account: undefined, home: { node: this.#post.name, shard, epoch }, waiting: undefined, isDialling: true, pausedBy: new Set() });
-    const line = this.#lines.get(stream);
-    if (line?.shard !== shard || line.home?.epoch !== epoch) return;
-    switch (said.type) {
+  receive(shard: number, epoch: number, message: ToEdge): void {
+    const { stream } = message;
+    if (message.type === 'connect') this.#streams.set(stream, { stream, shard, account: undefined, home: { node: this.#context.name, shard, epoch }, waiting: undefined, isDialling: true, pausedBy: new Set() });
+    const entry = this.#streams.get(stream);
+    if (entry?.shard !== shard || entry.home?.epoch !== epoch) return;
+    switch (message.type) {
       case 'admitted':
-        line.waiting = undefined;
-        this.#post.cancelTimer(timerOf(line));
-        return this.#pause(line, 'waiting', false);
+        entry.waiting = undefined;
+        this.#context.cancelTimer(timerOf(entry));
+        return this.#pause(entry, 'waiting', false);
       case 'pause': case 'resume':
-        return this.#pause(line, 'home', said.type === 'pause');
+        return this.#pause(entry, 'home', message.type === 'pause');
       case 'flush':
-        return this.#flush(line, said.request);
+        return this.#flush(entry, message.request);
       default:
-        this.#post.perform(said);
+        this.#context.perform(message);
         // An attempt that is given up tells nobody.
-        if (said.type === 'disconnect' && line.isDialling) this.take({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
+        if (message.type === 'disconnect' && entry.isDialling) this.take({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
     }
   }
 
   /** A shard has a new home. */
   follow(home: Address): void {
     this.abandon(({ shard }) => shard === home.shard);
-    for (const line of this.#lines.values()) {
-      if (line.shard !== home.shard) continue;
-      line.home = home;
-      for (const brought of line.waiting ?? []) this.#send(line, brought);
+    for (const entry of this.#streams.values()) {
+      if (entry.shard !== home.shard) continue;
+      entry.home = home;
+      for (const message of entry.waiting ?? []) this.#send(entry, message);
     }
   }
 
@@ -103,13 +103,13 @@ export class Edge {
 
   /** Those that are between the door and the home may have shown a password that opens nothing any more. */
   bar(account: BareJid): void {
-    this.#endAll((line) => line.waiting !== undefined && line.account === account);
+    this.#endAll((entry) => entry.waiting !== undefined && entry.account === account);
   }
 
   /** The process stops. */
   evict(): void {
     this.#endAll(({ waiting }) => waiting !== undefined);
-    for (const line of this.#lines.values()) this.#send(line, { type: 'evict', stream: line.stream });
+    for (const entry of this.#streams.values()) this.#send(entry, { type: 'evict', stream: entry.stream });
   }
 
   end(): void {
@@ -118,65 +118,65 @@ export class Edge {
 
   /** A link has room again. */
   relieve(): void {
-    for (const line of this.#slowed) {
-      if (line.home !== undefined && this.#post.isCongested(line.home.node)) continue;
-      this.#slowed.delete(line);
-      this.#pause(line, 'link', false);
+    for (const entry of this.#slowed) {
+      if (entry.home !== undefined && this.#context.isCongested(entry.home.node)) continue;
+      this.#slowed.delete(entry);
+      this.#pause(entry, 'link', false);
     }
   }
 
-  #begin(stream: StreamId, shard: number, account?: BareJid): Line {
-    const line: Line = { stream, shard, account, home: this.#post.homes.get(shard), waiting: shard === DOOR ? undefined : [], isDialling: false, pausedBy: new Set() };
-    this.#lines.set(stream, line);
-    if (shard !== DOOR) this.#post.startTimer(timerOf(line), patienceMs, () => this.#end(line));
-    return line;
+  #begin(stream: StreamId, shard: number, account?: BareJid): EdgeStream {
+    const entry: EdgeStream = { stream, shard, account, home: this.#context.homes.get(shard), waiting: shard === PRE_AUTH ? undefined : [], isDialling: false, pausedBy: new Set() };
+    this.#streams.set(stream, entry);
+    if (shard !== PRE_AUTH) this.#context.startTimer(timerOf(entry), homeTimeoutMs, () => this.#end(entry));
+    return entry;
   }
 
-  #forward(line: Line, brought: FromEdge): void {
-    if ((line.waiting?.push(brought) ?? 0) > mostWaiting) this.#pause(line, 'waiting', true);
-    this.#send(line, brought);
+  #forward(entry: EdgeStream, message: FromEdge): void {
+    if ((entry.waiting?.push(message) ?? 0) > mostWaiting) this.#pause(entry, 'waiting', true);
+    this.#send(entry, message);
   }
 
-  #send(line: Line, brought: FromEdge): void {
-    const { home, stream } = line;
+  #send(entry: EdgeStream, message: FromEdge): void {
+    const { home, stream } = entry;
     if (home === undefined) return;
-    const isPacked = home.node !== this.#post.name && brought.type === 'input' && brought.input.type === 'stream.element';
-    this.#post.send(home.node, ['home', home.shard, home.epoch, isPacked ? { type: 'element', stream, element: pack(brought.input.element) } : brought]);
-    if (!isPacked || !this.#post.isCongested(home.node)) return;
-    this.#slowed.add(line);
-    this.#pause(line, 'link', true);
+    const isPacked = home.node !== this.#context.name && message.type === 'input' && message.input.type === 'stream.element';
+    this.#context.send(home.node, ['home', home.shard, home.epoch, isPacked ? { type: 'element', stream, element: pack(message.input.element) } : message]);
+    if (!isPacked || !this.#context.isCongested(home.node)) return;
+    this.#slowed.add(entry);
+    this.#pause(entry, 'link', true);
   }
 
   /** The only effect that waits for a socket is a request to the store. If it fails the stream is ended, which fails what its home has asked. */
-  #flush(line: Line, request: number): void {
-    const { stream, account = '' as BareJid } = line;
-    this.#post.request({ type: 'store', request, operation: { op: 'account.read', account }, after: stream }, ({ type }) => {
-      if (type === 'store.replied') this.#send(line, { type: 'flushed', stream, request });
-      else this.#post.perform({ type: 'disconnect', stream });
+  #flush(entry: EdgeStream, request: number): void {
+    const { stream, account = '' as BareJid } = entry;
+    this.#context.request({ type: 'store', request, operation: { op: 'account.read', account }, after: stream }, ({ type }) => {
+      if (type === 'store.replied') this.#send(entry, { type: 'flushed', stream, request });
+      else this.#context.perform({ type: 'disconnect', stream });
     });
   }
 
-  #pause({ stream, pausedBy }: Line, by: 'home' | 'link' | 'waiting', isPaused: boolean): void {
+  #pause({ stream, pausedBy }: EdgeStream, by: 'home' | 'link' | 'waiting', isPaused: boolean): void {
     const was = pausedBy.size > 0;
     if (isPaused) pausedBy.add(by);
     else pausedBy.delete(by);
-    if (was !== pausedBy.size > 0) this.#post.perform({ type: was ? 'resume' : 'pause', stream });
+    if (was !== pausedBy.size > 0) this.#context.perform({ type: was ? 'resume' : 'pause', stream });
   }
 
-  #endAll(isOver: (line: Line) => boolean): void {
-    for (const line of this.#lines.values()) if (isOver(line)) this.#end(line);
+  #endAll(isOver: (entry: EdgeStream) => boolean): void {
+    for (const entry of this.#streams.values()) if (isOver(entry)) this.#end(entry);
   }
 
-  #end({ stream }: Line): void {
-    this.#post.perform({ type: 'disconnect', stream });
+  #end({ stream }: EdgeStream): void {
+    this.#context.perform({ type: 'disconnect', stream });
     this.take({ type: 'stream.lost', stream });
   }
 
-  #forget(line: Line): void {
-    this.#lines.delete(line.stream);
-    this.#slowed.delete(line);
-    this.#post.cancelTimer(timerOf(line));
+  #forget(entry: EdgeStream): void {
+    this.#streams.delete(entry.stream);
+    this.#slowed.delete(entry);
+    this.#context.cancelTimer(timerOf(entry));
   }
 }
 
-const timerOf = ({ stream }: Line): string => `edge ${stream}`;
+const timerOf = ({ stream }: EdgeStream): string => `edge ${stream}`;

@@ -2,17 +2,17 @@
  *  numbered and kept until acknowledged; after a gap all behind it are sent again. A frame is `version number acknowledged text`: the text is a list of
  *  parcels in JSON, behind `.`, or a part of one that goes on, behind `+`. Number 0 only acknowledges. Not here: who may send frames (the carrier). @module */
 import { frameVersion } from './cluster.ts';
-import type { Parcel } from './parcel.ts';
+import type { Envelope } from './envelope.ts';
 
 /** In UTF-16 code units: one frame; what may be under way; what may wait before senders are slowed down. */
 const frameLength = 90_000;
 const windowLength = 2_000_000;
 const congestedLength = 1_000_000;
 /** Ticks without an acknowledgement before frames are sent again: at first, and at most. */
-const patience = { least: 3, most: 12 };
+const retransmitTicks = { least: 3, most: 12 };
 
 export class Link {
-  readonly #parcels: Parcel[] = [];
+  readonly #envelopes: Envelope[] = [];
   /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under way. */
   readonly #texts: string[] = [];
   #acknowledged = 0;
@@ -22,7 +22,7 @@ export class Link {
   #length = 0;
   #sentLength = 0;
   #silence = 0;
-  #patience = patience.least;
+  #retransmitTicks = retransmitTicks.least;
   #received = 0;
   #partial = '';
   /** Of the frames that have come since the last was sent. */
@@ -45,19 +45,19 @@ export class Link {
   }
 
   /** The parcels that the other node is not known to have, nor a part of. */
-  unacknowledged(): readonly Parcel[] {
+  unacknowledged(): readonly Envelope[] {
     const wholes = this.#texts.map((text) => text.slice(1) + (text.startsWith('.') ? '\n' : '')).join('').split('\n');
-    return [...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Parcel[]), ...this.#parcels];
+    return [...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Envelope[]), ...this.#envelopes];
   }
 
   /** Whether it needs no ticks. */
   get isIdle(): boolean {
-    return this.#parcels.length + this.#texts.length + this.#owedLength === 0;
+    return this.#envelopes.length + this.#texts.length + this.#owedLength === 0;
   }
 
-  /** @param parcel is not changed afterwards */
-  send(parcel: Parcel): void {
-    this.#parcels.push(parcel);
+  /** @param envelope is not changed afterwards */
+  send(envelope: Envelope): void {
+    this.#envelopes.push(envelope);
   }
 
   /** The frames to be carried now. */
@@ -75,14 +75,14 @@ export class Link {
   /** Time passes: an acknowledgement waits no longer for a frame to travel in. */
   tick(): void {
     if (this.#owedLength > 0) this.#owedLength = Infinity;
-    if (this.#sent === 0 || (this.#silence += 1) < this.#patience) return;
-    this.#patience = Math.min(2 * this.#patience, patience.most);
+    if (this.#sent === 0 || (this.#silence += 1) < this.#retransmitTicks) return;
+    this.#retransmitTicks = Math.min(2 * this.#retransmitTicks, retransmitTicks.most);
     this.#silence = this.#sent = this.#sentLength = 0;
   }
 
   /** @returns the parcels that are complete with this frame
    *  @throws Error when it is no frame, or one of a release that is too old */
-  receive(frame: string): readonly Parcel[] {
+  receive(frame: string): readonly Envelope[] {
     const [head, version, number, acknowledged, mark] = /^(\d+) (\d+) (\d+) ([.+])/.exec(frame) ?? [];
     if (head === undefined || Number(version) < frameVersion.oldestRead) throw new Error('a node has sent a frame that this release can\'t read');
     this.#forget(Number(acknowledged) - this.#acknowledged);
@@ -91,7 +91,7 @@ export class Link {
     this.#received += 1;
     const text = this.#partial + frame.slice(head.length);
     this.#partial = mark === '+' ? text : '';
-    return mark === '+' ? [] : JSON.parse(text) as Parcel[];
+    return mark === '+' ? [] : JSON.parse(text) as Envelope[];
   }
 
   #frame(number: number, text: string): string {
@@ -101,7 +101,7 @@ export class Link {
 
   /** Makes texts of the parcels that have gathered. */
   #cut(): void {
-    const whole = this.#parcels.length === 0 ? '' : JSON.stringify(this.#parcels.splice(0));
+    const whole = this.#envelopes.length === 0 ? '' : JSON.stringify(this.#envelopes.splice(0));
     for (let from = 0; from < whole.length;) {
       const isAmidPair = (whole.codePointAt(from + frameLength - 1) ?? 0) > 0xffff;
       const to = from + frameLength + (isAmidPair ? 1 : 0);
@@ -121,6 +121,6 @@ export class Link {
     this.#sent = Math.max(0, this.#sent - count);
     this.#sentLength = Math.max(0, this.#sentLength - length);
     this.#silence = 0;
-    this.#patience = patience.least;
+    this.#retransmitTicks = retransmitTicks.least;
   }
 }

@@ -3,7 +3,7 @@ import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { Observer } from '../core/observer.ts';
 import type { Cluster, Member } from './cluster.ts';
-import { Inquiries } from './inquiries.ts';
+import { AdminQueries } from './admin-queries.ts';
 import { Node } from './node.ts';
 import type { NodeOptions, NodeOrder } from './node.ts';
 
@@ -12,11 +12,11 @@ const wake = { type: 'timer.fired', timer: 'cluster' } as const;
 
 /** How long a home may take to close, and other nodes to acknowledge the last frames. */
 const closeMs = 3_000;
-const partingMs = 1_000;
+const lastFramesMs = 1_000;
 
 export class RunningMember implements Member {
   readonly node: Node;
-  readonly inquiries = new Inquiries({ survey: () => this.node.survey(), send: (to, inquiry) => this.#tell({ type: 'inquiry.sent', to, inquiry }) });
+  readonly adminQueries = new AdminQueries({ snapshot: () => this.node.snapshot(), send: (to, query) => this.#tell({ type: 'query.sent', to, query }) });
   /** Feeds the driver that steps this; set before the cluster begins. */
   feed: (input: Input) => void = () => {};
   readonly #cluster: Cluster;
@@ -29,7 +29,7 @@ export class RunningMember implements Member {
   constructor(cluster: Cluster, coreOf: NodeOptions['coreOf'], drainMs: number) {
     this.#cluster = cluster;
     this.#drainMs = drainMs;
-    this.node = new Node({ shards: cluster.shards, coreOf, onInquiry: (from, inquiry) => queueMicrotask(() => this.inquiries.hear(from, inquiry)) });
+    this.node = new Node({ shards: cluster.shards, coreOf, onAdminQuery: (from, query) => queueMicrotask(() => this.adminQueries.receive(from, query)) });
   }
 
   step(input: Input | Order, now: number): readonly Effect[] {
@@ -58,7 +58,7 @@ export class RunningMember implements Member {
     this.#tell({ type: 'node.deposed' });
   }
 
-  meet(names: readonly string[]): void {
+  setMembers(names: readonly string[]): void {
     this.#tell({ type: 'nodes.met', names });
   }
 
@@ -80,7 +80,7 @@ export class RunningMember implements Member {
     await this.#until(() => this.node.stateOf(shard) === 'closed', closeMs);
     this.#tell({ type: 'shard.dropped', shard });
     // What it has said comes before anything of the next home.
-    await this.#until(this.node.sentSoFar(), partingMs);
+    await this.#until(this.node.sentSoFar(), lastFramesMs);
   }
 
   #tell(order: NodeOrder): void {

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { CoreConfig } from './config.ts';
 import type { Effect } from './effect.ts';
-import type { Errand, Errands, HomeOperations, HomeRequest, Survey, Word } from './errand.ts';
+import type { ShardRequest, ShardRequests, HomeOperations, HomeRequest, Survey, HomeNotice } from './shard-request.ts';
 import { FIRST_SHARD, shardOf } from './shards.ts';
 import type { HomeConfig, Note } from './shards.ts';
 import type { Jid } from './stanzas/jid.ts';
@@ -12,7 +12,7 @@ import type { StoreRequest } from './store.ts';
 import type { Task } from './task.ts';
 
 /** The text of a note. */
-export type Legacy =
+export type RecoveryNote =
   /** A resource is shown to its subscribers, as far as this privacy list or the default allows. */
   | { readonly type: 'shown'; readonly from: string; readonly list: string | undefined }
   /** It has told somebody of itself. */
@@ -27,7 +27,7 @@ export interface Unreceived {
   /** How many are on their way to the archive. */
   pending: number;
   /** The last that was put on a route, the last that was received, and the last of which the note says so. */
-  last: Extract<Legacy, { type: 'unreceived' }>;
+  last: Extract<RecoveryNote, { type: 'unreceived' }>;
   received: Unreceived['last'];
   noted: Unreceived['last'];
   /** Clients that are still to say what they have. */
@@ -43,7 +43,7 @@ export interface RoomsAtHome {
   survey(creator: BareJid | undefined): Task<Survey>;
 }
 
-interface Surroundings {
+interface KernelParts {
   readonly config: CoreConfig;
   readonly effects: Effect[];
   readonly services: ReadonlyMap<string, unknown>;
@@ -64,17 +64,17 @@ export class Home {
   rooms: RoomsAtHome | undefined;
   /** It has sent its clients to the next home of the shard. */
   isMoving = false;
-  readonly #kernel: Surroundings;
+  readonly #kernel: KernelParts;
   /** The numbers of the errands without an answer, the oldest first. */
   readonly #open = new Set<number>();
-  #lastErrand = 0;
+  #lastRequest = 0;
   #lastNote = 0;
   readonly #owed = new WeakMap<object, Map<string, Note>>();
   /** Notes of goodbyes that were said in the step at hand; and in earlier ones, each with the last errand of its step. */
-  #said: NoteName[] = [];
+  #settled: NoteName[] = [];
   readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
 
-  constructor(kernel: Surroundings, config: HomeConfig) {
+  constructor(kernel: KernelParts, config: HomeConfig) {
     this.#kernel = kernel;
     this.config = config;
   }
@@ -118,49 +118,49 @@ export class Home {
   }
 
   /** Asks, and waits for nothing. */
-  send(shard: number, errand: Errand): void {
-    this.#kernel.run(this.ask<keyof Errands>(shard, errand));
+  send(shard: number, request: ShardRequest): void {
+    this.#kernel.run(this.ask<keyof ShardRequests>(shard, request));
   }
 
   /** Asks the home of an account. */
-  askAt<K extends keyof Errands>(account: BareJid, errand: { readonly type: K } & Errand<K>): Task<Errands[K]['reply']> {
-    return this.ask<K>(shardOf(account, this.config.shards), errand);
+  askAt<K extends keyof ShardRequests>(account: BareJid, request: { readonly type: K } & ShardRequest<K>): Task<ShardRequests[K]['reply']> {
+    return this.ask<K>(shardOf(account, this.config.shards), request);
   }
 
   /** Asks all other homes, side by side. */
-  askOthers<K extends keyof Errands>(errand: { readonly type: K } & Errand<K>): Task<readonly Errands[K]['reply'][]> {
+  askOthers<K extends keyof ShardRequests>(request: { readonly type: K } & ShardRequest<K>): Task<readonly ShardRequests[K]['reply'][]> {
     const others = [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
-    return this.#kernel.all(others.map((shard) => this.ask<K>(shard, errand)));
+    return this.#kernel.all(others.map((shard) => this.ask<K>(shard, request)));
   }
 
-  sendToOthers(errand: Errand): void {
-    this.#kernel.run(this.askOthers<keyof Errands>(errand));
+  sendToOthers(request: ShardRequest): void {
+    this.#kernel.run(this.askOthers<keyof ShardRequests>(request));
   }
 
   /** Asks the home of a shard, however long it takes until there is one.
    *  @throws StoreFailure when its store fails, or too much waits for it */
-  *ask<K extends keyof Errands>(shard: number, errand: { readonly type: K } & Errand<K>): Task<Errands[K]['reply']> {
-    const number = (this.#lastErrand += 1);
+  *ask<K extends keyof ShardRequests>(shard: number, request: { readonly type: K } & ShardRequest<K>): Task<ShardRequests[K]['reply']> {
+    const number = (this.#lastRequest += 1);
     this.#open.add(number);
     try {
-      return (yield* askNode({ op: 'home.ask', shard, errand: errand as Errand })) as Errands[K]['reply'];
+      return (yield* askNode({ op: 'home.ask', shard, errand: request as ShardRequest })) as ShardRequests[K]['reply'];
     } finally {
       this.#open.delete(number);
     }
   }
 
-  tell(word: Word): void {
-    this.#kernel.effects.push({ type: 'store', request: 0, operation: word as unknown as StoreRequest });
+  tell(notice: HomeNotice): void {
+    this.#kernel.effects.push({ type: 'store', request: 0, operation: notice as unknown as StoreRequest });
   }
 
   /** Notes a goodbye that is owed; the node lets no errand of this step go before that is durable. Without `legacy`, it is said in this step.
    *  @param debtor a resource or a room
    *  @param name tells it from the debtor's others */
-  owe(debtor: object, owner: BareJid, name: string, legacy: Legacy | undefined): void {
+  owe(debtor: object, owner: BareJid, name: string, content: RecoveryNote | undefined): void {
     const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
     const known = notes.get(name);
-    if (legacy === undefined) return void (notes.delete(name) && known && this.settle(known));
-    const text = JSON.stringify(legacy);
+    if (content === undefined) return void (notes.delete(name) && known && this.settle(known));
+    const text = JSON.stringify(content);
     if (known?.text === text) return;
     // No key comes twice, so the end of one session never removes a note of the next.
     const note = { owner, text, key: known?.key ?? `${this.config.epoch} ${(this.#lastNote += 1)}` };
@@ -182,14 +182,14 @@ export class Home {
 
   /** Removes a note once all errands up to the end of this step are answered. */
   settle(note: NoteName): void {
-    this.#said.push(note);
+    this.#settled.push(note);
   }
 
   /** A step ends. */
   conclude(): void {
-    if (this.#said.length > 0) {
-      this.#underWay.add({ notes: this.#said, behind: this.#lastErrand });
-      this.#said = [];
+    if (this.#settled.length > 0) {
+      this.#underWay.add({ notes: this.#settled, behind: this.#lastRequest });
+      this.#settled = [];
     }
     if (this.#underWay.size === 0) return;
     const [oldest = Infinity] = this.#open;

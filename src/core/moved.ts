@@ -1,4 +1,4 @@
-/** The pieces of which a home's luggage is made: plain data, and the way back, which throws at what it can't read. Not here: the luggage (homes/luggage.ts). @module */
+/** The pieces of which a home's luggage is made: plain data, and the way back, which throws at what it can't read. Not here: the luggage (homes/handoff-state.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { Stepper } from '../../machines/step.ts';
 import { invariant } from './invariant.ts';

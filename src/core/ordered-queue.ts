@@ -1,6 +1,6 @@
 /** In-order processing with a limit, for a client's stream, a peer's stream and the requests for one bare JID. Items
  *  begin in the order in which they came. Spec: RFC 6120 §10.1. Not here: which items may overlap, and what
- *  processing one means (streams/queue.ts, federation/inbox.ts, homes/desk.ts). @module */
+ *  processing one means (streams/queue.ts, federation/inbox.ts, homes/request-queue.ts). @module */
 
 /** The state of one queue. It is plain fields, so that a stream is its own queue and allocates nothing for it. */
 export interface QueueState<Item> {

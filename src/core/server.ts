@@ -40,7 +40,7 @@ import type { Sight } from './watching/sight.ts';
 import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
 import type { Standing } from './watching/standing.ts';
 import { Federation } from './federation/federation.ts';
-import { Desk } from './homes/desk.ts';
+import { RequestQueue } from './homes/request-queue.ts';
 
 /** The core as its surroundings see it. */
 export interface Core {
@@ -127,7 +127,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     const service = feature.service?.(kernel);
     if (service !== undefined) addService(kernel, feature.name, service);
   }
-  const desk = kernel.home && new Desk(kernel, kernel.home);
+  const requestQueue = kernel.home && new RequestQueue(kernel, kernel.home);
   const take = (told: Input | Order, at: number): readonly Effect[] => {
     kernel.at = at;
     kernel.startedAt ??= at;
@@ -135,7 +135,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
       if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
-      if (desk?.take(told) !== true) dispatch(kernel, federation, told);
+      if (requestQueue?.take(told) !== true) dispatch(kernel, federation, told);
       if (told.type === 'stream.lost') kernel.reading.forget(told.stream);
       // Other servers have the last word to say to clients that leave (DESIGN D5).
       if (kernel.isStopping && kernel.streams.size === 0) {

@@ -1,19 +1,19 @@
 /** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This is which shard has what, and what a home asks of its
- *  store beside what every core does. Not here: what homes ask each other (errand.ts), where they are (src/cluster). @module */
+ *  store beside what every core does. Not here: what homes ask each other (shard-request.ts), where they are (src/cluster). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 
 /** Which part of a server a core is. */
 export interface HomeConfig {
   /** How many shards the server has. */
   readonly shards: number;
-  /** From 0; {@link DOOR} for a core that is nobody's home. */
+  /** From 0; {@link PRE_AUTH} for a core that is nobody's home. */
   readonly shard: number;
   /** Greater than that of each home that the shard has had before. */
   readonly epoch: number;
 }
 
 /** The core that a client speaks with until it is known whose it is. Each node has one. */
-export const DOOR = -1;
+export const PRE_AUTH = -1;
 
 /** The shard that also has what exists only once: links to other servers, components, the services of extensions. */
 export const FIRST_SHARD = 0;
@@ -36,8 +36,8 @@ export interface Note {
   readonly text: string;
 }
 
-/** The key of the notes in which sessions and rooms move (homes/luggage.ts). Their text is as secret as the sessions. */
-export const LUGGAGE = 'luggage';
+/** The key of the notes in which sessions and rooms move (homes/handoff-state.ts). Their text is as secret as the sessions. */
+export const HANDOFF_KEY = 'luggage';
 
 /** Notes outlive any one process that has homes. They are carried out in one order with all other requests of the same home. */
 export interface NoteOperations {

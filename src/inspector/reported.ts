@@ -24,7 +24,7 @@ interface Said {
   readonly snapshot?: unknown;
 }
 
-interface Reportee {
+interface RemoteActor {
   readonly of: Guest;
   readonly machine: string;
   /** Empty for one that no other has begun. */
@@ -47,7 +47,7 @@ export class Reported implements Source {
   readonly #groupOf: GroupOf;
   readonly #server = new WebSocketServer({ noServer: true, clientTracking: true, perMessageDeflate: false, maxPayload: most.bytes });
   /** By program and session id. */
-  readonly #actors = new Map<string, Reportee>();
+  readonly #actors = new Map<string, RemoteActor>();
   #tell: ((make: () => Told) => void) | undefined;
   #programs = 0;
   #roots = 0;
@@ -136,7 +136,7 @@ export class Reported implements Source {
     }
   }
 
-  #meet(program: string, sessionId: string, { name, parentId, definition, snapshot }: Said): Reportee {
+  #meet(program: string, sessionId: string, { name, parentId, definition, snapshot }: Said): RemoteActor {
     const parent = typeof parentId === 'string' ? this.#actors.get(program + parentId) : undefined;
     const config = recordOf(typeof definition === 'string' ? read(definition) : definition);
     const called = typeof name === 'string' && name !== '' ? name : sessionId;
@@ -159,13 +159,13 @@ export class Reported implements Source {
     }
   }
 
-  #told(actor: Reportee): Told {
+  #told(actor: RemoteActor): Told {
     const { of, machine, part, path } = actor;
     return { of, machine, part, to: path, at: this.#clock(), isEnd: isOver(actor) };
   }
 }
 
-const isOver = ({ snapshot }: Reportee): boolean => ['done', 'error', 'stopped'].includes(String(recordOf(snapshot)['status']));
+const isOver = ({ snapshot }: RemoteActor): boolean => ['done', 'error', 'stopped'].includes(String(recordOf(snapshot)['status']));
 
 const recordOf = (value: unknown): Readonly<Record<string, unknown>> => (typeof value === 'object' && value !== null ? value as Readonly<Record<string, unknown>> : {});
 
@@ -185,7 +185,7 @@ function pathOf(snapshot: unknown): string {
 }
 
 /** The states of a machine that is known by its definition only; none when that can't be understood. */
-function statesIn(config: Readonly<Record<string, unknown>>): Reportee['states'] {
+function statesIn(config: Readonly<Record<string, unknown>>): RemoteActor['states'] {
   try {
     return config['states'] === undefined ? [] : statesOf(createMachine(config as never)).slice(0, most.states);
   } catch {

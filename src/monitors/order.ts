@@ -2,7 +2,7 @@
  *  stored says so by its date (XEP-0203), and may come later for many reasons; the schedules of the core know them all. @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import { messageOfErrand } from './arrival.ts';
+import { messageOfRequest } from './arrival.ts';
 import type { Fault, Watch } from './monitor.ts';
 import { Newest } from '../judges/newest.ts';
 
@@ -46,7 +46,7 @@ export class InOrder implements Watch {
       this.#numbers += 1;
       this.#waiting.push({ attrs: input.element.attrs, sent: { stream: input.stream, number: this.#numbers } });
     }
-    const attrs = messageOfErrand(input);
+    const attrs = messageOfRequest(input);
     // Its stream is at another home: the sender stands for it.
     if (attrs?.id !== undefined && attrs.type !== 'groupchat') this.#waiting.push({ attrs, sent: { stream: attrs.from ?? '', number: (this.#numbers += 1) } });
     if (this.#waiting.length > 0) this.#waiting = this.#waiting.filter((each) => !this.#isKnown(each)).slice(-MOST_WAITING);

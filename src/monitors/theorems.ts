@@ -2,11 +2,11 @@
  *  Not here: the same over all histories (properties/), who watches (monitors.ts). @module */
 import { hasties } from '../../machines/watch.ts';
 import type { Effect } from '../core/effect.ts';
-import type { Errand } from '../core/errand.ts';
+import type { ShardRequest } from '../core/shard-request.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/observer.ts';
 import type { Core } from '../core/server.ts';
-import { messageOfErrand } from './arrival.ts';
+import { messageOfRequest } from './arrival.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
 import { Newest } from '../judges/newest.ts';
 import { InOrder } from './order.ts';
@@ -181,7 +181,7 @@ class OneFate implements Watch {
   stepped(input: Input | Order): Fault | undefined {
     // What has not left is decided about once more, though it counted as delivered.
     if (input.type === 'stream.unsent') this.#messages = new Newest(10_000);
-    const attrs = input.type === 'stream.element' && input.element.name === 'message' ? input.element.attrs : messageOfErrand(input);
+    const attrs = input.type === 'stream.element' && input.element.name === 'message' ? input.element.attrs : messageOfRequest(input);
     const come = attrs && this.#note(attrs);
     if (this.#touched.length === 0) return undefined;
     let fault: Fault | undefined;
@@ -228,7 +228,7 @@ class NothingLeft implements Watch {
 
   stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
     if (input.type === 'stream.opened') this.#isDue = this.#streams.add(input.stream).size > 0;
-    if (input.type === 'errand.arrived' && input.errand.type === 'stream.admit') this.#isDue = this.#streams.add((input.errand as Errand<'stream.admit'>).stream).size > 0;
+    if (input.type === 'errand.arrived' && input.errand.type === 'stream.admit') this.#isDue = this.#streams.add((input.errand as ShardRequest<'stream.admit'>).stream).size > 0;
     if (input.type === 'stream.lost') this.#streams.delete(input.stream);
     for (const effect of effects) if (effect.type === 'disconnect') this.#streams.delete(effect.stream);
     if (this.#streams.size > 0 || !this.#isDue) return undefined;

@@ -2,15 +2,15 @@
  *  lost connection but not a dead node. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { LifeRequest } from '../stores/postgres/cluster/functions.ts';
+import type { IncarnationRequest } from '../stores/postgres/cluster/functions.ts';
 
-/** @param life that asks; it rejects when it is over
+/** @param incarnation that asks; it rejects when it is over
  *  @internal */
-export async function withLock<T>(life: { insist(request: LifeRequest): Promise<unknown> }, account: BareJid, change: () => Promise<T>): Promise<T> {
-  for (let pauseMs = 5; await life.insist({ op: 'lock.take', account }) !== true; pauseMs = Math.min(2 * pauseMs, 200)) await sleep(pauseMs);
+export async function withLock<T>(incarnation: { requestWithRetry(request: IncarnationRequest): Promise<unknown> }, account: BareJid, change: () => Promise<T>): Promise<T> {
+  for (let pauseMs = 5; await incarnation.requestWithRetry({ op: 'lock.take', account }) !== true; pauseMs = Math.min(2 * pauseMs, 200)) await sleep(pauseMs);
   try {
     return await change();
   } finally {
-    life.insist({ op: 'lock.release', account }).catch(() => {});
+    incarnation.requestWithRetry({ op: 'lock.release', account }).catch(() => {});
   }
 }

@@ -1,14 +1,14 @@
 /** A cluster of nodes, as one of them sees it: PostgreSQL has the truth, NATS carries frames. The node has one life after the other until it leaves.
- *  Not here: what a life does (life.ts). @module */
+ *  Not here: what a life does (incarnation.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster/cluster.ts';
 import { admit, Refusal } from './admission.ts';
 import type { Admitted } from './admission.ts';
-import { Carrier } from './carrier.ts';
+import { NatsTransport } from './nats-transport.ts';
 import { DatabaseClock } from './clock.ts';
-import { Life } from './life.ts';
-import type { Lasting } from './life.ts';
+import { Incarnation } from './incarnation.ts';
+import type { NodeResources } from './incarnation.ts';
 import type { NodeOptions } from './options.ts';
 import { nodeStore } from './store.ts';
 import type { NodeStore } from './store.ts';
@@ -21,53 +21,53 @@ export class Membership implements Cluster {
   readonly secret: string;
   /** Can be asked before `begin`. To close it ends the membership. */
   readonly store: NodeStore;
-  readonly #lasting: Lasting;
+  readonly #resources: NodeResources;
   readonly #leaving: AbortController;
   readonly #joined = Promise.withResolvers<undefined>();
   readonly #failed = Promise.withResolvers<Error>();
-  #life: Life;
+  #incarnation: Incarnation;
   #left: Promise<void> | undefined;
   #ended: Promise<void> | undefined;
 
-  private constructor(options: NodeOptions, carrier: Carrier, run: string, leaving: AbortController, first: Admitted) {
+  private constructor(options: NodeOptions, transport: NatsTransport, run: string, leaving: AbortController, first: Admitted) {
     this.shards = options.shards;
     this.secret = options.secret;
     this.#leaving = leaving;
-    this.#lasting = { options, carrier, clock: new DatabaseClock(options.log), epochs: [], joined: () => this.#joined.resolve(undefined) };
-    this.#life = new Life(first, this.#lasting);
-    this.store = nodeStore(() => this.#life, { failure: this.#failed.promise, close: () => this.end() });
-    void this.#liveOn(run);
+    this.#resources = { options, transport, clock: new DatabaseClock(options.log), epochs: [], joined: () => this.#joined.resolve(undefined) };
+    this.#incarnation = new Incarnation(first, this.#resources);
+    this.store = nodeStore(() => this.#incarnation, { failure: this.#failed.promise, close: () => this.end() });
+    void this.#rejoinUntilLeaving(run);
   }
 
   /** Connects to NATS and the database, and is let in. The others give it nothing before `begin`.
    *  @throws (rejects) Error of one sentence; then nothing is left open */
   static async open(options: NodeOptions): Promise<Membership> {
-    const [carrier, run, leaving] = [await Carrier.open(options), randomUUID(), new AbortController()];
+    const [transport, run, leaving] = [await NatsTransport.open(options), randomUUID(), new AbortController()];
     try {
-      return new Membership(options, carrier, run, leaving, await admit(options, run, true, leaving.signal));
+      return new Membership(options, transport, run, leaving, await admit(options, run, true, leaving.signal));
     } catch (error) {
-      await carrier.close();
+      await transport.close();
       throw error;
     }
   }
 
   get aheadMs(): number {
-    return Math.max(0, this.#lasting.clock.aheadMs);
+    return Math.max(0, this.#resources.clock.aheadMs);
   }
 
   hasLease(): boolean {
-    return this.#life.hasLease();
+    return this.#incarnation.hasLease();
   }
 
   send(to: string, frame: string): void {
-    this.#life.send(to, frame);
+    this.#incarnation.send(to, frame);
   }
 
   async begin(member: Member): Promise<void> {
-    this.#lasting.member = member;
-    this.#life.wake();
+    this.#resources.member = member;
+    this.#incarnation.wake();
     // By then a member that is to blame has given way.
-    const waitMs = 2 * this.#lasting.options.leaseMs + 5_000;
+    const waitMs = 2 * this.#resources.options.leaseMs + 5_000;
     const overdue = sleep(waitMs, undefined, { ref: false }).then(() => new Error(
       `This node could not join the others in ${Math.round(waitMs / 1000)} s: all must reach the database, and nodes.nats must name servers of one NATS cluster that allow the subjects waystate.*.`));
     const failure = await Promise.race([this.#joined.promise, this.#failed.promise, overdue]);
@@ -76,27 +76,27 @@ export class Membership implements Cluster {
 
   leave(): Promise<void> {
     this.#leaving.abort();
-    return (this.#left ??= this.#life.leave());
+    return (this.#left ??= this.#incarnation.leave());
   }
 
   end(): Promise<void> {
     this.#leaving.abort();
-    return (this.#ended ??= this.#life.end().finally(() => this.#lasting.carrier.close()));
+    return (this.#ended ??= this.#incarnation.end().finally(() => this.#resources.transport.close()));
   }
 
-  async #liveOn(run: string): Promise<void> {
-    const [{ options }, { signal }] = [this.#lasting, this.#leaving];
+  async #rejoinUntilLeaving(run: string): Promise<void> {
+    const [{ options }, { signal }] = [this.#resources, this.#leaving];
     for (let told: string | undefined; ;) {
-      await this.#life.ended;
+      await this.#incarnation.ended;
       if (signal.aborted) return;
       const outcome = await admit(options, run, false, signal).catch((error: unknown) => error as Error);
-      if (signal.aborted) return outcome instanceof Error ? undefined : new Life(outcome, this.#lasting).end();
+      if (signal.aborted) return outcome instanceof Error ? undefined : new Incarnation(outcome, this.#resources).end();
       if (outcome instanceof Refusal) return this.#failed.resolve(outcome);
       if (outcome instanceof Error) {
         if (outcome.message !== told) options.log.warn({ reason: outcome.message }, 'this node can\'t join the cluster yet');
         told = outcome.message;
         await sleep(pauseMs);
-      } else [this.#life, told] = [new Life(outcome, this.#lasting), undefined];
+      } else [this.#incarnation, told] = [new Incarnation(outcome, this.#resources), undefined];
     }
   }
 }

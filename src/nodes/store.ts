@@ -5,7 +5,7 @@ import type { AccountLocks } from '../runtime/account-queue.ts';
 import type { KeptDomain } from '../stores/domains.ts';
 import { isForNotes } from '../stores/memory-notes.ts';
 import { representable } from '../stores/postgres/procedures.ts';
-import type { Life } from './life.ts';
+import type { Incarnation } from './incarnation.ts';
 import { withLock } from './locks.ts';
 
 interface Operations extends AllOperations, NoteOperations {}
@@ -20,7 +20,7 @@ export interface NodeStore extends FullStore, AccountLocks {
 
 /** @param present the latest life
  *  @internal */
-export function nodeStore(present: () => Life, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
+export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
   const perform = (request: { readonly op: string }): Promise<unknown> =>
     (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(request as AnyRequest));
   return {

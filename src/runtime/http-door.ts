@@ -1,6 +1,6 @@
 /** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, the documents that say where that is, and files.
  *  Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
- *  (websocket.ts), what is done with files (files/door.ts). @module */
+ *  (websocket.ts), what is done with files (files/handler.ts). @module */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -12,7 +12,7 @@ import { channelBindings } from './channel-binding.ts';
 import { plainSecurity, tlsSecurity } from './channel.ts';
 import type { Security } from './channel.ts';
 import type { Surroundings } from './connection.ts';
-import type { FileDoor } from './files/door.ts';
+import type { FileHandler } from './files/handler.ts';
 import { certificateOf } from './tls.ts';
 import { WebSocketConnection } from './websocket.ts';
 
@@ -34,7 +34,7 @@ export interface HttpDoorOptions {
   readonly webSocket: WebSocketOptions;
   readonly maxStanzaBytes: number;
   readonly domain: string;
-  readonly files?: FileDoor;
+  readonly files?: FileHandler;
   /** Whether nobody else can reach this socket: it may be served without TLS. */
   isLoopback(socket: Socket): boolean;
   /** What a connection over the socket is made with. */

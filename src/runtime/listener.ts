@@ -18,7 +18,7 @@ import { peerSecurity, plainSecurity } from './channel.ts';
 import type { SecurityPolicy } from './channel.ts';
 import type { Surroundings } from './connection.ts';
 import type { Driver } from './driver.ts';
-import type { FileDoor } from './files/door.ts';
+import type { FileHandler } from './files/handler.ts';
 import { tcpFraming } from './framing.ts';
 import { createHttpServer } from './http.ts';
 import { HttpDoor } from './http-door.ts';
@@ -67,7 +67,7 @@ export interface ListenerConfig {
   readonly webSocket?: WebSocketOptions;
   readonly metrics?: Metrics;
   /** Answers for files, on each port that speaks HTTP. */
-  readonly fileDoor?: FileDoor;
+  readonly fileDoor?: FileHandler;
 }
 
 /** The open ports.

@@ -13,8 +13,8 @@ import { Authorities } from './authorities.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import { createDriver } from './driver.ts';
 import type { Driver, DriverOptions } from './driver.ts';
-import { FileDoor } from './files/door.ts';
-import type { FilesOptions } from './files/door.ts';
+import { FileHandler } from './files/handler.ts';
+import type { FilesOptions } from './files/handler.ts';
 import { defaultLimits } from './limits.ts';
 import type { Limits } from './limits.ts';
 import { startListeners } from './listener.ts';
@@ -132,7 +132,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const driver: Driver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
   options.onDriver?.(driver);
   const outgoing = new Outgoing({ ...s2s, driver, authenticator, log, limits, domain, identity });
-  const fileDoor = options.files && new FileDoor(options.files, options);
+  const fileDoor = options.files && new FileHandler(options.files, options);
   const unwatch = fileDoor && options.core.observe?.({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && fileDoor.forget(account)) });
   const stopFiles = async (): Promise<void> => {
     unwatch?.();

@@ -16,7 +16,7 @@ import type { OfflineMessage, RosterRecord } from '../core/store.ts';
 import { encodeTrace } from '../core/traces/trace.ts';
 import type { TraceStep } from '../core/traces/trace.ts';
 import { createDriver } from '../runtime/driver.ts';
-import { FileDoor } from '../runtime/files/door.ts';
+import { FileHandler } from '../runtime/files/handler.ts';
 import { memoryFiles } from '../runtime/files/memory.ts';
 import { defaultLimits } from '../runtime/limits.ts';
 import type { Limits } from '../runtime/limits.ts';
@@ -84,7 +84,7 @@ class InMemory implements TestServer {
   readonly #entropy: (bytes: number) => Uint8Array;
   readonly #steps: TraceStep[] = [];
   #listeners: Listeners | undefined;
-  #fileDoor: FileDoor | undefined;
+  #fileDoor: FileHandler | undefined;
   #deriving = 0;
   #stopping: Promise<void> | undefined;
 
@@ -123,9 +123,9 @@ class InMemory implements TestServer {
     });
   }
 
-  #doorForFiles(): FileDoor {
+  #doorForFiles(): FileHandler {
     const { config } = this.#making;
-    const door = new FileDoor({ ...config.files, secret: config.secret ?? secret, storage: memoryFiles() }, { store: this.store, log: this.#log, clock: () => this.clock.now });
+    const door = new FileHandler({ ...config.files, secret: config.secret ?? secret, storage: memoryFiles() }, { store: this.store, log: this.#log, clock: () => this.clock.now });
     this.#core.observe({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && door.forget(account)) });
     return door;
   }

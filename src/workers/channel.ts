@@ -2,10 +2,10 @@
  *  @module */
 
 /** What one side offers. Arguments and results are what `structuredClone` keeps. */
-export type Offer<T> = { readonly [Name in keyof T]: (...args: never[]) => unknown };
+export type Handlers<T> = { readonly [Name in keyof T]: (...args: never[]) => unknown };
 
 /** Calls the other side. */
-export type Call<T extends Offer<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => Promise<Awaited<ReturnType<T[Name]>>>;
+export type Call<T extends Handlers<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => Promise<Awaited<ReturnType<T[Name]>>>;
 
 /** What is left of an error in another process. A cloned one would have no `code`. */
 export interface Failure {
@@ -28,7 +28,7 @@ export interface Port {
 const sent = (): void => {};
 
 /** One end. */
-export class Channel<Ours extends Offer<Ours>, Theirs extends Offer<Theirs>> {
+export class Channel<Ours extends Handlers<Ours>, Theirs extends Handlers<Theirs>> {
   readonly #port: Port;
   readonly #ours: Ours;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
@@ -38,7 +38,7 @@ export class Channel<Ours extends Offer<Ours>, Theirs extends Offer<Theirs>> {
   constructor(port: Port, ours: Ours) {
     this.#port = port;
     this.#ours = ours;
-    port.on('message', (message) => this.#hear(message as Message));
+    port.on('message', (message) => this.#receive(message as Message));
   }
 
   readonly call = (async (name: PropertyKey, ...args: unknown[]) => {
@@ -57,7 +57,7 @@ export class Channel<Ours extends Offer<Ours>, Theirs extends Offer<Theirs>> {
     this.#pending.clear();
   }
 
-  #hear(message: Message): void {
+  #receive(message: Message): void {
     if (this.#end !== undefined) return;
     if ('name' in message) return void this.#answer(message.id, message.name as keyof Ours, message.args as never[]);
     const pending = this.#pending.get(message.id);

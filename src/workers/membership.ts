@@ -5,7 +5,7 @@ import type { Call } from './channel.ts';
 import { Mesh } from './mesh.ts';
 
 /** Which worker a process is. */
-export interface Seat {
+export interface WorkerSlot {
   readonly name: string;
   readonly shards: number;
   readonly shard: number;
@@ -25,7 +25,7 @@ export interface MemberCalls {
 export class Membership implements Cluster {
   readonly shards: number;
   readonly secret: string;
-  readonly #seat: Seat;
+  readonly #slot: WorkerSlot;
   readonly #call: Call<MemberCalls>;
   readonly #mesh: Mesh;
   /** All that were ever there. */
@@ -34,12 +34,12 @@ export class Membership implements Cluster {
   readonly #early: (readonly [from: string, frame: string])[] = [];
   #member: Member | undefined;
 
-  constructor(seat: Seat, secret: string, call: Call<MemberCalls>) {
-    this.shards = seat.shards;
+  constructor(slot: WorkerSlot, secret: string, call: Call<MemberCalls>) {
+    this.shards = slot.shards;
     this.secret = secret;
-    this.#seat = seat;
+    this.#slot = slot;
     this.#call = call;
-    this.#mesh = new Mesh(seat.directory, seat.name, (from, frame) => this.#receive(from, frame));
+    this.#mesh = new Mesh(slot.directory, slot.name, (from, frame) => this.#receive(from, frame));
   }
 
   /** A shard gets another home only when this process has ended. */
@@ -52,7 +52,7 @@ export class Membership implements Cluster {
   }
 
   async begin(member: Member): Promise<void> {
-    const { name, shard, epoch } = this.#seat;
+    const { name, shard, epoch } = this.#slot;
     this.#member = member;
     member.join(name);
     await this.#mesh.open();
@@ -61,17 +61,17 @@ export class Membership implements Cluster {
   }
 
   /** The primary says who is there. */
-  meet(names: readonly string[]): void {
+  setMembers(names: readonly string[]): void {
     for (const name of names) this.#met.add(name);
-    this.#member?.meet(names);
+    this.#member?.setMembers(names);
     for (const [from, frame] of this.#early.splice(0)) this.#receive(from, frame);
   }
 
   async leave(): Promise<void> {
-    await this.#member?.drain(this.#seat.shard, false);
+    await this.#member?.drain(this.#slot.shard, false);
     // What the clients of other homes have sent last may be for this one.
     await this.#call('awaitOthers');
-    await this.#member?.close(this.#seat.shard);
+    await this.#member?.close(this.#slot.shard);
   }
 
   async end(): Promise<void> {

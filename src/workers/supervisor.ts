@@ -1,7 +1,7 @@
 /** Keeps one worker alive for each shard: starts them, tells each who is there, replaces one that dies or hangs, and stops them in step. Not here: processes
  *  (child.ts), what a worker serves and is served with (src/cli/primary.ts). @module */
 import type { Log } from '../runtime/log.ts';
-import type { MemberCalls, Seat } from './membership.ts';
+import type { MemberCalls, WorkerSlot } from './membership.ts';
 
 /** A worker that has been started. What it is asked fails when it ends. */
 export interface Worker {
@@ -12,20 +12,20 @@ export interface Worker {
   readonly ended: Promise<string>;
   /** After its end: settles when the store has carried out all that it has asked. */
   release(): Promise<void>;
-  meet(names: readonly string[]): Promise<void>;
+  setMembers(names: readonly string[]): Promise<void>;
   ping(): Promise<void>;
   /** Has it stop in order, and end. */
   stop(): Promise<void>;
   kill(): void;
 }
 
-export interface SupervisorOptions<W> extends Pick<Seat, 'shards' | 'directory'> {
+export interface SupervisorOptions<W> extends Pick<WorkerSlot, 'shards' | 'directory'> {
   readonly log: Log;
-  readonly start: (seat: Seat, calls: MemberCalls) => W;
+  readonly start: (slot: WorkerSlot, calls: MemberCalls) => W;
 }
 
-interface Life<W> {
-  readonly seat: Seat;
+interface Incarnation<W> {
+  readonly slot: WorkerSlot;
   readonly worker: W;
   state: 'starting' | 'joined' | 'serving';
   /** Pings that were due since it last answered one. */
@@ -36,7 +36,7 @@ interface Life<W> {
 
 const pingMs = 1_000;
 /** After so many pings a worker hangs. They are counted, not timed: a machine that was suspended has not asked, either. */
-const patience = { starting: 120, joined: 120, serving: 20 } as const;
+const hangAfterPings = { starting: 120, joined: 120, serving: 20 } as const;
 /** Before a replacement, by how many workers of the shard have ended in a row. */
 const pausesMs = [0, 250, 500, 1_000, 2_000, 5_000];
 const longestPauseMs = 10_000;
@@ -50,7 +50,7 @@ const ignore = (): void => {};
 
 export class Supervisor<W extends Worker> {
   readonly #options: SupervisorOptions<W>;
-  readonly #lives = new Set<Life<W>>();
+  readonly #incarnations = new Set<Incarnation<W>>();
   readonly #keepers: Promise<void>[] = [];
   /** Each ends a pause before a replacement. */
   readonly #pauses = new Set<() => void>();
@@ -63,7 +63,7 @@ export class Supervisor<W extends Worker> {
 
   /** Those that are alive, also if they are starting. */
   get workers(): readonly W[] {
-    return [...this.#lives].map(({ worker }) => worker);
+    return [...this.#incarnations].map(({ worker }) => worker);
   }
 
   /** Settles when each shard is served.
@@ -83,7 +83,7 @@ export class Supervisor<W extends Worker> {
     // A replacement that is on its way has yet to do what the notes of its shard say.
     await Promise.allSettled(this.workers.map(({ started }) => started));
     this.#state = 'stopping';
-    for (const { worker, state } of this.#lives) if (state === 'serving') worker.stop().catch(ignore);
+    for (const { worker, state } of this.#incarnations) if (state === 'serving') worker.stop().catch(ignore);
     await Promise.all(this.#keepers);
     clearTimeout(deadline);
     clearInterval(this.#timer);
@@ -107,7 +107,7 @@ export class Supervisor<W extends Worker> {
       const since = performance.now();
       // From the clock, so that what a client has kept from before a restart names no home of today.
       epoch = Math.max(epoch + 1, Date.now());
-      await this.#live({ name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
+      await this.#runWorker({ name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
         if (!hasServed) throw error;
         log.error({ worker: shard }, `a worker could not be replaced, which is tried again: ${error.message}`);
       });
@@ -118,20 +118,20 @@ export class Supervisor<W extends Worker> {
 
   /** One worker, until nothing of it can reach the store any more.
    *  @throws (rejects) when it could not start */
-  async #live(seat: Seat, serving: (pid: number | undefined) => void): Promise<void> {
-    const worker = this.#options.start(seat, { join: () => this.#join(life), awaitOthers: () => this.#awaitOthers(life) });
-    const life: Life<W> = { seat, worker, state: 'starting', silence: 0 };
-    this.#lives.add(life);
+  async #runWorker(slot: WorkerSlot, serving: (pid: number | undefined) => void): Promise<void> {
+    const worker = this.#options.start(slot, { join: () => this.#join(incarnation), awaitOthers: () => this.#awaitOthers(incarnation) });
+    const incarnation: Incarnation<W> = { slot, worker, state: 'starting', silence: 0 };
+    this.#incarnations.add(incarnation);
     worker.started.then(() => {
-      life.state = 'serving';
+      incarnation.state = 'serving';
       serving(worker.pid);
     }, () => worker.kill());
     const reason = await worker.ended;
-    this.#lives.delete(life);
-    this.#introduce();
+    this.#incarnations.delete(incarnation);
+    this.#announceMembers();
     this.#proceed();
     const isExpected = this.#state === 'stopping' && reason === 'exit code 0';
-    if (life.state === 'serving' && !isExpected) this.#options.log.error({ worker: seat.shard, pid: worker.pid, reason }, 'a worker has died');
+    if (incarnation.state === 'serving' && !isExpected) this.#options.log.error({ worker: slot.shard, pid: worker.pid, reason }, 'a worker has died');
     await worker.release();
     if (!signalsOfGroup.includes(reason)) await worker.started;
   }
@@ -146,40 +146,40 @@ export class Supervisor<W extends Worker> {
     clearTimeout(timer);
   }
 
-  #join(life: Life<W>): void {
-    life.state = 'joined';
-    this.#introduce();
+  #join(incarnation: Incarnation<W>): void {
+    incarnation.state = 'joined';
+    this.#announceMembers();
   }
 
-  #introduce(): void {
-    const members = [...this.#lives].filter(({ state }) => state !== 'starting');
-    for (const { worker } of members) worker.meet(members.map(({ seat }) => seat.name)).catch(ignore);
+  #announceMembers(): void {
+    const members = [...this.#incarnations].filter(({ state }) => state !== 'starting');
+    for (const { worker } of members) worker.setMembers(members.map(({ slot }) => slot.name)).catch(ignore);
   }
 
-  async #awaitOthers(life: Life<W>): Promise<void> {
+  async #awaitOthers(incarnation: Incarnation<W>): Promise<void> {
     // A worker whose start has failed stops alone.
     if (this.#state !== 'stopping') return;
     await new Promise<void>((resolve) => {
-      life.proceed = resolve;
+      incarnation.proceed = resolve;
       this.#proceed();
     });
   }
 
   #proceed(): void {
-    if ([...this.#lives].some(({ proceed }) => proceed === undefined)) return;
-    for (const life of this.#lives) {
-      life.proceed?.();
-      life.proceed = undefined;
+    if ([...this.#incarnations].some(({ proceed }) => proceed === undefined)) return;
+    for (const incarnation of this.#incarnations) {
+      incarnation.proceed?.();
+      incarnation.proceed = undefined;
     }
   }
 
   #ping(): void {
-    for (const life of this.#lives) {
-      const { worker, seat, state, silence } = life;
-      life.silence += 1;
-      if (silence === 0) worker.ping().then(() => (life.silence = 0), ignore);
-      if (silence !== patience[state]) continue;
-      this.#options.log.error({ worker: seat.shard, pid: worker.pid }, `a worker has not answered for ${silence * pingMs / 1_000} seconds, and is killed`);
+    for (const incarnation of this.#incarnations) {
+      const { worker, slot, state, silence } = incarnation;
+      incarnation.silence += 1;
+      if (silence === 0) worker.ping().then(() => (incarnation.silence = 0), ignore);
+      if (silence !== hangAfterPings[state]) continue;
+      this.#options.log.error({ worker: slot.shard, pid: worker.pid }, `a worker has not answered for ${silence * pingMs / 1_000} seconds, and is killed`);
       worker.kill();
     }
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/config.ts';
 import { Files } from '../../src/cli/files.ts';
-import { withAccounts } from '../../src/cli/reach.ts';
+import { withAccounts } from '../../src/cli/account-access.ts';
 import { replay } from '../../src/cli/replay.ts';
 import { startServer } from '../../src/cli/start.ts';
 import { parseBare } from '../../src/core/stanzas/jid.ts';

@@ -7,7 +7,7 @@ import { listAccounts } from '../../src/cli/account.ts';
 import type { AccountContext } from '../../src/cli/account.ts';
 import { copyStore } from '../../src/cli/copy.ts';
 import { moveAccounts } from '../../src/cli/move.ts';
-import { withAccounts } from '../../src/cli/reach.ts';
+import { withAccounts } from '../../src/cli/account-access.ts';
 import { startServer } from '../../src/cli/start.ts';
 import { verifyServer } from '../../src/cli/verify.ts';
 import type { FullStore } from '../../src/core/pubsub/operations.ts';

@@ -3,13 +3,13 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { Link } from '../../src/cluster/link.ts';
-import type { Parcel } from '../../src/cluster/parcel.ts';
+import type { Envelope } from '../../src/cluster/envelope.ts';
 
-const parcelOf = (text: string): Parcel => ['barred', text as BareJid];
+const parcelOf = (text: string): Envelope => ['barred', text as BareJid];
 
 /** Carries everything until neither side has anything to say. */
-function heal(a: Link, b: Link): Parcel[] {
-  const arrived: Parcel[] = [];
+function heal(a: Link, b: Link): Envelope[] {
+  const arrived: Envelope[] = [];
   for (let ticks = 0; ticks < 100 && !(a.isIdle && b.isIdle); ticks += 1) {
     for (const frame of a.flush()) arrived.push(...b.receive(frame));
     for (const frame of b.flush()) a.receive(frame);
@@ -22,15 +22,15 @@ test('each parcel arrives once and in order, whichever frames are lost, doubled 
   const deed = fc.tuple(fc.constantFrom('send', 'tick', 'carry', 'double', 'lose'), fc.nat());
   fc.assert(fc.property(fc.array(deed, { minLength: 20, maxLength: 80 }), (deeds) => {
     const [a, b] = [new Link(), new Link()];
-    const [sent, arrived]: [Parcel[], Parcel[]] = [[], []];
+    const [sent, arrived]: [Envelope[], Envelope[]] = [[], []];
     const underWay: (readonly [Link, string])[] = [];
     for (const [what, number] of deeds) {
       const at = number % underWay.length;
       const [to, frame = ''] = underWay[at] ?? [];
       if (what === 'send') {
-        const parcel = parcelOf(String(sent.length).padEnd(number % 16 === 0 ? 200_000 : 0));
-        sent.push(parcel);
-        a.send(parcel);
+        const envelope = parcelOf(String(sent.length).padEnd(number % 16 === 0 ? 200_000 : 0));
+        sent.push(envelope);
+        a.send(envelope);
       }
       if (what === 'tick') for (const link of [a, b]) link.tick();
       if (what === 'carry' || what === 'double') arrived.push(...(to?.receive(frame) ?? []));
@@ -44,11 +44,11 @@ test('each parcel arrives once and in order, whichever frames are lost, doubled 
 
 test.each(['', 'x'])('a long parcel is cut between characters, so UTF-8 carries each frame (%j before them)', (shift) => {
   const [a, b] = [new Link(), new Link()];
-  const parcel = parcelOf(shift + '🌹'.repeat(150_000));
-  a.send(parcel);
+  const envelope = parcelOf(shift + '🌹'.repeat(150_000));
+  a.send(envelope);
   const frames = a.flush();
   expect(Math.max(...frames.map(({ length }) => length))).toBeLessThanOrEqual(100_000);
-  expect(frames.flatMap((frame) => b.receive(Buffer.from(frame).toString()))).toEqual([parcel]);
+  expect(frames.flatMap((frame) => b.receive(Buffer.from(frame).toString()))).toEqual([envelope]);
 });
 
 test('only so much is under way to a node that says nothing, and senders are told', () => {

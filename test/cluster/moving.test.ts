@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../src/core/config.ts';
-import { LUGGAGE, shardOf } from '../../src/core/shards.ts';
+import { HANDOFF_KEY, shardOf } from '../../src/core/shards.ts';
 import type { Note } from '../../src/core/shards.ts';
 import { redacted } from '../../src/core/watching/redaction.ts';
 import { Clustered } from '../world/clustered.ts';
@@ -314,7 +314,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
     await town.does(she);
     await town.does(she, '<presence/>');
     expect([messages(she), goodbyes(he)]).toEqual([['1'], she.failure === undefined ? [] : herAddresses]);
-    expect(town.notesOf(1).filter(({ key }) => key === LUGGAGE)).toEqual([]);
+    expect(town.notesOf(1).filter(({ key }) => key === HANDOFF_KEY)).toEqual([]);
     return she.failure === undefined;
   }
 
@@ -395,10 +395,10 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
 });
 
 test('luggage of version 1 is read: the file is never written anew', async () => {
-  const golden = JSON.parse(readFileSync(join(import.meta.dirname, 'luggage-1.json'), 'utf8')) as readonly { shard: number; owner: Note['owner']; luggage: { at: number } }[];
+  const golden = JSON.parse(readFileSync(join(import.meta.dirname, 'handoff-state-1.json'), 'utf8')) as readonly { shard: number; owner: Note['owner']; luggage: { at: number } }[];
   const town = new Town({});
   for (const name of [nurse, juliet, romeo]) await town.account(name);
-  for (const { shard, owner, luggage } of golden) town.notes.perform({ op: 'note.write', shard, owner, key: LUGGAGE, text: JSON.stringify(luggage) });
+  for (const { shard, owner, luggage: state } of golden) town.notes.perform({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify(state) });
   town.now = golden[0]?.luggage.at ?? 0;
   for (const shard of [1, 3]) town.give(shard, 'n0');
   const she = await town.logIn(juliet);

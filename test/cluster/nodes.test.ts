@@ -215,9 +215,9 @@ describe('releases', () => {
     node.step({ type: 'nodes.met', names: ['old', 'new'] }, 0);
     for (const effect of node.step({ type: 'shard.taken', shard: 0, epoch: 1 }, 0)) if (effect.type === 'store') node.step({ type: 'store.replied', request: effect.request, reply: [] }, 0);
     node.frames();
-    const errand = (id: number, what: object): unknown => ['home', 0, 1, { type: 'errand', id, from: [-1, 0], errand: what }];
-    const parcels = [['novelty'], ['home', 0, 1, { type: 'novelty' }], errand(1, { type: 'novelty' }), errand(2, { type: 'stanza.route', novelty: true, to: 'a@localhost', stanza: ['presence', { from: 'b@localhost/b' }, []] })];
-    const effects = node.step({ type: 'frame.received', from: 'new', frame: `2 1 1 .${JSON.stringify(parcels)}` }, 0);
+    const request = (id: number, what: object): unknown => ['home', 0, 1, { type: 'errand', id, from: [-1, 0], errand: what }];
+    const envelopes = [['novelty'], ['home', 0, 1, { type: 'novelty' }], request(1, { type: 'novelty' }), request(2, { type: 'stanza.route', novelty: true, to: 'a@localhost', stanza: ['presence', { from: 'b@localhost/b' }, []] })];
+    const effects = node.step({ type: 'frame.received', from: 'new', frame: `2 1 1 .${JSON.stringify(envelopes)}` }, 0);
     expect(effects.filter(({ type }) => type === 'report')).toEqual([]);
     expect(node.frames()).toEqual([{ to: 'new', frame: '1 2 1 .[["home",-1,0,{"type":"answer","id":1}],["home",-1,0,{"type":"answer","id":2,"reply":null}]]' }]);
   });

@@ -1,7 +1,7 @@
 /** People and rooms that each have a home of their own, and what homes ask each other. @module */
 import type { Element } from 'ltx';
 import { expect, onTestFinished, vi } from 'vitest';
-import { Courier } from '../../src/cluster/courier.ts';
+import { RequestSender } from '../../src/cluster/request-sender.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { all } from '../world/all.ts';
 import { Clustered } from '../world/clustered.ts';
@@ -44,8 +44,8 @@ export const presenceIn = (heard: readonly Element[]): string[] => heard.filter(
 export const bodiesIn = (heard: readonly Element[]): string[] => heard.flatMap((stanza) => stanza.getChildText('body') ?? []);
 
 /** @returns the shards that have been sent errands of a kind since this call */
-export function watchErrands(): (type: string) => number[] {
-  const asked = vi.spyOn(Courier.prototype, 'ask');
+export function watchRequests(): (type: string) => number[] {
+  const asked = vi.spyOn(RequestSender.prototype, 'ask');
   onTestFinished(() => asked.mockRestore());
-  return (type) => asked.mock.calls.flatMap(([, shard, errand]) => (errand.type === type ? shard : []));
+  return (type) => asked.mock.calls.flatMap(([, shard, request]) => (request.type === type ? shard : []));
 }

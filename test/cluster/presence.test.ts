@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { ask, eventsIn, itemsIn, publishing, pubsub, reading, show } from '../core/pubsub/asking.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { all } from '../world/all.ts';
-import { apart, blocking, presenceIn, say, subscribe, watchErrands } from './people.ts';
+import { apart, blocking, presenceIn, say, subscribe, watchRequests } from './people.ts';
 
 describe('presence', () => {
   test('a log-in asks and tells each shard once, reads nothing of who is away, and is answered to that resource alone (RFC 6121 §4.3)', async () => {
@@ -12,7 +12,7 @@ describe('presence', () => {
     world.feed({ type: 'groups.changed', groups: { Verona: ['@all'] } });
     for (const client of [romeo, juliet]) await say(client, '<presence/>');
     const desk = await world.connect('juliet', 'desk');
-    const [sent, before] = [watchErrands(), world.effects.length];
+    const [sent, before] = [watchRequests(), world.effects.length];
     expect(presenceIn(await say(desk, '<presence/>'))).toEqual([desk, juliet, romeo].map(({ jid }) => `${jid} available`));
     expect(presenceIn(await all(juliet))).toEqual([`${desk.jid} available`]);
     for (const shards of [sent('presence.probe'), sent('presence.copy')]) expect(shards).toEqual([...new Set(shards)]);

@@ -4,7 +4,7 @@ import { NS } from '../../src/core/xml/namespaces.ts';
 import { ask } from '../core/pubsub/asking.ts';
 import { all } from '../world/all.ts';
 import type { Client } from '../world/world.ts';
-import { apart, bodiesIn, founding, hall, joining, say, watchErrands } from './people.ts';
+import { apart, bodiesIn, founding, hall, joining, say, watchRequests } from './people.ts';
 
 const config = { archive: {} };
 const sm = `xmlns="${NS.streamManagement}"`;
@@ -27,7 +27,7 @@ test('what is said goes to a shard once; a private message is archived once, and
   const sessions = [romeo, await world.connect('romeo', 'tomb')];
   await say(juliet, founding());
   for (const client of sessions) await say(client, joining('Romeo'));
-  const sent = watchErrands();
+  const sent = watchRequests();
   await say(juliet, saying('one'));
   expect(sent('stanza.copy')).toEqual(['juliet@localhost', 'romeo@localhost'].map((account) => world.shardOf(account)));
   await say(juliet, saying('two') + whisper + saying('three'));

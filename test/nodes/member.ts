@@ -14,7 +14,7 @@ export class Witness {
 export class FakeMember implements Member {
   readonly cluster: Membership;
   readonly logged: readonly string[];
-  readonly lives: string[] = [];
+  readonly incarnations: string[] = [];
   readonly shards = new Set<number>();
   readonly frames: string[] = [];
   met: readonly string[] = [];
@@ -30,8 +30,8 @@ export class FakeMember implements Member {
     witness.members.push(this);
   }
 
-  get life(): string {
-    return this.lives.at(-1) ?? '';
+  get incarnation(): string {
+    return this.incarnations.at(-1) ?? '';
   }
 
   get store(): Membership['store'] {
@@ -39,8 +39,8 @@ export class FakeMember implements Member {
   }
 
   join(name: string): void {
-    this.#demand(this.cluster.hasLease() && this.shards.size === 0 && !this.lives.includes(name), 'joins without a new lease');
-    this.lives.push(name);
+    this.#demand(this.cluster.hasLease() && this.shards.size === 0 && !this.incarnations.includes(name), 'joins without a new lease');
+    this.incarnations.push(name);
   }
 
   depose(): void {
@@ -50,8 +50,8 @@ export class FakeMember implements Member {
     this.#witness.steps.push('depose');
   }
 
-  meet(names: readonly string[]): void {
-    this.#demand(names.includes(this.life), 'does not meet itself');
+  setMembers(names: readonly string[]): void {
+    this.#demand(names.includes(this.incarnation), 'does not meet itself');
     this.met = names;
   }
 
@@ -88,6 +88,6 @@ export class FakeMember implements Member {
   }
 
   #demand(holds: boolean, fault: string): void {
-    if (!holds) this.#witness.faults.push(`${this.life} ${fault}`);
+    if (!holds) this.#witness.faults.push(`${this.incarnation} ${fault}`);
   }
 }

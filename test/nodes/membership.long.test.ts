@@ -1,4 +1,4 @@
-/** Nodes join, leave, are cut off, come back and are refused. Not here: what they store (store.long.test.ts), NATS alone (carrier.long.test.ts). @module */
+/** Nodes join, leave, are cut off, come back and are refused. Not here: what they store (store.long.test.ts), NATS alone (nats-transport.long.test.ts). @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { postgresTables } from '../../src/stores/postgres/tables.ts';
@@ -12,7 +12,7 @@ import { eventually, sharesOf, withNodes } from './suite.ts';
 const leaseMs = 1_500;
 
 const talk = (from: FakeMember, to: FakeMember, frame: string): Promise<void> => eventually(() => {
-  from.cluster.send(to.life, frame);
+  from.cluster.send(to.incarnation, frame);
   return to.frames;
 }).toContain(frame);
 
@@ -27,7 +27,7 @@ withNodes('membership', (nodes) => {
     await b.stop();
     await sharesOf(a, b, c).toEqual([3, 0, 3]);
     expect(nodes.witness.steps.filter((step) => step !== 'take' && step !== 'close')).toEqual(['move', 'move', 'move', 'move']);
-    await eventually(() => [a.met, c.met]).toEqual([[a.life, c.life], [a.life, c.life]]);
+    await eventually(() => [a.met, c.met]).toEqual([[a.incarnation, c.incarnation], [a.incarnation, c.incarnation]]);
   });
 
   test('nodes that start together on an empty database make one cluster', async () => {
@@ -37,7 +37,7 @@ withNodes('membership', (nodes) => {
 
   test('the very first frame of a new member is heard, also the longest', async () => {
     const [a, b] = [await nodes.start('a'), await nodes.start('b')];
-    b.cluster.send(a.life, '€'.repeat(100_000));
+    b.cluster.send(a.incarnation, '€'.repeat(100_000));
     await eventually(() => a.frames).toEqual(['€'.repeat(100_000)]);
   });
 
@@ -79,7 +79,7 @@ withNodes('membership', (nodes) => {
   test('a node that is cut off from the database stops, and what it had asked is not done in its next life', async () => {
     const line = await Line.to(database);
     const [a, b] = await nodes.pair({ leaseMs, database: { url: line.url } });
-    const first = b.life;
+    const first = b.incarnation;
     line.down();
     await expect(create(b.store.perform)).rejects.toThrow('not a member');
     expect([b.cluster.hasLease(), b.shards.size]).toEqual([false, 0]);
@@ -94,7 +94,7 @@ withNodes('membership', (nodes) => {
     const a = await nodes.start('a', { leaseMs });
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, leaseMs);
     expect(a.cluster.hasLease()).toBe(false);
-    await eventually(() => a.lives.length > 1 && a.shards.size).toBe(6);
+    await eventually(() => a.incarnations.length > 1 && a.shards.size).toBe(6);
   });
 
   test('a node that hangs in a transaction loses it with its life, and its locks too', async () => {
@@ -116,7 +116,7 @@ withNodes('membership', (nodes) => {
     await sharesOf(a).toEqual([6]);
     await database.sql('UPDATE home SET epoch = 1; UPDATE fence SET commits = 0');
     await database.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'waystate'");
-    await eventually(() => [a.lives.length, a.shards.size]).toEqual([2, 6]);
+    await eventually(() => [a.incarnations.length, a.shards.size]).toEqual([2, 6]);
     expect(a.logged.join()).toContain('has lost writes that it had confirmed');
   });
 
@@ -131,7 +131,7 @@ withNodes('membership', (nodes) => {
     line.up();
     await apart.stop();
     await sharesOf(a, b).toEqual([3, 3]);
-    expect(a.lives).toHaveLength(1);
+    expect(a.incarnations).toHaveLength(1);
   });
 
   test('a node gets in under the name of a dead one, which is refused if it does come back', async () => {
@@ -163,7 +163,7 @@ withNodes('membership', (nodes) => {
     ]);
     await database.sql('UPDATE life SET terms = terms || \'{"frames": {"written": 99, "oldestRead": 98}}\'');
     await expect(nodes.open('e')).rejects.toThrow('writes frames of version 99');
-    expect(await database.sql('SELECT id FROM life')).toEqual([{ id: a.lives[0] }]);
+    expect(await database.sql('SELECT id FROM life')).toEqual([{ id: a.incarnations[0] }]);
   });
 
   test.each([[3_600_000, 'ahead of'], [-3_600_000, 'behind']])('a clock that is off by %i ms is refused', async (offMs, word) => {

@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { shardOf } from '../../src/core/shards.ts';
-import { gate } from '../../src/stores/postgres/cluster/functions.ts';
+import { fencedFunction } from '../../src/stores/postgres/cluster/functions.ts';
 import { Connection } from '../../src/stores/postgres/connection.ts';
 import { textOf } from '../../src/stores/postgres/procedures.ts';
 import { migrations } from '../../src/stores/postgres/schema.ts';
@@ -36,7 +36,7 @@ withNodes('store', (nodes) => {
   async function transaction(request: string) {
     const connection = await Connection.open({ url: database.url() }, 'test');
     await connection.run('BEGIN');
-    await connection.rows(`SELECT ${gate}(id, true, $1) FROM life WHERE node = 'b'`, `[${request}]`);
+    await connection.rows(`SELECT ${fencedFunction}(id, true, $1) FROM life WHERE node = 'b'`, `[${request}]`);
     return { commit: () => connection.run('COMMIT').finally(() => connection.close()) };
   }
   const somebodyWaits = (): Promise<void> => eventually(() => database.sql('SELECT FROM pg_locks WHERE NOT granted')).not.toEqual([]);

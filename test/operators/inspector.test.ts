@@ -1,7 +1,7 @@
 /** The inspector of one node shows what the homes of all nodes do. Not here: the page (browser.long.test.ts). @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCore } from '../../src/core/server.ts';
-import { Lookout } from '../../src/inspector/cluster/lookout.ts';
+import { HomeInspector } from '../../src/inspector/cluster/home-inspector.ts';
 import { Recorder } from '../../src/inspector/recorder.ts';
 import { queryOf, type List, type Opened } from '../../src/inspector/view.ts';
 import { ask, cookieOf, Listening, password, person } from '../inspector/looking.ts';
@@ -102,10 +102,10 @@ test('a home records only while some page asks', () => {
   onTestFinished(() => void vi.useRealTimers());
   const home = { shards: 2, shard: 1, epoch: 1 };
   const recorder = new Recorder(createCore({ ...worldConfig, home }, []), { keepBodies: false });
-  const lookout = new Lookout(recorder, home, 'west');
+  const inspector = new HomeInspector(recorder, home, 'west');
   expect(recorder.isLooking).toBe(false);
   for (const [ms, isLooking] of [[9_000, true], [9_000, true], [10_000, false]] as const) {
-    lookout.view({ query: queryOf(new URLSearchParams()), about: undefined });
+    inspector.view({ query: queryOf(new URLSearchParams()), about: undefined });
     vi.advanceTimersByTime(ms);
     expect(recorder.isLooking).toBe(isLooking);
   }

@@ -43,24 +43,24 @@ export interface Seat {
 }
 
 /** Both stop when the test ends, and must have logged no error. */
-export async function pair(settings: JsonObject = {}, isWestAttended = true): Promise<{ readonly east: Seat; readonly west: Seat }> {
+export async function pair(settings: JsonObject = {}, westServesOperators = true): Promise<{ readonly east: Seat; readonly west: Seat }> {
   const [log, members, { perform }] = [new KeptLog(), new Map<string, Member>(), withNotes(memoryStore(), new MemoryNotes())];
-  const start = async (name: string, shard: number, isAttended: boolean): Promise<Seat> => {
+  const start = async (name: string, shard: number, servesOperators: boolean): Promise<Seat> => {
     const config = configIn(settings);
     const cluster: Cluster = {
       shards: 2, secret: 'what both of them know', hasLease: () => true, leave: async () => {}, end: async () => {},
       send: (to, frame) => members.get(to)?.receive(name, frame),
       async begin(member) {
         member.join(name);
-        for (const each of members.set(name, member).values()) each.meet([...members.keys()]);
+        for (const each of members.set(name, member).values()) each.setMembers([...members.keys()]);
         member.take(shard, 7);
       },
     };
     const disown = own({ directory: config.data, exclusive: true });
-    const server = await startServer(config, { log, cluster, isAttended, store: Promise.resolve({ perform, domains: async () => [], close: async () => disown() }) });
+    const server = await startServer(config, { log, cluster, servesOperators, store: Promise.resolve({ perform, domains: async () => [], close: async () => disown() }) });
     return { config, server, cluster, member: members.get(name) as Member };
   };
-  const seats = { east: await start('east-1', 0, true), west: await start('west-1', 1, isWestAttended) };
+  const seats = { east: await start('east-1', 0, true), west: await start('west-1', 1, westServesOperators) };
   onTestFinished(async () => {
     for (const member of members.values()) member.depose();
     await Promise.all([seats.east.server.stop(), seats.west.server.stop()]);

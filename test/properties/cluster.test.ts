@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { homesApart } from '../../properties/cluster/apart.ts';
 import { simulateCluster } from '../../properties/cluster/commands.ts';
 import { controls, refute } from '../../properties/cluster/controls.ts';
-import { drawPlot } from '../../properties/cluster/drawn.ts';
+import { randomPlan } from '../../properties/cluster/random-plan.ts';
 import { play } from '../../properties/cluster/play.ts';
-import { both, dies, plotOf, writing } from '../../properties/cluster/programmes.ts';
+import { both, dies, planOf, writing } from '../../properties/cluster/programmes.ts';
 import { search } from '../../properties/cluster/search.ts';
 import { clusterTheorems } from '../../properties/cluster/theorems/all.ts';
 import { KeepsSessions, KeyGoesWithRow } from '../../properties/cluster/wrong-parts.ts';
@@ -16,18 +16,18 @@ const names = clusterTheorems.map(({ name }) => name);
 
 describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
   test.each([1, 2, 3, 4])('C1 to C8 are put to the test and hold with seed %i', (seed) => {
-    const { failure, premises } = play(drawPlot(seed));
+    const { failure, premises } = play(randomPlan(seed));
     expect(failure?.fault).toBeUndefined();
     expect(Object.keys(premises).sort()).toEqual(names);
   });
 
   test('a seed has one story', () => {
-    expect(play(drawPlot(1)).story()).toEqual(play(drawPlot(1)).story());
+    expect(play(randomPlan(1)).log()).toEqual(play(randomPlan(1)).log());
   });
 
   test.each(controls)('$refutedBy refutes one that $name, and not the real one', (control) => {
     expect(refute(control).failure?.theorem.name).toBe(control.refutedBy);
-    expect(play(control.plot).failure?.fault).toBeUndefined();
+    expect(play(control.plan).failure?.fault).toBeUndefined();
   });
 
   test('each theorem refutes a wrong cluster', () => {
@@ -35,14 +35,14 @@ describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
   });
 
   test('the search finds the moment at which a death does harm', () => {
-    const { runs, failed } = search(plotOf(both, [[0, writing]]), [[dies('c')]], { Database: KeyGoesWithRow });
+    const { runs, failed } = search(planOf(both, [[0, writing]]), [[dies('c')]], { Database: KeyGoesWithRow });
     expect(failed?.failure?.theorem.name).toBe('C5');
     expect(runs).toBeGreaterThan(2);
   });
 
   test('a failing seed is told as a short story, with the command that repeats it', () => {
     const said: string[] = [];
-    const whole = simulateCluster(1, (text) => said.push(...text.split('\n')), { Database: KeepsSessions }).story();
+    const whole = simulateCluster(1, (text) => said.push(...text.split('\n')), { Database: KeepsSessions }).log();
     expect(said.join('\n')).toMatch(/FAILED {2}C\d.* logs in.*again: npm run simulate -- --cluster --seed 1 --once/s);
     expect(said.length).toBeLessThan(whole.length);
   });

@@ -2,8 +2,8 @@
  *  command plays. All of them are on loopback, and end with the test. One run of a server is judged for all that is claimed of it. @module */
 import { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { putTheorems, verifyServer } from '../../src/cli/verify.ts';
-import type { Putting, VerifyOptions } from '../../src/cli/verify.ts';
+import { checkTheorems, verifyServer } from '../../src/cli/verify.ts';
+import type { CheckOptions, VerifyOptions } from '../../src/cli/verify.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { startEjabberd } from '../peers/ejabberd.ts';
 import { installedPeers } from '../peers/installed.ts';
@@ -24,11 +24,11 @@ const beside = async (own: string, other: string) => ({
 /** Eight histories in which everything occurs that the claims are about: each fault is found early. */
 const few = { runs: 8, seed: 808 };
 
-async function check(address: string, options: Partial<VerifyOptions>, putting: Partial<Putting> = {}) {
+async function check(address: string, options: Partial<VerifyOptions>, putting: Partial<CheckOptions> = {}) {
   const printed: string[] = [];
   const outcome = await verifyServer(address, { register: true, profile: 'rfc6121', ...few, ...options }, {
     print: (text) => void printed.push(text), signals: new EventEmitter(),
-    check: (access, wanted, given, context) => putTheorems(access, wanted, { ...given, ...putting }, context),
+    check: (access, wanted, given, context) => checkTheorems(access, wanted, { ...given, ...putting }, context),
   });
   return { ...outcome, printed: printed.join('\n') };
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { parse } from 'ltx';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startServer } from '../../src/cli/start.ts';
-import { putTheorems, verifyServer } from '../../src/cli/verify.ts';
+import { checkTheorems, verifyServer } from '../../src/cli/verify.ts';
 import type { VerifyContext, VerifyOptions } from '../../src/cli/verify.ts';
 import { contactsOf } from '../../src/cli/verify/accounts.ts';
 import { logIn } from '../../src/cli/verify/remote-server.ts';
@@ -163,7 +163,7 @@ describe('with another server', () => {
   ])('a server that %s is told so', async (_title, options, s2, expected) => {
     const { own, at } = await start('dialback', s2, 1_000);
     const { exitCode, complaint } = await check(at, { ...elsewhere, ...options }, {
-      check: (access, wanted, { other, ...putting }, context) => putTheorems(access, wanted, { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) }, context),
+      check: (access, wanted, { other, ...putting }, context) => checkTheorems(access, wanted, { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) }, context),
     }).finally(() => own.stop());
     expect([exitCode, complaint]).toEqual([1, expect.stringMatching(expected)]);
   });

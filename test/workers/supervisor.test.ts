@@ -1,13 +1,13 @@
 /** When workers are started, killed and let go on, with a clock of the test's and no processes. @module */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { MemberCalls, Seat } from '../../src/workers/membership.ts';
+import type { MemberCalls, WorkerSlot } from '../../src/workers/membership.ts';
 import { Supervisor } from '../../src/workers/supervisor.ts';
 
-function workerOf(seat: Seat, calls: MemberCalls) {
+function workerOf(slot: WorkerSlot, calls: MemberCalls) {
   const { promise: ended, resolve: end } = Promise.withResolvers<string>();
   const started = Promise.resolve().then(() => (canStart ? calls.join() : Promise.reject(new Error('No port.'))));
   const answering = () => vi.fn<(told?: unknown) => Promise<void>>(async () => {});
-  return { seat, calls, pid: 0, started, ended, kill: () => end('SIGKILL'), release: answering(), meet: answering(), ping: answering(), stop: answering() };
+  return { slot, calls, pid: 0, started, ended, kill: () => end('SIGKILL'), release: answering(), setMembers: answering(), ping: answering(), stop: answering() };
 }
 
 let canStart: boolean;
@@ -19,7 +19,7 @@ beforeEach(async () => {
   vi.useFakeTimers();
   [canStart, workers] = [true, []];
   const log = { debug() {}, info() {}, warn() {}, error() {} };
-  supervisor = new Supervisor({ shards: 2, directory: '', log, start: (seat, calls) => (workers[workers.length] = workerOf(seat, calls)) });
+  supervisor = new Supervisor({ shards: 2, directory: '', log, start: (slot, calls) => (workers[workers.length] = workerOf(slot, calls)) });
   await supervisor.start();
 });
 afterEach(() => void vi.useRealTimers());
@@ -30,12 +30,12 @@ test('a dead worker is replaced under a new name and epoch, and only when its re
   second.release.mockReturnValue(through.promise);
   second.kill();
   await pass(60_000);
-  expect([workers.length, first.meet.mock.lastCall]).toEqual([2, [[first.seat.name]]]);
+  expect([workers.length, first.setMembers.mock.lastCall]).toEqual([2, [[first.slot.name]]]);
   through.resolve();
   await pass(0);
-  const { shard, name, epoch } = workers[2]!.seat;
-  expect([shard, name !== second.seat.name, epoch > second.seat.epoch]).toEqual([1, true, true]);
-  expect(first.meet).toHaveBeenLastCalledWith([first.seat.name, name]);
+  const { shard, name, epoch } = workers[2]!.slot;
+  expect([shard, name !== second.slot.name, epoch > second.slot.epoch]).toEqual([1, true, true]);
+  expect(first.setMembers).toHaveBeenLastCalledWith([first.slot.name, name]);
 });
 
 test('a worker that has not answered for twenty seconds is killed, and no other', async () => {

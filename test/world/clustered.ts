@@ -7,7 +7,7 @@ import type { Feature } from '../../src/core/feature.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { Input, Order, StreamId } from '../../src/core/input.ts';
 import { createCore, type Core } from '../../src/core/server.ts';
-import { DOOR, shardOf } from '../../src/core/shards.ts';
+import { PRE_AUTH, shardOf } from '../../src/core/shards.ts';
 import type { Store } from '../../src/core/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
@@ -37,7 +37,7 @@ export function withNotes(store: Store, notes: MemoryNotes): Store {
 }
 
 function monitored(inner: Core, shard: number): Core {
-  if (shard === DOOR) return inner;
+  if (shard === PRE_AUTH) return inner;
   const { core, violations } = new Monitors(inner);
   const step = (told: Input | Order, at: number): readonly Effect[] =>
     [...tell(core, told, at), ...violations.splice(0).map(({ sentence }): Effect => ({ type: 'report', stream: undefined, error: new Error(`a theorem is broken: ${sentence}`) }))];

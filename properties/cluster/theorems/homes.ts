@@ -1,6 +1,6 @@
 /** C1, C3 and C4: what homes write, and what they say to each other. Spec: THEOREMS T11. @module */
 import { shardOf } from '../../../src/core/shards.ts';
-import { errandOf, nameOf } from '../event.ts';
+import { requestText, nameOf } from '../event.ts';
 import type { Asked, Request } from '../event.ts';
 import type { ClusterTheorem } from './theorem.ts';
 
@@ -40,8 +40,8 @@ export const inEpochAndOrder: ClusterTheorem = {
         const last = lasts.get(pair);
         const next = last?.by === asked.by ? last.number + 1 : 0;
         lasts.set(pair, asked);
-        demand(asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0), () => `${nameOf(home)} has taken errand ${last?.number}, and now takes ${errandOf(asked)}`);
-        const skipped = tap.errands.slice(next, asked.number).find(({ by, shard, isAnswered }) => by === asked.by && shard === home.shard && !isAnswered);
+        demand(asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0), () => `${nameOf(home)} has taken errand ${last?.number}, and now takes ${requestText(asked)}`);
+        const skipped = tap.requests.slice(next, asked.number).find(({ by, shard, isAnswered }) => by === asked.by && shard === home.shard && !isAnswered);
         demand(skipped === undefined, () => `${nameOf(home)} takes errand ${asked.number} before errand ${skipped?.number}`);
       },
     };
@@ -57,8 +57,8 @@ export const nothingForgotten: ClusterTheorem = {
       if (event.type === 'reported') demand(false, () => `a node reports ${String(event.error)}`);
     },
     atRest() {
-      for (const asked of tap.errands) {
-        if (database.shards[asked.by.shard]?.epoch === asked.by.epoch) demand(asked.isAnswered, () => `${nameOf(asked.by)} has no answer to ${errandOf(asked)}`);
+      for (const asked of tap.requests) {
+        if (database.shards[asked.by.shard]?.epoch === asked.by.epoch) demand(asked.isAnswered, () => `${nameOf(asked.by)} has no answer to ${requestText(asked)}`);
       }
       for (const [name, { isReady, unacknowledged }] of clients) {
         demand(isReady, () => `${name} gets no session`);

@@ -1,7 +1,7 @@
 /** C2, C5 and C6: what becomes of that which clients send. Spec: THEOREMS T11, XEP-0198 §4, XEP-0359 §3. @module */
 import type { Element } from 'ltx';
 import type { Event } from '../event.ts';
-import { accountOf } from '../plot.ts';
+import { accountOf } from '../plan.ts';
 import type { World } from '../world.ts';
 import type { ClusterTheorem } from './theorem.ts';
 
@@ -61,7 +61,7 @@ export const oneFate: ClusterTheorem = {
   watch(world, demand) {
     const heard = new Map<string | undefined, { readonly session: number | undefined; readonly mark: string | undefined }>();
     const exempt = new Exempt();
-    const clocks = Object.values(world.plot.clocks);
+    const clocks = Object.values(world.plan.clocks);
     const mayDouble = Math.max(...clocks) - Math.min(...clocks) > skewMs;
     return {
       see(event) {

@@ -4,7 +4,7 @@ import { escapeXML } from 'ltx';
 import { NAMES } from '../../../properties/arbitrary/history.ts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import type { Cast, VerifyAccount } from './addresses.ts';
+import type { AccountsByName, VerifyAccount } from './addresses.ts';
 import { logIn } from './remote-server.ts';
 import { ClientStream, ServerFault } from './stream.ts';
 import type { Access } from './stream.ts';
@@ -31,7 +31,7 @@ export function readAccounts(text: string | undefined, isRegistered: boolean, ra
 }
 
 /** Gives each a name of the histories. */
-export const castOf = ([juliet, romeo, nurse]: readonly VerifyAccount[]): Cast => ({ juliet, romeo, nurse }) as Cast;
+export const accountsByName = ([juliet, romeo, nurse]: readonly VerifyAccount[]): AccountsByName => ({ juliet, romeo, nurse }) as AccountsByName;
 
 /** Registers an account.
  *  @throws (rejects) ServerFault when the server doesn't let anybody register */
@@ -63,7 +63,7 @@ export async function contactsOf(access: Access, account: VerifyAccount): Promis
 }
 
 /** Leaves no subscription between the accounts, and none of them in the roster of another. */
-export async function forgetEachOther(access: Access, cast: Cast): Promise<void> {
+export async function forgetEachOther(access: Access, cast: AccountsByName): Promise<void> {
   const accounts = NAMES.map((name) => cast[name]);
   const jids = accounts.map(({ username }) => `${username}@${access.domain}`);
   const onEach = (act: (stream: ClientStream, others: readonly string[]) => Promise<void>): Promise<unknown> =>

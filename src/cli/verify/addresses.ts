@@ -11,7 +11,7 @@ export interface VerifyAccount {
 }
 
 /** By the name that it has in histories. */
-export type Cast = Readonly<Record<typeof NAMES[number], VerifyAccount>>;
+export type AccountsByName = Readonly<Record<typeof NAMES[number], VerifyAccount>>;
 
 /** The addresses of one history. */
 export class Addresses {
@@ -23,7 +23,7 @@ export class Addresses {
 
   /** @param tag of letters and digits, another one for each history
    *  @param other the domain of the other server, where there is one */
-  constructor(cast: Cast, domain: string, tag: string, other?: string) {
+  constructor(cast: AccountsByName, domain: string, tag: string, other?: string) {
     this.#tag = tag;
     this.#bare = new Map([
       ...NAMES.map((name) => [`${cast[name].username}@${domain}`, `${name}@localhost`] as const),

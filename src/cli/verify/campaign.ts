@@ -8,12 +8,12 @@ import type { Choices, ProfileName, ServerTheorem } from '../../../properties/se
 import type { Run } from '../../../properties/world/run.ts';
 import { forgetEachOther } from './accounts.ts';
 import { RemoteServer } from './remote-server.ts';
-import type { Habits, Stage } from './remote-server.ts';
+import type { ObservedBehaviour, PlayOptions } from './remote-server.ts';
 import { ServerFault } from './stream.ts';
 
 /** What is checked, and for how long. */
 export interface Campaign {
-  readonly stage: Omit<Stage, 'tag' | 'habits' | keyof Patience>;
+  readonly options: Omit<PlayOptions, 'tag' | 'observed' | keyof Timeouts>;
   /** By whose theorems it is judged. */
   readonly profiles: readonly ProfileName[];
   readonly runs: number;
@@ -65,15 +65,15 @@ interface Played {
 }
 
 /** How long what is waited for. */
-type Patience = Pick<Stage, 'quietMs' | 'endMs' | 'markMs'>;
+type Timeouts = Pick<PlayOptions, 'quietMs' | 'endMs' | 'markMs'>;
 
-const usual: Patience = { endMs: 1_500, markMs: 4_500 };
+const usual: Timeouts = { endMs: 1_500, markMs: 4_500 };
 /** How long a server may take to close the stream of somebody who is in a room elsewhere (properties/server/elsewhere.ts). */
 const longestCloseMs = 10_000;
 /** What has failed is played again with more patience: so much silence after each act. */
-const patient: Patience = { ...usual, quietMs: 40 };
+const patient: Timeouts = { ...usual, quietMs: 40 };
 /** A server that has been seen to fail is not waited for so long. */
-const hasty: Patience = { endMs: 300, markMs: 300 };
+const hasty: Timeouts = { endMs: 300, markMs: 300 };
 
 /** Checks a server, to which the accounts can log in. */
 export async function verify(campaign: Campaign): Promise<Outcomes> {
@@ -84,7 +84,7 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
     choices[choice] = run === undefined ? 'lost' : outcomeOf(run, 1);
     if (run === undefined) return { choices: undefined, played: 1, judgements: [{ theorem: answers, seen: 1, finding: { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } } }] };
   }
-  const elsewhere = campaign.stage.other !== undefined;
+  const elsewhere = campaign.options.other !== undefined;
   const theorems = distinct(campaign.profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere)));
   const seen = new Map<ServerTheorem, number>();
   const findings = new Map<ServerTheorem, Finding>();
@@ -115,7 +115,7 @@ function faultOf(theorem: ServerTheorem, { run, failure }: Played, history: Hist
 
 class Player {
   readonly #campaign: Campaign;
-  readonly #habits: Habits = { returnsLost: undefined, losses: 0 };
+  readonly #observed: ObservedBehaviour = { returnsLost: undefined, losses: 0 };
   #played = 0;
 
   constructor(campaign: Campaign) {
@@ -123,19 +123,19 @@ class Player {
   }
 
   /** Plays a history, and leaves nothing of it. */
-  async play(history: History, options: Patience = usual): Promise<Played> {
-    const { stage, tag, progress } = this.#campaign;
+  async play(history: History, timeouts: Timeouts = usual): Promise<Played> {
+    const { options, tag, progress } = this.#campaign;
     this.#played += 1;
     progress?.(this.#played);
-    const { other, ...near } = stage;
-    const server = new RemoteServer({ ...near, ...options, habits: this.#habits, ...(isElsewhere(history) && other !== undefined && { other, closeMs: longestCloseMs }), tag: `${tag}${this.#played.toString(36)}` });
+    const { other, ...near } = options;
+    const server = new RemoteServer({ ...near, ...timeouts, observed: this.#observed, ...(isElsewhere(history) && other !== undefined && { other, closeMs: longestCloseMs }), tag: `${tag}${this.#played.toString(36)}` });
     try {
       const run = { ...(await playOn(server, history)), rooms: server.rooms };
-      if (server.isMarked) await forgetEachOther(stage.access, stage.cast);
+      if (server.isMarked) await forgetEachOther(options.access, options.cast);
       return { run, ...(server.fault !== undefined && { failure: server.fault }) };
     } catch (error) {
       if (!(error instanceof ServerFault)) throw error;
-      if (server.isMarked) await forgetEachOther(stage.access, stage.cast).catch(() => {});
+      if (server.isMarked) await forgetEachOther(options.access, options.cast).catch(() => {});
       return { failure: error.message };
     }
   }
@@ -143,9 +143,9 @@ class Player {
   /** Leaves out of a history all that it can spare: halves first, then single acts. */
   async smallest(theorem: ServerTheorem, found: Finding): Promise<Finding> {
     const again = { failed: 0, played: 0 };
-    const judge = async (history: History, options: Patience): Promise<Finding | undefined> => {
+    const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
       if (theorem.speaksOf?.(history) === false) return undefined;
-      const outcome = await this.play(history, options);
+      const outcome = await this.play(history, timeouts);
       const fault = faultOf(theorem, outcome, history);
       return fault === undefined ? undefined : { fault, history, run: outcome.run, again };
     };

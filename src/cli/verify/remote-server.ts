@@ -10,16 +10,16 @@ import type { TestedClient, TestedServer } from '../../../properties/server/test
 import type { Session } from '../../../properties/world/run.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { Addresses } from './addresses.ts';
-import type { Cast, VerifyAccount } from './addresses.ts';
+import type { AccountsByName, VerifyAccount } from './addresses.ts';
 import { Elsewhere } from './elsewhere.ts';
 import type { OtherServer } from './other-server.ts';
 import { ClientStream, ServerFault, within } from './stream.ts';
 import type { Access } from './stream.ts';
 
 /** How a history is played. */
-export interface Stage {
+export interface PlayOptions {
   readonly access: Access;
-  readonly cast: Cast;
+  readonly cast: AccountsByName;
   /** Letters and digits that no other history has. */
   readonly tag: string;
   /** Milliseconds between two stanzas of a client, on average. */
@@ -30,7 +30,7 @@ export interface Stage {
   readonly endMs: number;
   /** How long a mark may take before it counts as lost. */
   readonly markMs: number;
-  readonly habits: Habits;
+  readonly observed: ObservedBehaviour;
   /** How long the server may take to close a stream; {@link endMs} unless given. */
   readonly closeMs?: number;
   /** The server of another domain, in histories that go there. */
@@ -43,7 +43,7 @@ const deafQuietMs = 40;
 const [leastMarkMs, muchMs] = [150, 1_000];
 
 /** What a server has been seen to do, in any history. */
-export interface Habits {
+export interface ObservedBehaviour {
   /** Whether requests to resources that are gone come back (RFC 6121 §8.5.3.2.3); undefined until there was one. A server that has returned one is waited for
    *  from then on: it may be busy. */
   returnsLost: boolean | undefined;
@@ -51,7 +51,7 @@ export interface Habits {
   losses: number;
 }
 
-interface Line {
+interface ClientConnection {
   readonly jid: string;
   readonly stream: Pick<ClientStream, 'send' | 'gone' | 'isGone' | 'leave' | 'cut'>;
   readonly heard: (Element | 'closed')[];
@@ -60,35 +60,35 @@ interface Line {
 }
 
 /** What was done since everything was quiet. */
-interface Deed {
-  readonly by: Line;
+interface PendingAct {
+  readonly by: ClientConnection;
   /** It changes who knows of whom: each may tell each. */
   readonly isSocial: boolean;
 }
 
 /** A server, as {@link TestedServer} wants it. */
 export class RemoteServer implements TestedServer {
-  readonly #stage: Stage;
+  readonly #options: PlayOptions;
   readonly #addresses: Addresses;
-  readonly #lines: Line[] = [];
+  readonly #lines: ClientConnection[] = [];
   readonly #marks = new Map<string, () => void>();
   #marked = 0;
-  #deed: Deed | undefined;
+  #pending: PendingAct | undefined;
   #received = 0;
   #changed = (): void => {};
   /** Clients that no mark has reached: there is nothing to wait for until they send presence. */
-  readonly #deaf = new Set<Line>();
+  readonly #deaf = new Set<ClientConnection>();
   /** What became of the first mark that was lost. The history goes on: other theorems may say more of it. */
   fault: string | undefined;
   /** Somebody has asked for a subscription, or changed a roster: there is something to clean up. */
   isMarked = false;
   readonly #elsewhere: Elsewhere | undefined;
   /** Who is on the other server: always there for marks, and for messages once the history says so. */
-  readonly #visited: Line;
+  readonly #visited: ClientConnection;
 
-  constructor(stage: Stage) {
-    const { cast, access, tag, other } = stage;
-    this.#stage = stage;
+  constructor(options: PlayOptions) {
+    const { cast, access, tag, other } = options;
+    this.#options = options;
     this.#addresses = new Addresses(cast, access.domain, tag, other?.domain);
     const jid = `${VISITED}@${ELSEWHERE}/a`;
     const send = (xml: string): void => void (xml.startsWith('</') || this.#elsewhere?.send(xml, this.#addresses.there(jid)));
@@ -104,15 +104,15 @@ export class RemoteServer implements TestedServer {
   async connect(jid: string, hear: (xml: string) => void): Promise<TestedClient> {
     if (this.#elsewhere !== undefined && jid === this.#visited.jid) return this.#goElsewhere(this.#elsewhere, hear);
     const [name = '', resource = ''] = jid.split(/@localhost\//);
-    const stream = await logIn(this.#stage.access, this.#stage.cast[name as keyof Cast]);
-    const line: Line = { jid, stream, heard: [], hear, isOver: false };
+    const stream = await logIn(this.#options.access, this.#options.cast[name as keyof AccountsByName]);
+    const line: ClientConnection = { jid, stream, heard: [], hear, isOver: false };
     this.#addresses.bound(jid, await stream.bind(this.#addresses.resource(resource)));
     this.#lines.push(line);
     stream.hear = (item) => this.#hear(line, item);
     return {
       send: (xml) => {
         if (/ type="(un)?subscribed?"|jabber:iq:roster/.test(xml)) this.isMarked = true;
-        this.#deed = { by: line, isSocial: !xml.startsWith('<message') };
+        this.#pending = { by: line, isSocial: !xml.startsWith('<message') };
         if (xml.startsWith('<presence')) this.#deaf.delete(line);
         stream.send(this.#addresses.sent(xml));
         if (xml.startsWith('</')) return this.#end(line, 'closed');
@@ -131,7 +131,7 @@ export class RemoteServer implements TestedServer {
     return {
       send: (xml) => {
         if (xml.startsWith('</')) return hear(xml);
-        this.#deed = { by: line, isSocial: false };
+        this.#pending = { by: line, isSocial: false };
         line.stream.send(this.#addresses.sent(xml));
       },
       cut: () => {},
@@ -139,22 +139,22 @@ export class RemoteServer implements TestedServer {
   }
 
   async advance(): Promise<void> {
-    const deed = this.#deed;
-    this.#deed = undefined;
-    if (deed === undefined) return;
+    const pending = this.#pending;
+    this.#pending = undefined;
+    if (pending === undefined) return;
     const began = performance.now();
-    const { isSocial } = deed;
-    const by = deed.by.isOver ? this.#live[0] : deed.by;
+    const { isSocial } = pending;
+    const by = pending.by.isOver ? this.#live[0] : pending.by;
     if (by === undefined) return;
     await this.#elsewhere?.meet();
     const others = this.#live.filter((line) => line !== by);
-    const beside = isSocial ? others.filter(({ jid }) => jid.split('/')[0] === deed.by.jid.split('/')[0]) : [];
+    const beside = isSocial ? others.filter(({ jid }) => jid.split('/')[0] === pending.by.jid.split('/')[0]) : [];
     await this.#reach([by, ...others].map((to) => [by, to]));
     // What it has heard of may have made its account's other resources speak, or others answer.
     await this.#reach([...beside.flatMap((from) => others.filter((to) => to !== from).map((to) => [from, to] as const)), ...others.map((from) => [from, by] as const)]);
     await this.#quiet();
     const stanzas = 2 * (others.length + 1);
-    const early = stanzas * this.#stage.paceMs - (performance.now() - began);
+    const early = stanzas * this.#options.paceMs - (performance.now() - began);
     if (early > 0) await new Promise((resolve) => setTimeout(resolve, early));
   }
 
@@ -162,33 +162,33 @@ export class RemoteServer implements TestedServer {
     for (const { stream } of this.#lines) stream.cut();
   }
 
-  get #live(): readonly Line[] {
+  get #live(): readonly ClientConnection[] {
     return [...this.#lines.filter(({ isOver, stream }) => !isOver && !stream.isGone), ...(this.#elsewhere === undefined ? [] : [this.#visited])];
   }
 
   /** Sends a mark on each of some ways, and waits for all. */
-  async #reach(ways: readonly (readonly [from: Line, to: Line])[]): Promise<void> {
-    const { markMs, habits } = this.#stage;
+  async #reach(ways: readonly (readonly [from: ClientConnection, to: ClientConnection])[]): Promise<void> {
+    const { markMs, observed } = this.#options;
     await Promise.all(ways.filter(([, to]) => !this.#deaf.has(to)).map(async ([from, to]) => {
-      const id = `${this.#stage.tag}.${(this.#marked += 1)}`;
+      const id = `${this.#options.tag}.${(this.#marked += 1)}`;
       const passed = new Promise<void>((resolve) => this.#marks.set(id, resolve));
       // What one sends to itself, the server may take for its own: it is asked instead.
       from.stream.send(from === to
-        ? `<iq id="${id}" type="get" to="${this.#stage.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
+        ? `<iq id="${id}" type="get" to="${this.#options.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
         : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`);
-      const patienceMs = this.fault === undefined ? Math.max(leastMarkMs, markMs / 2 ** habits.losses) : leastMarkMs;
+      const patienceMs = this.fault === undefined ? Math.max(leastMarkMs, markMs / 2 ** observed.losses) : leastMarkMs;
       if (await within(Promise.race([passed, from.stream.gone, to.stream.gone]), patienceMs)) return;
-      if (this.fault === undefined && patienceMs >= muchMs) habits.losses += 1;
+      if (this.fault === undefined && patienceMs >= muchMs) observed.losses += 1;
       this.#deaf.add(to);
       this.fault ??= from === to ? `${from.jid} then asks the server something, and has no answer (RFC 6120 §8.2.3)` : `${from.jid} then sends an IQ of type result to ${to.jid}, and it does not arrive (RFC 6121 §8.5.3.1)`;
     }));
   }
 
   /** Waits until the server has ended a stream, and everybody who believed in its resource has heard of that. */
-  async #end(line: Line, how: 'closed' | 'cut'): Promise<void> {
-    const { endMs, closeMs = endMs } = this.#stage;
+  async #end(line: ClientConnection, how: 'closed' | 'cut'): Promise<void> {
+    const { endMs, closeMs = endMs } = this.#options;
     line.isOver = true;
-    this.#deed = { by: line, isSocial: true };
+    this.#pending = { by: line, isSocial: true };
     const isClosed = (): boolean => line.heard.at(-1) === 'closed' || line.stream.isGone;
     if (how === 'closed') await this.#until(isClosed, closeMs);
     await line.stream.leave(endMs);
@@ -198,18 +198,18 @@ export class RemoteServer implements TestedServer {
   }
 
   /** Waits until the server knows of no such resource: an IQ to it comes back. */
-  async #vanished({ jid }: Line, endMs: number): Promise<void> {
+  async #vanished({ jid }: ClientConnection, endMs: number): Promise<void> {
     const asker = this.#live.find((other) => !this.#deaf.has(other));
     if (asker === undefined) return;
-    const { habits } = this.#stage;
-    if (habits.returnsLost === false) return this.#quiet(deafQuietMs);
+    const { observed } = this.#options;
+    if (observed.returnsLost === false) return this.#quiet(deafQuietMs);
     for (let tries = 0; tries < 10; tries += 1) {
-      const id = `${this.#stage.tag}.${(this.#marked += 1)}`;
+      const id = `${this.#options.tag}.${(this.#marked += 1)}`;
       const answered = new Promise<void>((resolve) => this.#marks.set(id, resolve));
       asker.stream.send(`<iq id="${id}" type="get" to="${this.#addresses.there(jid)}"><ping xmlns="${NS.ping}"/></iq>`);
-      if (await within(answered, endMs / 10)) return void (habits.returnsLost = true);
+      if (await within(answered, endMs / 10)) return void (observed.returnsLost = true);
     }
-    habits.returnsLost ??= false;
+    observed.returnsLost ??= false;
   }
 
   async #until(isSo: () => boolean, ms: number): Promise<void> {
@@ -221,14 +221,14 @@ export class RemoteServer implements TestedServer {
     this.#changed = () => {};
   }
 
-  async #quiet(quietMs = this.#stage.quietMs ?? (this.#deaf.size > 0 ? deafQuietMs : undefined)): Promise<void> {
+  async #quiet(quietMs = this.#options.quietMs ?? (this.#deaf.size > 0 ? deafQuietMs : undefined)): Promise<void> {
     for (let before = -1; quietMs !== undefined && before !== this.#received;) {
       before = this.#received;
       await new Promise((resolve) => setTimeout(resolve, quietMs));
     }
   }
 
-  #hear(line: Line, item: Element | 'closed'): void {
+  #hear(line: ClientConnection, item: Element | 'closed'): void {
     this.#received += 1;
     if (item === 'closed') {
       line.heard.push(item);
@@ -244,7 +244,7 @@ export class RemoteServer implements TestedServer {
     this.#changed();
   }
 
-  #hearIq({ stream, hear }: Line, iq: Element): void {
+  #hearIq({ stream, hear }: ClientConnection, iq: Element): void {
     const { id = '', type, from } = iq.attrs;
     const mark = this.#marks.get(id);
     if (mark !== undefined && type !== 'get' && type !== 'set') {

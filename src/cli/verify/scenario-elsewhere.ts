@@ -21,7 +21,7 @@ export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement'
   const lines: string[] = [];
   let messages = 0;
   for (const act of history) {
-    const [jid, deed] = [jidOf(act.by), deedOf(act)];
+    const [jid, pending] = [jidOf(act.by), deedOf(act)];
     const client = clients.get(jid);
     if (client === undefined) {
       if ([...clients.values()].some(({ name }) => name === act.by.name)) return undefined;
@@ -30,11 +30,11 @@ export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement'
       lines.push(`${who} connects`);
       continue;
     }
-    if (deed.do === 'message') messages += 1;
-    const said = deed.do === 'message' ? messageLines(client, deed, messages, clients) : linesOf(client, deed);
+    if (pending.do === 'message') messages += 1;
+    const said = pending.do === 'message' ? messageLines(client, pending, messages, clients) : linesOf(client, pending);
     if (said === undefined) return undefined;
     lines.push(...said);
-    if (deed.do === 'close' || deed.do === 'cut') clients.delete(jid);
+    if (pending.do === 'close' || pending.do === 'cut') clients.delete(jid);
   }
   for (const client of clients.values()) lines.push(...(linesOf(client, { do: 'close' }) ?? []));
   const accounts = [...new Set(history.map(({ by: { name } }) => name))].map((name) => `account ${name} at ${name === VISITED ? 'there' : 'here'}`);
@@ -49,14 +49,14 @@ const goodbyes = ({ who, name, rooms }: Client, isTold: boolean): readonly strin
   return said.length === 0 ? [] : [`${who} receives in any order`, ...said];
 };
 
-function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
+function linesOf(client: Client, pending: AnyDeed): readonly string[] | undefined {
   const { who, name, rooms } = client;
   // A room of its own for each: nobody else is heard there.
   const room = `${name}@{rooms.there}`;
-  const sends = [`${who} sends`, ...stanzaOf(deed, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`)];
-  switch (deed.do) {
+  const sends = [`${who} sends`, ...stanzaOf(pending, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`)];
+  switch (pending.do) {
     case 'enter':
-      if (deed.room !== 'answers' || rooms.has(room)) return undefined;
+      if (pending.room !== 'answers' || rooms.has(room)) return undefined;
       rooms.add(room);
       return [...sends, `${who} receives`, `  <presence from="${room}/${name}"/>`, `  <message from="${room}" type="groupchat"/>`];
     case 'leave':
@@ -74,9 +74,9 @@ function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
   }
 }
 
-function messageLines({ who }: Client, deed: Extract<AnyDeed, { do: 'message' }>, id: number, clients: ReadonlyMap<string, Client>): readonly string[] | undefined {
-  const [, to] = [...clients].find(([jid]) => jid === deed.to || jid.startsWith(`${deed.to}/`)) ?? [];
+function messageLines({ who }: Client, pending: Extract<AnyDeed, { do: 'message' }>, id: number, clients: ReadonlyMap<string, Client>): readonly string[] | undefined {
+  const [, to] = [...clients].find(([jid]) => jid === pending.to || jid.startsWith(`${pending.to}/`)) ?? [];
   if (to === undefined) return undefined;
-  const address = deed.to.includes('/') ? `{${to.who}}` : `${to.name}@{${to.name === VISITED ? 'there' : 'here'}}`;
-  return [`${who} sends`, ...stanzaOf(deed, id).map((xml) => `  ${xml.replace(deed.to, address)}`), `${to.who} receives`, `  <message from="{${who}}" id="${id}"/>`];
+  const address = pending.to.includes('/') ? `{${to.who}}` : `${to.name}@{${to.name === VISITED ? 'there' : 'here'}}`;
+  return [`${who} sends`, ...stanzaOf(pending, id).map((xml) => `  ${xml.replace(pending.to, address)}`), `${to.who} receives`, `  <message from="{${who}}" id="${id}"/>`];
 }

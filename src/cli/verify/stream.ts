@@ -26,9 +26,9 @@ export interface Access {
 const sessions = new WeakMap<Access, Buffer>();
 /** A server that writes twice may wait for the acknowledgement of what it has written first, and this machine acknowledges after 40 ms, or with what it says
  *  itself (RFC 1122 §4.2.3.2, §4.2.3.4): so it says a space (RFC 6120 §4.6.1). */
-const nudge = ' ';
+const keepalive = ' ';
 /** After this time without an answer. */
-const nudgeMs = 4;
+const keepaliveMs = 4;
 /** What the server may take to answer. */
 const patienceMs = 10_000;
 const limits = { maxStanzaBytes: 4_000_000, maxDepth: 200, maxAttributes: 200 };
@@ -95,7 +95,7 @@ export class ClientStream {
     this.#reader = new StreamReader(limits);
     const header = `<?xml version="1.0"?><stream:stream xmlns="${NS.client}" xmlns:stream="${NS.streams}" to="${escapeXML(this.#access.domain)}" version="1.0">`;
     // Where a client negotiates TLS or SASL it may not say that (RFC 6120 §5.3.3, §6.3.5): until the features have come it does neither.
-    const waiting = this.#access.target.isHere ? setTimeout(() => this.send(nudge), nudgeMs) : undefined;
+    const waiting = this.#access.target.isHere ? setTimeout(() => this.send(keepalive), keepaliveMs) : undefined;
     try {
       return (this.features = await this.ask(header, 'features'));
     } finally {
@@ -214,7 +214,7 @@ export class ClientStream {
   }
 
   #read(bytes: Uint8Array): void {
-    if (this.hear !== undefined && this.#access.target.isHere) this.send(nudge);
+    if (this.hear !== undefined && this.#access.target.isHere) this.send(keepalive);
     for (const event of this.#reader.push(bytes)) {
       if (event.type === 'header') continue;
       if (event.type === 'error') this.#fault = `the server's XML is wrong: ${event.condition}`;

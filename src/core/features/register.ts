@@ -14,7 +14,7 @@ import { removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import type { Errand } from '../errand.ts';
+import type { ShardRequest } from '../shard-request.ts';
 import { shardOf } from '../shards.ts';
 import { resourceOf } from './kernel-of.ts';
 
@@ -91,7 +91,7 @@ function allowance({ accounts, perMs }: RegistrationLimit): (origin: string, at:
 const allowances = new WeakMap<Host, ReturnType<typeof allowance>>();
 
 /** In a cluster one home counts for a place, whichever door it comes to. */
-export function countRegistration(host: Host, { origin, accounts, perMs }: Errand<'registration.count'>): boolean {
+export function countRegistration(host: Host, { origin, accounts, perMs }: ShardRequest<'registration.count'>): boolean {
   const count = allowances.get(host) ?? allowance({ accounts, perMs });
   allowances.set(host, count);
   return count(origin, host.at);

@@ -1,12 +1,12 @@
 /** A home that moves lets go of its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120 §4.9.3.20. Not here: when it does what
- *  (machines/home.ts), what it takes along (luggage.ts). @module */
+ *  (machines/home.ts), what it takes along (handoff-state.ts). @module */
 import type { Home } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';
 
 /** Who has a session to resume, or may be about to ask for one, gets no error: at that it would forget the session. */
-export function partWithClients(kernel: Kernel, home: Home): void {
+export function detachClients(kernel: Kernel, home: Home): void {
   home.isMoving = true;
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
@@ -22,12 +22,12 @@ export function partWithClients(kernel: Kernel, home: Home): void {
 }
 
 /** Every client has been told to go, or has gone; its closing tag is not waited for. Other servers and components are told at the end of the step. */
-export function partWithPeers(kernel: Kernel): void {
+export function closePeers(kernel: Kernel): void {
   for (const stream of [...kernel.streams.values()]) if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
   kernel.isStopping = true;
 }
 
 /** Rooms have had their time for a last word (DESIGN D5). */
-export function hurry(kernel: Kernel): void {
+export function expireDrains(kernel: Kernel): void {
   for (const resource of [...kernel.draining]) kernel.wiring.route(resource, { type: 'route.displaced' });
 }

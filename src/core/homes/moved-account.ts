@@ -1,5 +1,5 @@
 /** The sessions of an account and what is held back for them, on their way to the next home of its shard. Spec: XEP-0198 §5, THEOREMS T4. Not here: one session
- *  (moved-session.ts), how the format may change (luggage.ts). @module */
+ *  (moved-session.ts), how the format may change (handoff-state.ts). @module */
 import { parse } from 'ltx';
 import { Whispers } from '../archive/whispers.ts';
 import { invariant } from '../invariant.ts';
@@ -81,6 +81,6 @@ function unpackHeld(kernel: Kernel, account: Account, held: MovedHeld, { resourc
   }
   const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
   invariant(resource !== undefined, 'nothing is held back for a session that has ended');
-  const parcel = stanzas.unpack(resource, held);
-  return () => hold(kernel, account, { resource, length: xml.length, xml, done: parcel.receipt });
+  const unacknowledged = stanzas.unpack(resource, held);
+  return () => hold(kernel, account, { resource, length: xml.length, xml, done: unacknowledged.receipt });
 }

@@ -1,5 +1,5 @@
 /** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions of an account share (moved-account.ts),
- *  how the format may change (luggage.ts). @module */
+ *  how the format may change (handoff-state.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import { stepFarewell } from '../../../machines/farewell.ts';

@@ -1,4 +1,4 @@
-/** What a home remembers beside its sessions and rooms, on its way to the next one. Not here: how the format may change (luggage.ts). @module */
+/** What a home remembers beside its sessions and rooms, on its way to the next one. Not here: how the format may change (handoff-state.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
 import { refill } from '../moved.ts';

@@ -45,29 +45,29 @@ export class StanzaPacker {
 /** For one account. */
 export class StanzaUnpacker {
   readonly #kernel: Kernel;
-  readonly #messages: readonly { readonly message: MovedMessage; readonly parcels: Map<Resource, Parcel> }[];
+  readonly #messages: readonly { readonly message: MovedMessage; readonly copies: Map<Resource, Parcel> }[];
 
   constructor(kernel: Kernel, messages: readonly MovedMessage[]) {
     this.#kernel = kernel;
-    this.#messages = messages.map((message) => ({ message, parcels: new Map() }));
+    this.#messages = messages.map((message) => ({ message, copies: new Map() }));
   }
 
   /** One of a message has no receipt before {@link finish}. */
   unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
-    const parcel = { xml, receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined, ...(isRead && { isRead }) };
-    if (message === undefined) return parcel;
+    const unacknowledged = { xml, receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined, ...(isRead && { isRead }) };
+    if (message === undefined) return unacknowledged;
     const known = this.#messages[message];
     invariant(known !== undefined, 'a message moves with its copies');
-    known.parcels.set(resource, parcel);
-    return parcel;
+    known.copies.set(resource, unacknowledged);
+    return unacknowledged;
   }
 
   finish(account: Account): void {
     const kernel = this.#kernel;
-    for (const { message: { xml, to: address, at, isForAside }, parcels } of this.#messages) {
-      const [element, to, holders] = [parse(xml), unpackJid(address), [...parcels.keys()]];
+    for (const { message: { xml, to: address, at, isForAside }, copies } of this.#messages) {
+      const [element, to, holders] = [parse(xml), unpackJid(address), [...copies.keys()]];
       const receiptOf = sharedReceipts(kernel, holders, { xml, to, at, about: aboutOf(kernel, element, to) }, isForAside ? copyFor(kernel, account, element, holders) : undefined);
-      for (const [resource, parcel] of parcels) parcel.receipt = receiptOf(resource);
+      for (const [resource, unacknowledged] of copies) unacknowledged.receipt = receiptOf(resource);
     }
   }
 

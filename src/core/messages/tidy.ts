@@ -1,7 +1,7 @@
 /** Removes from the archives what is older than it may be, a little at a time, so that nobody waits for it. Spec: XEP-0313 §3.2. @module */
 import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel.ts';
-import { DOOR } from '../shards.ts';
+import { PRE_AUTH } from '../shards.ts';
 
 /** Milliseconds between two times that it is looked for. */
 const PAUSE = 600_000;
@@ -15,7 +15,7 @@ export const retentionOf = ({ archive }: CoreConfig): number => archive?.time ??
 /** Looks for what is too old, unless that was done a while ago. Whatever anybody sends is an occasion: messages grow old also where no new ones are archived. */
 export function tidy(kernel: Kernel): void {
   const { at, config: { archive, home } } = kernel;
-  if (archive === undefined || at < kernel.tidyAt || home?.shard === DOOR) return;
+  if (archive === undefined || at < kernel.tidyAt || home?.shard === PRE_AUTH) return;
   kernel.tidyAt = at + PAUSE;
   const before = at - retentionOf(kernel.config);
   const bite = (): void => kernel.ask({ op: 'archive.expire', before, limit: BITE }, (removed) => void (removed >= BITE && bite()), () => {});

@@ -10,7 +10,7 @@ import { readdressed } from '../stanzas/stanza.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
-import type { Manner } from '../errand.ts';
+import type { Manner } from '../shard-request.ts';
 import type { Home } from '../home.ts';
 import type { Task } from '../task.ts';
 import { pack } from '../xml/packed.ts';

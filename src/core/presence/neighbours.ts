@@ -1,7 +1,7 @@
 /** Presence between the homes of a cluster: what one core looks up in its memory, a home is asked. Nothing here needs the store, and who is away stays silent.
  *  Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks (broadcast.ts, directed.ts, privacy-change.ts). @module */
 import type { Element } from 'ltx';
-import type { Errand } from '../errand.ts';
+import type { ShardRequest } from '../shard-request.ts';
 import type { Home } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Resource } from '../resources.ts';
@@ -27,7 +27,7 @@ export function shareWithHomes(home: Home, broadcast: Element, subscribers: read
 }
 
 /** @returns delivers presence that another home has sent */
-export function presenceCopier(kernel: Kernel, { stanza: packed, manner }: Errand<'presence.copy'>): (recipients: readonly Jid[]) => undefined {
+export function presenceCopier(kernel: Kernel, { stanza: packed, manner }: ShardRequest<'presence.copy'>): (recipients: readonly Jid[]) => undefined {
   const stanza = unpack(packed);
   const { from = '', type } = stanza.attrs;
   const write = writerOf(stanza);
@@ -69,7 +69,7 @@ export function probeHomes(home: Home, { jid: from, neighbours: known }: Resourc
 }
 
 /** Of a resource that is named, and has told the asker directly, no more is said than that it is available. */
-export function answerHome(kernel: Kernel, { from, contacts }: Errand<'presence.probe'>, home: Home): void {
+export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'presence.probe'>, home: Home): void {
   const seer = parseJid(from);
   if (seer === undefined) return;
   const stanzas: Packed[] = [];
@@ -84,7 +84,7 @@ export function answerHome(kernel: Kernel, { from, contacts }: Errand<'presence.
 }
 
 /** A resource that has become unavailable since it asked would never hear that these go. */
-export function showNeighbours(kernel: Kernel, { to: address, stanzas }: Errand<'presence.show'>): void {
+export function showNeighbours(kernel: Kernel, { to: address, stanzas }: ShardRequest<'presence.show'>): void {
   const to = parseJid(address);
   const resource = resourceAt(kernel, to);
   if (to === undefined || resource === undefined) return;

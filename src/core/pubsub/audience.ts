@@ -33,7 +33,7 @@ interface Wish extends Interested {
   asked?: Element | undefined;
 }
 
-/** On its way to the next home of a shard (homes/luggage.ts). */
+/** On its way to the next home of a shard (homes/handoff-state.ts). */
 export interface MovedAudience {
   /** Many clients have the same; a wish has the place of its own among them. */
   readonly interests: readonly Interests[];

@@ -1,4 +1,4 @@
-/** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format may change (homes/luggage.ts). @module */
+/** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format may change (homes/handoff-state.ts). @module */
 import { stepOccupant } from '../../../machines/occupant.ts';
 import { stepRoom } from '../../../machines/room.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';

@@ -29,7 +29,7 @@ import { receive } from './receive.ts';
 import { Room, occupantJid } from './room.ts';
 import type { Received, Sent, Surroundings } from './room.ts';
 import { receiveForService, serviceName } from './service-disco.ts';
-import type { Survey } from '../errand.ts';
+import type { Survey } from '../shard-request.ts';
 import type { RoomsAtHome } from '../home.ts';
 import { noRooms, surveyOthers } from './survey.ts';
 

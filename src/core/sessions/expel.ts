@@ -4,7 +4,7 @@ import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.t
 import type { Kernel } from '../kernel.ts';
 import { endDirected } from '../presence/directed.ts';
 import type { Stream } from '../resources.ts';
-import { DOOR } from '../shards.ts';
+import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Removal } from '../observer.ts';
 
@@ -17,7 +17,7 @@ export const outdated: StreamErrorContent = { condition: 'reset', text: 'The pas
 /** Ends every session of an account, and what is about to become one.
  *  @param spared the stream of a session that goes on */
 export function endSessions(kernel: Kernel, account: BareJid, error: StreamErrorContent, spared?: Stream): void {
-  if (kernel.home !== undefined && kernel.home.config.shard !== DOOR) kernel.home.tell({ op: 'home.bar', account });
+  if (kernel.home !== undefined && kernel.home.config.shard !== PRE_AUTH) kernel.home.tell({ op: 'home.bar', account });
   endDetached(kernel, account, error);
   for (const stream of [...kernel.streams.values()]) {
     if (stream.account === account && stream !== spared) kernel.wiring.stream(stream, { type: 'stream.failed', ...error });

@@ -1,6 +1,6 @@
 /** What the pages of a cluster are told: for each, all nodes are asked again and again while it is open. Not here: the same for one core (../feed.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AskAll } from '../../cluster/inquiries.ts';
+import type { AskAll } from '../../cluster/admin-queries.ts';
 import type { Line } from '../line.ts';
 import { kinds } from '../subject.ts';
 import type { Query, Row } from '../view.ts';

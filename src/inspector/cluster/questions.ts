@@ -4,7 +4,7 @@ import type { Sighted } from '../people.ts';
 import { scenarioOf } from '../scenario.ts';
 import type { Subject } from '../subject.ts';
 import { watchedTrace } from '../watched.ts';
-import type { Lookout } from './lookout.ts';
+import type { HomeInspector } from './home-inspector.ts';
 import { merged } from './views.ts';
 import type { View, ViewQuery } from './views.ts';
 
@@ -32,16 +32,16 @@ export interface Questions {
   'inspector.verdicts'(given: null): readonly Verdicts[];
 }
 
-/** @param lookouts those of the homes that the node has at the moment */
-export function answerersOf(lookouts: () => readonly Lookout[], verdicts: () => readonly Verdicts[]): Questions {
-  const subjects = (key: string): readonly Subject[] => lookouts().flatMap((lookout) => lookout.subject(key) ?? []);
+/** @param inspectors those of the homes that the node has at the moment */
+export function answerersOf(inspectors: () => readonly HomeInspector[], verdicts: () => readonly Verdicts[]): Questions {
+  const subjects = (key: string): readonly Subject[] => inspectors().flatMap((inspector) => inspector.subject(key) ?? []);
   return {
-    'inspector.view': (asked) => merged(lookouts().map((lookout) => lookout.view(asked)), asked.query),
+    'inspector.view': (asked) => merged(inspectors().map((inspector) => inspector.view(asked)), asked.query),
     'inspector.scenario': (key) => subjects(key).flatMap((subject) => scenarioOf(subject) ?? []),
     'inspector.trace': (key) => subjects(key).map(watchedTrace),
-    'inspector.people': (part) => lookouts().flatMap(({ recorder }) => peopleLike(recorder.core, part)),
-    'inspector.peers': (contact) => lookouts().flatMap(({ recorder }) => peersOf(recorder.core, contact)),
-    'inspector.sight': ({ shard, watcher, contact }) => lookouts().filter(({ home }) => home.shard === shard).flatMap(({ recorder }) => sighted(recorder, watcher, contact) ?? []),
+    'inspector.people': (part) => inspectors().flatMap(({ recorder }) => peopleLike(recorder.core, part)),
+    'inspector.peers': (contact) => inspectors().flatMap(({ recorder }) => peersOf(recorder.core, contact)),
+    'inspector.sight': ({ shard, watcher, contact }) => inspectors().filter(({ home }) => home.shard === shard).flatMap(({ recorder }) => sighted(recorder, watcher, contact) ?? []),
     'inspector.verdicts': verdicts,
   };
 }

@@ -1,5 +1,5 @@
 /** The inspector of a cluster, put together: the page of one core, with answers that are gathered from all nodes. @module */
-import type { AskAll, Replies } from '../../cluster/inquiries.ts';
+import type { AskAll, Replies } from '../../cluster/admin-queries.ts';
 import type { Status } from '../../cluster/status.ts';
 import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
@@ -17,7 +17,7 @@ import { seenAcross } from './sight.ts';
 import { summed } from './views.ts';
 
 /** The cluster that is looked at. */
-export interface Looked {
+export interface InspectedCluster {
   readonly ask: AskAll<Questions>;
   readonly status: () => Promise<Status>;
   readonly shards: number;
@@ -31,17 +31,17 @@ const mostPeople = 20;
 const all = <T>({ answers }: Replies<readonly T[]>): readonly T[] => [...answers.values()].flat();
 const asJson = (value: unknown): Found => found(JSON.stringify(value), 'application/json');
 
-export function clusterInspector(gate: Gate, looked: Looked): SharedInspector {
-  const site = new Site(undefined, { ...looked.traces, session: async (key) => all(await looked.ask('inspector.trace', key))[0] }, {}, 'cluster');
+export function clusterInspector(gate: Gate, cluster: InspectedCluster): SharedInspector {
+  const site = new Site(undefined, { ...cluster.traces, session: async (key) => all(await cluster.ask('inspector.trace', key))[0] }, {}, 'cluster');
   const find = async (path: string, params: URLSearchParams): Promise<Found> =>
-    await gather(looked, path, (name) => params.get(name) ?? '').catch(() => ({ status: 500, sentence: 'The server can\'t read the answer of a node.' })) ?? site.find(path, params);
-  const feed = new ClusterFeed(looked.ask);
+    await gather(cluster, path, (name) => params.get(name) ?? '').catch(() => ({ status: 500, sentence: 'The server can\'t read the answer of a node.' })) ?? site.find(path, params);
+  const feed = new ClusterFeed(cluster.ask);
   const { demo, stop } = demoOnDemand(Date.now);
-  const door = new Door(gate, { find }, { feed, demo }, '/');
+  const handler = new Door(gate, { find }, { feed, demo }, '/');
   return {
     path: `/?token=${gate.token}`,
-    answer: (request, response) => door.answer(request, response),
-    upgrade: (request, socket, head) => door.upgrade(request, socket, head),
+    answer: (request, response) => handler.answer(request, response),
+    upgrade: (request, socket, head) => handler.upgrade(request, socket, head),
     stop() {
       feed.stop();
       stop();
@@ -50,25 +50,25 @@ export function clusterInspector(gate: Gate, looked: Looked): SharedInspector {
 }
 
 /** @returns undefined for what needs no other node */
-async function gather(looked: Looked, path: string, param: (name: string) => string): Promise<Found | undefined> {
-  const { ask } = looked;
+async function gather(cluster: InspectedCluster, path: string, param: (name: string) => string): Promise<Found | undefined> {
+  const { ask } = cluster;
   switch (path) {
-    case '/cluster': return asJson({ ...(await looked.status()), sought: shardFor(looked, param('address')) });
+    case '/cluster': return asJson({ ...(await cluster.status()), sought: shardFor(cluster, param('address')) });
     case '/scenario': return found(all(await ask('inspector.scenario', param('open')))[0], 'text/plain; charset=utf-8');
     case '/people': return asJson([...new Set(all(await ask('inspector.people', param('part'))))].slice(0, mostPeople));
-    case '/why': return why(looked, param('watcher'), param('contact'));
-    case '/monitors': return verdicts(looked);
+    case '/why': return why(cluster, param('watcher'), param('contact'));
+    case '/monitors': return verdicts(cluster);
     default: return undefined;
   }
 }
 
-function shardFor({ domains, shards }: Looked, address: string): number | undefined {
+function shardFor({ domains, shards }: InspectedCluster, address: string): number | undefined {
   const jid = parseJid(address);
   if (jid?.local === undefined) return undefined;
   return domains.includes(jid.domain) ? shardOf(jid.bare, shards) : FIRST_SHARD;
 }
 
-async function why({ ask, shards }: Looked, watcher: string, contact: string): Promise<Found> {
+async function why({ ask, shards }: InspectedCluster, watcher: string, contact: string): Promise<Found> {
   if (parseJid(contact) === undefined || parseJid(watcher || contact) === undefined) return { status: 400, sentence: 'Give two addresses, such as juliet@localhost.' };
   const seenBy = (jid: string): Promise<Visibility> => seenAcross(async (pair) => all(await ask('inspector.sight', pair))[0], shards, jid, contact);
   if (watcher !== '') return asJson({ answer: await seenBy(watcher), watchers: [] });
@@ -76,7 +76,7 @@ async function why({ ask, shards }: Looked, watcher: string, contact: string): P
   return asJson({ watchers: await Promise.all(peers.map((jid) => seenBy(jid).then(({ answer, text }) => ({ jid, answer, text })))) });
 }
 
-async function verdicts({ ask }: Looked): Promise<Found | undefined> {
+async function verdicts({ ask }: InspectedCluster): Promise<Found | undefined> {
   const nodes = all(await ask('inspector.verdicts', null));
   const byTheorem = Map.groupBy(nodes.flatMap(({ lights }) => lights), ({ name }) => name);
   return nodes.length === 0 ? undefined : asJson({

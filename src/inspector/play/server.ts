@@ -30,7 +30,7 @@ const domain = 'localhost';
 /** The room that everybody can enter. */
 export const room = `verona@rooms.${domain}`;
 
-interface Party {
+interface SimulatedClient {
   stream: StreamId;
   reader: StreamReader;
   isHere: boolean;
@@ -57,7 +57,7 @@ export class PlayServer {
   readonly #core: Core;
   readonly #steps: TraceStep[] = [];
   readonly #fates = new Fates({ fates: 1_000, id: 200 });
-  readonly #parties = new Map<string, Party>();
+  readonly #parties = new Map<string, SimulatedClient>();
   /** When each timer runs out, in the order in which they began. */
   readonly #timers = new Map<string, number>();
   /** Answers that the core waits for, in their order. */
@@ -158,9 +158,9 @@ export class PlayServer {
     if (mayReturn) await this.#say(party, '<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
   }
 
-  async #logIn(who: string, name: string): Promise<Party> {
+  async #logIn(who: string, name: string): Promise<SimulatedClient> {
     this.#streams += 1;
-    const party: Party = { stream: `s${this.#streams}`, reader: new StreamReader(limits), isHere: true, session: undefined, handled: 0, isBound: false, isClosing: false, lines: this.#parties.get(who)?.lines ?? [] };
+    const party: SimulatedClient = { stream: `s${this.#streams}`, reader: new StreamReader(limits), isHere: true, session: undefined, handled: 0, isBound: false, isClosing: false, lines: this.#parties.get(who)?.lines ?? [] };
     this.#parties.set(who, party);
     this.#feed({ type: 'stream.opened', stream: party.stream, channel: { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] } });
     for (const text of [header, `<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa(`\0${name}\0secret`)}</auth>`, header]) {
@@ -171,7 +171,7 @@ export class PlayServer {
   }
 
   /** Asks for its session over a new line; where that is gone it binds its resource anew. */
-  async #return({ session, handled }: Party, who: string): Promise<void> {
+  async #return({ session, handled }: SimulatedClient, who: string): Promise<void> {
     if (session === undefined) return this.#connect(who, false);
     const party = await this.#logIn(who, who.split('/')[0] ?? '');
     Object.assign(party, { isBound: true, session, handled });
@@ -183,14 +183,14 @@ export class PlayServer {
     }
   }
 
-  async #enter(party: Party, who: string): Promise<void> {
+  async #enter(party: SimulatedClient, who: string): Promise<void> {
     const from = party.lines.length;
     await this.#say(party, `<presence to="${room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
     if (!party.lines.slice(from).some(({ xml }) => xml.includes('code="201"'))) return;
     await this.#say(party, `<iq type="set" id="room" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
   }
 
-  #say(party: Party, xml: string): Promise<void> {
+  #say(party: SimulatedClient, xml: string): Promise<void> {
     party.lines.push({ turn: this.#number, way: 'said', xml });
     this.#hear(party, xml);
     return this.#settle();
@@ -209,7 +209,7 @@ export class PlayServer {
   }
 
   /** Bytes of a client arrive. */
-  #hear(party: Party, text: string): void {
+  #hear(party: SimulatedClient, text: string): void {
     const { stream, reader } = party;
     for (const event of reader.push(new TextEncoder().encode(text))) {
       if (!party.isHere) return;
@@ -268,7 +268,7 @@ export class PlayServer {
   }
 
   /** A client hears something, and does what every client does by itself. */
-  #receive(party: Party, xml: string): void {
+  #receive(party: SimulatedClient, xml: string): void {
     if (!party.isBound) return;
     party.lines.push({ turn: this.#number, way: 'heard', xml });
     const answer = answerTo(xml, party);
@@ -281,7 +281,7 @@ export class PlayServer {
 
 /** Counts what it has handled, says so when it is asked and after each message, and accepts changes of the roster. What became of a
  *  message is known only then. */
-function answerTo(xml: string, party: Party): string | undefined {
+function answerTo(xml: string, party: SimulatedClient): string | undefined {
   const element = elementOf(xml);
   if (element === undefined) return undefined;
   const { name, attrs: { id = '', type } } = element;

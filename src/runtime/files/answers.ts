@@ -3,21 +3,21 @@ import type { IncomingMessage } from 'node:http';
 import { ServerResponse } from '../../node-http.ts';
 
 /** For pages of other origins, which see no answer without them, errors included. */
-export const openToPages = {
+export const corsHeaders = {
   'Access-Control-Allow-Origin': '*',
   'Access-Control-Expose-Headers': 'Content-Length, Content-Range, ETag',
 } as const;
 
 /** The answer to a browser that asks first. */
-export const permissions = {
-  ...openToPages,
+export const preflightHeaders = {
+  ...corsHeaders,
   'Access-Control-Allow-Methods': 'GET, HEAD, OPTIONS, PUT',
   'Access-Control-Allow-Headers': 'Authorization, Content-Type, Range',
   'Access-Control-Max-Age': '86400',
 } as const;
 
 /** Whatever a file holds, a browser runs nothing of it, and shows it in no page but its own. */
-export const harmless = {
+export const securityHeaders = {
   'X-Content-Type-Options': 'nosniff',
   'Content-Security-Policy': "default-src 'none'; img-src 'self'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox",
 } as const;
@@ -29,7 +29,7 @@ const lingerMs = 5_000;
  *  @param isSending whether the body is on its way: a client that is cut off while it sends sees a broken connection in place of the answer */
 export function refuse(request: IncomingMessage, response: ServerResponse, status: number, sentence: string, isSending = false, more: Readonly<Record<string, string>> = {}): void {
   const body = Buffer.from(`${sentence}\n`);
-  response.writeHead(status, { ...openToPages, ...harmless, ...more, 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': body.length });
+  response.writeHead(status, { ...corsHeaders, ...securityHeaders, ...more, 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': body.length });
   if (!isSending || request.complete || request.destroyed) return void response.end(body);
   response.write(body);
   const end = (): void => {

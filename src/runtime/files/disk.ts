@@ -1,5 +1,5 @@
 /** Files on a disk: a folder for each day, in it each file as it was sent, and a list of whose they are. A file is written beside, and gets its name when it is
- *  whole. Not here: when files are removed (door.ts). @module */
+ *  whole. Not here: when files are removed (handler.ts). @module */
 import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -58,8 +58,8 @@ class DiskFiles implements FileStorage {
       // First, so that no file is without an owner.
       await appendFile(join(folder, ownersFile), `${id} ${account}\n`, { mode: 0o600, flush: true });
       await rename(beside, join(folder, id));
-      await keepNames(folder);
-      if (made !== undefined) await keepNames(this.#directory);
+      await syncDirectory(folder);
+      if (made !== undefined) await syncDirectory(this.#directory);
     } catch (error) {
       await rm(beside, { force: true });
       throw error;
@@ -160,7 +160,7 @@ async function fill(path: string, content: AsyncIterable<Uint8Array>): Promise<v
 }
 
 /** Waits until the disk has the names in a folder, too: an upload that is answered outlasts a power failure. Windows opens no folders, and keeps names by itself. */
-async function keepNames(folder: string): Promise<void> {
+async function syncDirectory(folder: string): Promise<void> {
   if (process.platform === 'win32') return;
   const names = await open(folder);
   try {

@@ -1,5 +1,5 @@
 /** Where the files are that people send each other: what a storage has to do. Yours may keep them on another disk, or elsewhere. Not here: the two that there
- *  are (disk.ts, memory.ts), who may put and get what (door.ts). @module */
+ *  are (disk.ts, memory.ts), who may put and get what (handler.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** A file on its way in.

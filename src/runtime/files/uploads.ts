@@ -7,7 +7,7 @@ import type { Allowance } from '../../core/features/upload-usage.ts';
 import type { Store } from '../../core/store.ts';
 import type { Log } from '../log.ts';
 import type { Metrics } from '../metrics.ts';
-import { openToPages, refuse } from './answers.ts';
+import { corsHeaders, refuse } from './answers.ts';
 import { Pace } from './pace.ts';
 import type { FileStorage } from './storage.ts';
 import { Usage } from './usage.ts';
@@ -16,7 +16,7 @@ import { Usage } from './usage.ts';
 const paceMs = 60_000;
 
 /** What uploads work with. */
-export interface UploadMeans {
+export interface UploadDependencies {
   readonly storage: FileStorage;
   readonly tokens: SlotTokens;
   readonly allowance: Allowance;
@@ -27,7 +27,7 @@ export interface UploadMeans {
 }
 
 /** A file, by its name. */
-export interface Place {
+export interface FileKey {
   readonly id: string;
   readonly day: number;
 }
@@ -57,13 +57,13 @@ interface Running {
 
 /** The uploads that are under way. */
 export class Uploads {
-  readonly #means: UploadMeans;
+  readonly #dependencies: UploadDependencies;
   readonly #usage: Usage;
   readonly #running = new Map<string, Running>();
 
-  constructor(means: UploadMeans) {
-    this.#means = means;
-    this.#usage = new Usage(means.store, means.allowance, means.clock);
+  constructor(dependencies: UploadDependencies) {
+    this.#dependencies = dependencies;
+    this.#usage = new Usage(dependencies.store, dependencies.allowance, dependencies.clock);
   }
 
   /** Breaks off those of an account, or all, and waits until nothing is left to do for them. */
@@ -75,16 +75,16 @@ export class Uploads {
 
   /** Takes a file, and answers.
    *  @param proceed tells a client that waits for it to send the body */
-  async take(request: IncomingMessage, response: ServerResponse, { id, day }: Place, proceed?: () => void): Promise<void> {
-    const slot = this.#means.tokens.read(/^Bearer +([^ ]+) *$/i.exec(request.headers.authorization ?? '')?.[1] ?? '');
+  async take(request: IncomingMessage, response: ServerResponse, { id, day }: FileKey, proceed?: () => void): Promise<void> {
+    const slot = this.#dependencies.tokens.read(/^Bearer +([^ ]+) *$/i.exec(request.headers.authorization ?? '')?.[1] ?? '');
     const outcome = slot?.id === id ? this.#begin({ slot, day, request, left: slot.size, ended: Promise.resolve() }, proceed) : stranger;
     const fault = await outcome;
     if (fault === undefined) {
-      this.#means.metrics?.upload('kept');
-      return void response.writeHead(201, { ...openToPages, 'Content-Length': 0 }).end();
+      this.#dependencies.metrics?.upload('kept');
+      return void response.writeHead(201, { ...corsHeaders, 'Content-Length': 0 }).end();
     }
     const { status, sentence, isBroken = false, fields } = fault;
-    this.#means.metrics?.upload(isBroken ? 'broken' : 'refused');
+    this.#dependencies.metrics?.upload(isBroken ? 'broken' : 'refused');
     if (!response.destroyed) refuse(request, response, status, sentence, isBroken || proceed === undefined, fields);
   }
 
@@ -112,7 +112,7 @@ export class Uploads {
   /** What is wrong with the request. Its content type may be another than was announced: what is told to browsers is decided already, and some clients
    *  encrypt a file between the two. */
   #refusalOf({ slot: { size, until }, request }: Running): Fault | undefined {
-    if (this.#means.clock() > until) return { status: 403, sentence: 'The address for the upload has expired. Send the file again.' };
+    if (this.#dependencies.clock() > until) return { status: 403, sentence: 'The address for the upload has expired. Send the file again.' };
     const length = lengthOf(request);
     if (length === undefined || length === size) return undefined;
     return { status: length > size ? 413 : 400, sentence: `The file was announced with ${size} bytes, and has ${length}.` };
@@ -120,22 +120,22 @@ export class Uploads {
 
   /** What the server can't do. When it can, the file counts. */
   async #lack({ slot: { id, size, account }, day, request }: Running): Promise<Fault | undefined> {
-    if (await this.#means.storage.find(id, day) !== undefined) return { status: 409, sentence: 'The file is there already.' };
+    if (await this.#dependencies.storage.find(id, day) !== undefined) return { status: 409, sentence: 'The file is there already.' };
     const others = [...this.#running.values()].filter((running) => running.request !== request);
-    const room = await this.#means.storage.room?.() ?? Infinity;
+    const room = await this.#dependencies.storage.room?.() ?? Infinity;
     if (size > others.reduce((rest, { left }) => rest - left, room)) {
-      this.#means.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
+      this.#dependencies.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
       return noRoom;
     }
     const refusal = await this.#usage.add({ account, size, day });
     if (refusal === 'no account') return { status: 403, sentence: 'There is no such account.' };
-    return refusal && { status: 507, sentence: `Your files take up all the space that you have. The maximum is ${this.#means.allowance.accountBytes} bytes.` };
+    return refusal && { status: 507, sentence: `Your files take up all the space that you have. The maximum is ${this.#dependencies.allowance.accountBytes} bytes.` };
   }
 
   /** Has a file written. */
   async #keep(running: Running): Promise<Fault | undefined> {
     const { slot: { id, account, size, name, type }, day, request } = running;
-    const { log, metrics, storage } = this.#means;
+    const { log, metrics, storage } = this.#dependencies;
     const pace = new Pace(paceMs, () => request.destroy());
     const content = exactly(request, size, (bytes) => {
       running.left -= bytes;
@@ -155,7 +155,7 @@ export class Uploads {
   }
 
   #faultOf(error: unknown, request: IncomingMessage): Fault {
-    const { log } = this.#means;
+    const { log } = this.#dependencies;
     if (error instanceof WrongSize) return { status: error.isMore ? 413 : 400, sentence: error.message, isBroken: true };
     if (['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) {
       log.warn({ err: error }, 'a file could not be written because there is no room for it');

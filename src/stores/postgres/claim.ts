@@ -7,7 +7,7 @@ import { DatabaseFailure, stateOf } from './failure.ts';
 import { connected, Fence, fenceFunction } from './fence.ts';
 import { migrate, replaceFunctions } from './migrate.ts';
 import type { PostgresStoreOptions } from './options.ts';
-import { endLives, hasLapsed, lock, raiseEpoch, thisProcess } from './ownership.ts';
+import { endIncarnations, hasLapsed, lock, raiseEpoch, thisProcess } from './ownership.ts';
 import { functionsOf } from './procedures.ts';
 
 const noTable = '42P01';
@@ -63,7 +63,7 @@ export class Claim extends Fence {
 
 /** The nodes of a cluster hold no lock: the database is theirs as long as one of them has a lease. */
 async function excludeNodes(connection: Connection, url: string): Promise<void> {
-  await endLives(connection, hasLapsed);
-  const [life] = await connection.rows<{ node: string; holder: string }>('SELECT node, holder FROM life ORDER BY node');
-  if (life !== undefined) throw new DatabaseFailure(url, `is in use by a cluster with the node ${life.node} (${life.holder})`, 'owner');
+  await endIncarnations(connection, hasLapsed);
+  const [incarnation] = await connection.rows<{ node: string; holder: string }>('SELECT node, holder FROM life ORDER BY node');
+  if (incarnation !== undefined) throw new DatabaseFailure(url, `is in use by a cluster with the node ${incarnation.node} (${incarnation.holder})`, 'owner');
 }

@@ -1,5 +1,5 @@
 /** The transactions of one writer. Each begins at the fence: a row that is there only as long as the writer may write. The row also counts commits, which
- *  tells a writer that comes back what became of its last one. Not here: whose row it is (claim.ts, cluster/life-fence.ts), when it comes back (store.ts). @module */
+ *  tells a writer that comes back what became of its last one. Not here: whose row it is (claim.ts, cluster/incarnation-fence.ts), when it comes back (store.ts). @module */
 import { Connection } from './connection.ts';
 import { failureOf, isContention, isRefusal, stateOf } from './failure.ts';
 import type { DatabaseFailure } from './failure.ts';

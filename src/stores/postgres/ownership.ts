@@ -1,5 +1,5 @@
 /** How a single process and the nodes of a cluster keep each other out of a database. The process holds a lock, which a node needs in order to join; nodes hold
- *  leases, which the process looks for once it has the lock. Not here: who does so (claim.ts, cluster/enter.ts). @module */
+ *  leases, which the process looks for once it has the lock. Not here: who does so (claim.ts, cluster/join.ts). @module */
 import { hostname } from 'node:os';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, isContention } from './failure.ts';
@@ -46,12 +46,12 @@ export async function raiseEpoch(connection: Connection, holder: string): Promis
 
 /** What `pg_stat_activity` calls a connection of a life. It has room for 63 characters, and the end of a life's name is random.
  *  @internal */
-export const connectionName = (life: string, purpose: 'store' | 'lease'): string => `waystate ${life.slice(-40)} ${purpose}`;
+export const connectionName = (incarnation: string, purpose: 'store' | 'lease'): string => `waystate ${incarnation.slice(-40)} ${purpose}`;
 
 /** Ends lives, which frees their shards. Their fences go with them, so this waits for a transaction that is under way; and since a node that is paused or cut off
  *  would never finish it, their connections are ended first. Those of another user end by their time-out.
  *  @internal */
-export async function endLives(connection: Connection, condition: string, ...values: unknown[]): Promise<void> {
+export async function endIncarnations(connection: Connection, condition: string, ...values: unknown[]): Promise<void> {
   await connection.rows(`
     SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = current_user AND datname = current_database() AND pid <> pg_backend_pid()
       AND split_part(application_name, ' ', 2) IN (SELECT right(id, 40) FROM life WHERE ${condition})`, ...values);

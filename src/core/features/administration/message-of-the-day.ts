@@ -10,7 +10,7 @@ import { StoreFailure, ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
-import type { Motd } from '../../errand.ts';
+import type { Motd } from '../../shard-request.ts';
 
 const none: Motd = { number: 0, at: 0, text: '' };
 

@@ -13,7 +13,7 @@ import { ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { accountField, accountsField, accountsIn, adminCommand, formOf, unknown } from './fields.ts';
-import type { Profile } from '../../errand.ts';
+import type { Profile } from '../../shard-request.ts';
 import { pack, unpack } from '../../xml/packed.ts';
 
 /** Accounts that are listed; of more the number is told. */

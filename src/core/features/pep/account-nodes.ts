@@ -25,7 +25,7 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { ask } from '../../task.ts';
 import type { Task } from '../../task.ts';
 import { defaultPubsubLimits } from '../../config.ts';
-import type { Errand } from '../../errand.ts';
+import type { ShardRequest } from '../../shard-request.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../xml/packed.ts';
 import { greetFromHomes, hearersAmong, tellHomes } from './neighbours.ts';
@@ -90,9 +90,9 @@ export class AccountNodes {
   }
 
   /** @returns tells one account's clients of an event at another home */
-  copier(errand: Errand<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
-    const copy = copier(this.#kernel, unpack(errand.stanza), errand.doubtedSince);
-    return (recipients) => copy(recipients.flatMap(({ bare }) => hearersAmong(this.#audience.clientsOf(bare), bare, errand)));
+  copier(request: ShardRequest<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
+    const copy = copier(this.#kernel, unpack(request.stanza), request.doubtedSince);
+    return (recipients) => copy(recipients.flatMap(({ bare }) => hearersAmong(this.#audience.clientsOf(bare), bare, request)));
   }
 
   /** Sends a client's presence once more, with something else in it. */

@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { subscribersOf } from '../../accounts/contacts.ts';
-import type { Errand } from '../../errand.ts';
+import type { ShardRequest } from '../../shard-request.ts';
 import type { Home } from '../../home.ts';
 import { listOf } from '../../privacy/filter.ts';
 import type { Interested } from '../../pubsub/audience.ts';
@@ -39,7 +39,7 @@ export function tellHomes(home: Home, owner: Account, node: Node, message: Eleme
 }
 
 /** The clients of an account that ask for the node, and its addresses that have subscribed: the bare JID only where no client asks. */
-export function hearersAmong(clients: readonly Interested[], account: BareJid, { node, subscribed, verdicts }: Errand<'node.tell'>): readonly Jid[] {
+export function hearersAmong(clients: readonly Interested[], account: BareJid, { node, subscribed, verdicts }: ShardRequest<'node.tell'>): readonly Jid[] {
   const asking = clients.flatMap(({ jid, interests }) => (interests.includes(node) ? jid.full ?? [] : []));
   const others = subscribed.filter((address) => (address === account ? asking.length === 0 : address.startsWith(`${account}/`)));
   return [...new Set([...asking, ...others])].filter((address) => verdicts[address] ?? verdicts[account] === true).flatMap((address) => parseJid(address) ?? []);

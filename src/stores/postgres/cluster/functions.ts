@@ -10,7 +10,7 @@ import { functionsOf } from '../procedures.ts';
 /** `home.take` answers the epoch, or null where the shard is somebody's. `above` is the last epoch that the node has seen: a standby that has taken over may know
  *  neither that nor the time. `lock.take` answers whether the lock was free. Each is sent with the `life` that asks.
  *  @internal */
-export type LifeRequest =
+export type IncarnationRequest =
   | { readonly op: 'home.take'; readonly shard: number; readonly above: number }
   | { readonly op: 'home.release'; readonly shard: number }
   | { readonly op: 'lock.take' | 'lock.release'; readonly account: string };
@@ -41,7 +41,7 @@ export const digest = hash('sha256', script).slice(0, 12);
 
 /** The function that carries out a group.
  *  @internal */
-export const gate = `fenced_${digest}`;
+export const fencedFunction = `fenced_${digest}`;
 
 /** Makes the functions of this release, and drops those of releases that no node runs any more.
  *  @internal */
@@ -50,7 +50,7 @@ export async function installFunctions(connection: Connection): Promise<void> {
     SELECT oid::regprocedure::text AS name FROM pg_proc
     WHERE pronamespace = 'waystate'::regnamespace AND substring(proname FROM '_([0-9a-f]{12})$') NOT IN (SELECT functions FROM life UNION SELECT $1)`, digest);
   if (unused.length > 0) await connection.run(`DROP FUNCTION ${unused.map(({ name }) => name).join()}`);
-  if ((await connection.rows('SELECT WHERE to_regproc($1) IS NOT NULL', gate)).length > 0) return;
+  if ((await connection.rows('SELECT WHERE to_regproc($1) IS NOT NULL', fencedFunction)).length > 0) return;
   const names = new Set(script.match(/(?<=FUNCTION "?)[\w.]+/g));
   await connection.run(script.replaceAll(/[\w.]+(?="?\()/g, (name) => (names.has(name) ? `${name}_${digest}` : name)));
 }

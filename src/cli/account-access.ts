@@ -1,0 +1,61 @@
+/** The accounts that a command is about: by way of the server that has the data directory or, where there is none, in the store itself. Either way
+ *  nobody else is at them. Not here: how a server is called (control.ts). @module */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Store } from '../core/store.ts';
+import type { Log } from '../runtime/log.ts';
+import { isOwned, ownerOf } from '../stores/owner.ts';
+import { accountsOf, type Accounts } from './accounts.ts';
+import type { Config } from './config.ts';
+import { accountsAt } from './control.ts';
+import { openStore } from './store.ts';
+
+const defaultPatienceMs = 5_000;
+const stepMs = 200;
+
+/** Does something with the accounts of a data directory.
+ *  @param patienceMs how long a server that is just starting or stopping is waited for
+ *  @throws (rejects) with one sentence when they can't be had */
+export async function withAccounts<T>(config: Config, log: Log, work: (accounts: Accounts) => Promise<T>, patienceMs = defaultPatienceMs): Promise<T> {
+  for (let waitedMs = 0; ; waitedMs += stepMs) {
+    const store = await openAlone(config, log);
+    if (!(store instanceof Error)) {
+      try {
+        return await work(alone(store, config, log));
+      } finally {
+        await store.close();
+      }
+    }
+    const control = ownerOf(config.data)?.control;
+    if (control !== undefined) {
+      try {
+        return await work(accountsAt(control));
+      } catch (error) {
+        if (!isUnreachable(error)) throw error;
+      }
+    }
+    if (waitedMs >= patienceMs) throw new Error(`${store.message} This command can't reach that process. Run the command on the same machine and as the same user, or stop the process first.`);
+    await sleep(stepMs);
+  }
+}
+
+/** The store, or who has it. */
+async function openAlone(config: Config, log: Log): Promise<Store | Error> {
+  try {
+    return await openStore(config, log, 'briefly');
+  } catch (error) {
+    if (error instanceof Error && isOwned(error)) return error;
+    throw error;
+  }
+}
+
+function alone(store: Store, { data }: Config, log: Log): Accounts {
+  return accountsOf(store, {
+    endSessions: () => {},
+    setGroups: () => {},
+    // Loaded only here: it takes a whole core.
+    removeAccount: async (account) => (await import('./offline-removal.ts')).removeOffline(account, store, data, log),
+  });
+}
+
+/** Whether nobody takes calls there. */
+const isUnreachable = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');

@@ -1,0 +1,308 @@
+/** One core on its node, a home or the door: parcels become its inputs, and its effects go to the edges of its streams, to other homes, and to the store. Not
+ *  here: its states (machines/home.ts), what waits for other homes (request-sender.ts). @module */
+import type { Effect } from '../core/effect.ts';
+import type { ShardRequest, HomeRequest, HomeNotice } from '../core/shard-request.ts';
+import { isOrder } from '../core/input.ts';
+import type { Input, Order, StreamId } from '../core/input.ts';
+import type { Core } from '../core/server.ts';
+import { PRE_AUTH } from '../core/shards.ts';
+import type { StoreReply, StoreRequest } from '../core/store.ts';
+import { unpack } from '../core/xml/packed.ts';
+import { RequestSender } from './request-sender.ts';
+import { HandoffBarrier } from './handoff-barrier.ts';
+import type { Edge } from './edge.ts';
+import { stepHome } from '../../machines/home.ts';
+import type { HomeEvent, HomeState } from '../../machines/home.ts';
+import type { Address, FromEdge, FromHome, Envelope, NodeContext, StreamEffect, ToEdge } from './envelope.ts';
+
+type Asking = Extract<Effect, { type: 'store' }>;
+
+/** Before it tries again to open. */
+const retryMs = 1_000;
+/** How long a move waits for the last word of a room, or for a client to read; and for other servers and components to close their streams. */
+const graceMs = 250;
+const peerGraceMs = 1_000;
+
+/** What the core is to do, by the machine's action. */
+const requestOf = { finish: 'home.close', detachClients: 'home.part', quiesce: 'home.settle', writeHandoffState: 'home.pack' } as const;
+
+/** A stream of this core, and where its socket is. */
+interface HostedStream {
+  readonly node: string;
+  readonly stream: StreamId;
+  readonly isClient: boolean;
+  /** Requests that wait until what was sent has left the edge. */
+  flushing?: Map<number, StoreRequest>;
+}
+
+const operationOf = (effect: Asking): StoreRequest | HomeRequest | HomeNotice => effect.operation;
+
+const isForPacking = (told: Input | Order): boolean => 'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
+
+export class HostedCore {
+  readonly core: Core;
+  readonly address: Address;
+  readonly sender: RequestSender;
+  readonly #context: NodeContext;
+  readonly #edge: Edge;
+  #state = stepHome.initial;
+  #isDropped = false;
+  /** By what the core calls them. */
+  readonly #streams = new Map<StreamId, HostedStream>();
+  #clients = 0;
+  /** The clients to which the core has not said its last word. */
+  readonly #addressed = new Set<StreamId>();
+  #requests = 0;
+  readonly #timers = new Set<string>();
+  /** The errands at work, and who is told their replies. */
+  readonly #shardRequests = new Map<number, (reply: unknown) => void>();
+  #lastShardRequest = 0;
+  /** What has come while it opens. */
+  readonly #early: (readonly [string, FromEdge | FromHome])[] = [];
+  readonly #postponed: HomeEvent[] = [];
+  readonly #barrier = new HandoffBarrier((node, arrival) => this.#takeRequest(node, arrival));
+
+  constructor(context: NodeContext, edge: Edge, address: Address, core: Core) {
+    this.#context = context;
+    this.#edge = edge;
+    this.address = address;
+    this.core = core;
+    this.sender = new RequestSender(context, address);
+  }
+
+  get state(): HomeState {
+    return this.#state.value;
+  }
+
+  open(): void {
+    if (this.address.shard === PRE_AUTH) return this.#advance({ type: 'work.done' });
+    this.run({ type: 'home.open' }, (reply) => {
+      if (this.state !== 'opening') return;
+      if (reply === undefined) this.#startTimer('open', retryMs, () => this.open());
+      else this.#advance({ type: 'work.done' });
+      for (const event of this.#postponed.splice(0)) this.#advance(event);
+    });
+  }
+
+  /** An attempt to open comes to its end first: it may have taken in sessions that nobody else has any more. */
+  leave(event: HomeEvent): void {
+    if (this.state === 'opening' && this.#shardRequests.size > 0) this.#postponed.push(event);
+    else this.#advance(event);
+  }
+
+  /** Goes on to the next state if it is leaving, and has done what it had to. */
+  proceed(): void {
+    // Errands may have opened links to other servers since it began to settle.
+    if (this.state === 'settling' && this.#isAtRest) this.run({ type: 'home.settle' });
+    if (this.#isDone) this.#advance({ type: 'work.done' });
+  }
+
+  /** The core is told nothing any more. */
+  drop(): void {
+    this.#isDropped = true;
+    for (const timer of this.#timers) this.#context.cancelTimer(timer);
+  }
+
+  /** A node is dead, and so are its sockets. It may have been so for as long as a lease, and a client that acknowledges nothing is not to lose what came meanwhile.
+   *  @param unsent what the node has not acknowledged */
+  loseNode(node: string, unsent: readonly Envelope[]): void {
+    const written = unsent.flatMap((envelope) => (envelope[0] === 'edge' && envelope[1] === this.address.shard && envelope[3].type === 'send' ? envelope[3] : []));
+    const byStream = new Map<StreamId, string[]>(written.map(({ stream }) => [stream, []]));
+    for (const { stream, xml } of written) byStream.get(stream)?.push(xml);
+    for (const [stream, stanzas] of byStream) this.receive(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas } });
+    const early = this.#early.flatMap(([from, message]) => (from === node && 'stream' in message ? message.stream : []));
+    const streams = [...this.#streams.values()].flatMap((hosted) => (hosted.node === node ? hosted.stream : []));
+    for (const stream of new Set([...early, ...streams])) this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
+  }
+
+  receive(from: string, message: FromEdge | FromHome): void {
+    if (this.state === 'packing') return;
+    if (message.type === 'answer') return void (this.sender.settle(message.id) && this.#reply(message.id, message.reply));
+    if (message.type === 'moving') this.#barrier.noteMoving(message.from);
+    else if (message.type === 'moved') this.sender.noteMoved(message.from);
+    else if (this.state === 'opening') this.#early.push([from, message]);
+    else if (message.type !== 'errand') this.#receiveFromEdge(from, message);
+    else if (this.state === 'settling') this.#barrier.receive(from, message);
+    else this.#takeRequest(from, message);
+  }
+
+  /** Has the core do an errand.
+   *  @param answered told undefined if it has failed */
+  run(request: ShardRequest, answered: (reply: unknown) => void = () => {}): void {
+    const id = (this.#lastShardRequest += 1);
+    this.#shardRequests.set(id, answered);
+    this.feed({ type: 'errand.arrived', id, errand: request });
+  }
+
+  feed(told: Input | Order): void {
+    if (this.#isDropped || (this.state === 'packing' && !isForPacking(told))) return;
+    const { at } = this.#context;
+    const effects = isOrder(told) ? this.core.order?.(told, at) ?? [] : this.core.step(told, at);
+    for (const effect of effects) if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked();
+    // The core is not stepped again before the whole batch is under way.
+    let later: (() => void)[] | undefined;
+    for (const effect of effects) {
+      const next = this.#perform(effect);
+      if (next !== undefined) (later ??= []).push(next);
+    }
+    later?.forEach((next) => next());
+  }
+
+  #advance(event: HomeEvent): void {
+    const { state, effects } = stepHome(this.#state, event);
+    this.#state = state;
+    for (const { type } of effects) {
+      if (type === 'serve') for (const [from, message] of this.#early.splice(0)) this.receive(from, message);
+      // Also at the end: errands may have opened links to other servers since.
+      if (type === 'shutDownStreams' || type === 'finish') this.feed({ type: 'server.stopping' });
+      if (type === 'detachClients' || type === 'quiesce') this.#startGraceTimer(graceMs);
+      if (type === 'quiesce' || type === 'writeHandoffState') this.sender.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
+      if (Object.hasOwn(requestOf, type)) this.run({ type: requestOf[type as keyof typeof requestOf] });
+    }
+  }
+
+  get #isAtRest(): boolean {
+    return this.sender.open + this.#requests + this.#shardRequests.size + this.#addressed.size === 0;
+  }
+
+  get #isDone(): boolean {
+    switch (this.state) {
+      case 'draining': return (this.#state.context.isMoving ? this.#addressed.size : this.sender.open + this.#clients) === 0;
+      case 'settling': return this.#isAtRest && [...this.#streams.values()].every(({ isClient, flushing }) => isClient && (flushing?.size ?? 0) === 0);
+      case 'packing': return this.#isAtRest;
+      case 'closing': return this.#isAtRest && this.#streams.size === 0;
+      default: return false;
+    }
+  }
+
+  /** Nobody outside the cluster holds a move up for long. */
+  #startGraceTimer(waitedMs: number): void {
+    const { state } = this;
+    this.#startTimer(`${state} hurry`, graceMs, () => {
+      if (this.state !== state) return;
+      this.#startGraceTimer(waitedMs + graceMs);
+      // At rest it waits only for peers to close, and would have to bounce what is for them.
+      if (!this.#isAtRest) this.#barrier.takeAll();
+      this.run({ type: 'home.hurry' });
+      for (const [id, hosted] of [...this.#streams]) {
+        const { node, stream, isClient } = hosted;
+        if (isClient ? this.#addressed.has(id) : state === 'draining' || waitedMs < peerGraceMs) continue;
+        this.#tellEdge(hosted, { type: 'disconnect', stream });
+        this.#receiveFromEdge(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
+      }
+    });
+  }
+
+  #takeRequest(node: string, { id, from: [shard, epoch], errand: request }: Extract<FromHome, { type: 'errand' }>): void {
+    // The next home has said goodbye for the sessions of that one.
+    const isStale = epoch < (this.#context.homes.get(shard)?.epoch ?? 0);
+    if (!isStale && this.state !== 'closing') this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
+  }
+
+  #receiveFromEdge(node: string, message: FromEdge): void {
+    const stream = node === this.#context.name ? message.stream : `${message.stream}@${node}`;
+    const isNew = message.type === 'newcomer' || (message.type === 'input' && message.input.type === 'stream.opened');
+    const hosted = this.#streams.get(stream) ?? (isNew && this.state === 'serving' ? this.#admit(stream, { node, stream: message.stream, isClient: message.type === 'newcomer' }) : undefined);
+    if (hosted === undefined) return;
+    switch (message.type) {
+      case 'newcomer': return this.run({ type: 'stream.admit', stream, newcomer: message.newcomer });
+      case 'element': return this.feed({ type: 'stream.element', stream, element: unpack(message.element) });
+      case 'evict': return this.run({ type: 'stream.evict', stream });
+      case 'flushed': {
+        const operation = hosted.flushing?.get(message.request);
+        hosted.flushing?.delete(message.request);
+        return operation && this.#request({ type: 'store', request: message.request, operation });
+      }
+      case 'input': {
+        const isLast = message.input.type === 'stream.lost' || message.input.type === 'connect.failed';
+        if (isLast && this.#streams.delete(stream) && hosted.isClient) this.#clients -= 1;
+        if (isLast) this.#addressed.delete(stream);
+        this.feed(stream === message.stream ? message.input : { ...message.input, stream });
+        if (isLast) for (const request of hosted.flushing?.keys() ?? []) this.#reply(request, undefined);
+      }
+    }
+  }
+
+  #admit(stream: StreamId, hosted: HostedStream): HostedStream {
+    this.#streams.set(stream, hosted);
+    if (hosted.isClient) this.#clients += 1;
+    if (hosted.isClient) this.#addressed.add(stream);
+    this.#tellEdge(hosted, { type: 'admitted', stream: hosted.stream });
+    return hosted;
+  }
+
+  #tellEdge({ node }: HostedStream, message: ToEdge): void {
+    this.#context.send(node, ['edge', this.address.shard, this.address.epoch, message]);
+  }
+
+  #reply(request: number, reply: unknown): void {
+    this.feed(reply === undefined ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply });
+  }
+
+  /** @returns what is to be done after the batch */
+  #perform(effect: Effect): (() => void) | void {
+    switch (effect.type) {
+      case 'store': return this.#ask(effect);
+      case 'deriveCredentials': return this.#request(effect);
+      case 'report': return this.#context.perform(effect);
+      case 'startTimer': return this.#startTimer(effect.timer, effect.delayMs, () => this.feed({ type: 'timer.fired', timer: effect.timer }));
+      case 'cancelTimer':
+        this.#timers.delete(this.#timerOf(effect.timer));
+        return this.#context.cancelTimer(this.#timerOf(effect.timer));
+      default: return this.#performOnStream(effect);
+    }
+  }
+
+  #performOnStream(effect: StreamEffect): void {
+    const { stream } = effect;
+    if (effect.type === 'connect') this.#streams.set(stream, { node: this.#context.name, stream, isClient: false });
+    else if (effect.type === 'close' || effect.type === 'disconnect') this.#addressed.delete(stream);
+    const hosted = this.#streams.get(stream);
+    if (hosted !== undefined) this.#tellEdge(hosted, hosted.stream === stream ? effect : { ...effect, stream: hosted.stream });
+  }
+
+  #ask(effect: Asking): (() => void) | void {
+    const { request, after } = effect;
+    const operation = operationOf(effect);
+    const fail = (): void => this.#reply(request, undefined);
+    switch (operation.op) {
+      case 'home.ask': return this.sender.ask(request, operation.shard, operation.errand) ? undefined : fail;
+      case 'home.bar': return this.#context.sendToAll(['barred', operation.account, operation.outcome ?? null]);
+      case 'home.pass':
+        this.#streams.delete(operation.stream);
+        return this.#edge.pass(operation);
+      case 'home.answer': {
+        const answered = this.#shardRequests.get(operation.errand);
+        this.#shardRequests.delete(operation.errand);
+        return () => answered?.(operation.reply);
+      }
+    }
+    if (after === undefined) return this.#request(effect);
+    const hosted = this.#streams.get(after);
+    if (hosted === undefined) return fail;
+    (hosted.flushing ??= new Map()).set(request, effect.operation);
+    this.#tellEdge(hosted, { type: 'flush', stream: hosted.stream, request });
+  }
+
+  #request(effect: Extract<Effect, { request: number }>): void {
+    this.#requests += 1;
+    this.#context.request(effect, (input) => {
+      this.#requests -= 1;
+      if (!this.#isDropped && effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteWritten();
+      this.feed({ ...input, request: effect.request });
+    });
+  }
+
+  #timerOf(name: string): string {
+    return `${this.address.shard} ${name}`;
+  }
+
+  #startTimer(name: string, delayMs: number, fired: () => void): void {
+    const timer = this.#timerOf(name);
+    this.#timers.add(timer);
+    this.#context.startTimer(timer, delayMs, () => {
+      this.#timers.delete(timer);
+      fired();
+    });
+  }
+}

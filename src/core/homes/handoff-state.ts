@@ -1,0 +1,107 @@
+/** What a home that moves hands to the next one: a note for each account with sessions, for each room, and for the rest. Each holds by itself, since the home does
+ *  nothing after it has packed. The notes of goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add
+ *  fields that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading the last. Not here: how a home
+ *  comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { acquire, release, rosterOf } from '../accounts/account.ts';
+import { askNode } from '../home.ts';
+import type { Home } from '../home.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { noteReceived } from '../messages/unreceived.ts';
+import type { Account } from '../resources.ts';
+import { packRoom, unpackRoom } from '../rooms/moved-room.ts';
+import type { MovedRoom } from '../rooms/moved-room.ts';
+import { roomsOf } from '../rooms/service.ts';
+import { HANDOFF_KEY } from '../shards.ts';
+import type { Note } from '../shards.ts';
+import type { Task } from '../task.ts';
+import { packAccount, unpackAccount } from './moved-account.ts';
+import type { MovedAccount } from './moved-account.ts';
+import { packShard, unpackShard } from './moved-shard.ts';
+import type { MovedShard } from './moved-shard.ts';
+
+const version = 1;
+
+/** After so long without a home, people of other servers may have gone without anybody hearing of it. Sessions have their own time. */
+const staleMs = 600_000;
+
+interface Contents {
+  readonly account?: MovedAccount;
+  readonly room?: MovedRoom;
+  readonly shard?: MovedShard;
+}
+
+/** The text of a note. */
+interface HandoffState extends Contents {
+  readonly version: number;
+  readonly shards: number;
+  /** When it was packed, in milliseconds since the epoch. */
+  readonly at: number;
+}
+
+interface OwnedState extends HandoffState {
+  readonly owner: BareJid;
+}
+
+/** The last thing that a home does. */
+export function writeHandoffState(kernel: Kernel, home: Home): void {
+  const { shard, shards } = home.config;
+  const write = (owner: BareJid, contents: () => Contents): void => attempt(kernel, owner, () => {
+    kernel.run(askNode({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify({ version, shards, at: kernel.at, ...contents() } satisfies HandoffState) }));
+  });
+  noteReceived(kernel, home);
+  write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
+  for (const account of kernel.accounts.values()) if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
+  for (const room of roomsOf(kernel)?.atHand.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
+}
+
+/** The notes are removed before anything is made of them: the home after this one must not go back to counts that are out of date. */
+export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly Note[]): Task {
+  const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(home, note)) ?? []);
+  const accounts: Account[] = [];
+  function* load({ owner, account: moved }: OwnedState): Task {
+    const account = yield* acquire(kernel, owner);
+    accounts.push(account);
+    if (moved?.roster !== undefined) yield* rosterOf(account);
+  }
+  try {
+    yield* kernel.all(states.filter(({ account }) => account !== undefined).map(load));
+    const rooms = roomsOf(kernel);
+    // Only so many stanzas may wait for the list, and all that was said during the move comes at once.
+    if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
+    yield* kernel.all(notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: home.config.shard, owner, key })));
+    restore(kernel, states);
+  } finally {
+    for (const account of accounts) release(kernel, account);
+  }
+}
+
+function read(home: Home, { owner, text }: Note): OwnedState {
+  const state = JSON.parse(text) as HandoffState;
+  invariant(state.version === version && state.shards === home.config.shards && Number.isFinite(state.at), 'the handoff state is for this release and these shards');
+  return { ...state, owner };
+}
+
+/** In one step, and nothing is delivered before all are there. */
+function restore(kernel: Kernel, states: readonly OwnedState[]): void {
+  const rooms = roomsOf(kernel);
+  const fresh = states.filter(({ at }) => kernel.at - at < staleMs);
+  for (const { owner, room } of fresh) if (room !== undefined) attempt(kernel, owner, () => rooms?.admit((surroundings) => unpackRoom(room, surroundings)));
+  const waiting = states.map(({ owner, account: moved, at }) => {
+    const account = kernel.accounts.get(owner);
+    return moved === undefined || account?.exists !== true ? undefined : attempt(kernel, owner, () => unpackAccount(kernel, account, moved, Math.max(at, kernel.at)));
+  });
+  for (const state of states) attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
+  for (const proceed of waiting) proceed?.();
+}
+
+/** The cause is left out: it may quote what people have written, or the name by which a session is resumed. */
+function attempt<R>(kernel: Kernel, owner: BareJid, work: () => R): R | undefined {
+  try {
+    return work();
+  } catch {
+    kernel.effects.push({ type: 'report', stream: undefined, error: new Error(`What was in memory of ${owner} can't be taken to its next home: its clients begin anew`) });
+    return undefined;
+  }
+}

@@ -1,0 +1,84 @@
+/** A new home settles what the former one has left in its notes, before it serves anybody: it takes in the sessions and rooms that have moved. For those that are gone
+ *  it stores the messages that may not have been received, and says goodbye. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes (../home.ts). @module */
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import { acquire, release, rosterOf } from '../accounts/account.ts';
+import { subscribersOf } from '../accounts/contacts.ts';
+import { deliver } from '../destination.ts';
+import { askNode } from '../home.ts';
+import type { Home, RecoveryNote } from '../home.ts';
+import type { Kernel } from '../kernel.ts';
+import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
+import { goodbye } from '../presence/farewells.ts';
+import { isAllowed } from '../privacy/filter.ts';
+import { roomsOf } from '../rooms/service.ts';
+import { HANDOFF_KEY } from '../shards.ts';
+import type { Note } from '../shards.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { presence } from '../stanzas/stanza.ts';
+import type { Task } from '../task.ts';
+import { restoreHandoffState } from './handoff-state.ts';
+
+export function* recover(kernel: Kernel, home: Home): Task {
+  const byOwner = new Map<BareJid, Note[]>();
+  const all = yield* askNode({ op: 'note.list', shard: home.config.shard });
+  yield* restoreHandoffState(kernel, home, all.filter(({ key }) => key === HANDOFF_KEY));
+  for (const note of all) {
+    if (note.key === HANDOFF_KEY || inherit(kernel, home, note)) continue;
+    const notes = byOwner.get(note.owner) ?? [];
+    byOwner.set(note.owner, notes);
+    notes.push(note);
+  }
+  yield* kernel.all([...byOwner].map(([owner, notes]) => settle(kernel, home, owner, notes)));
+  // Before anything new comes for them, which would overtake what they leave.
+  for (const resource of [...kernel.detached]) if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+}
+
+/** @returns false when whoever has owed the note has not moved here */
+function inherit(kernel: Kernel, home: Home, note: Note): boolean {
+  const [debtor, name = ''] = debtorOf(kernel, home, note.owner, JSON.parse(note.text) as RecoveryNote) ?? [];
+  if (debtor !== undefined) home.inherit(debtor, name, note);
+  return debtor !== undefined;
+}
+
+/** With the name under which it owes this. */
+function debtorOf(kernel: Kernel, home: Home, owner: BareJid, content: RecoveryNote): readonly [object, string] | undefined {
+  const resources = kernel.accounts.get(owner)?.resources;
+  const resource = 'from' in content ? resources?.get(content.from.slice(owner.length + 1)) : undefined;
+  const room = roomsOf(kernel)?.atHand.get(owner);
+  switch (content.type) {
+    case 'shown': return resource?.isShown === true ? [resource, ''] : undefined;
+    case 'directed': return resource?.directed?.get(content.to)?.value === 'told' ? [resource, content.to] : undefined;
+    case 'occupant': return room?.sessions.get(content.to)?.nick === content.nick ? [room, `${content.to}\n${content.nick}`] : undefined;
+    case 'unreceived': return (resources?.size ?? 0) > 0 ? [watchOn(kernel, home, owner, content), ''] : undefined;
+  }
+}
+
+function* settle(kernel: Kernel, home: Home, owner: BareJid, notes: readonly Note[]): Task {
+  const contents = notes.map(({ text }) => JSON.parse(text) as RecoveryNote);
+  const said = new Set<string>();
+  const sayGone = (from: string, to: Jid | undefined): void => {
+    if (to === undefined || said.has(`${to.full ?? to.bare}\n${from}`)) return;
+    said.add(`${to.full ?? to.bare}\n${from}`);
+    deliver(kernel, presence({ from, to: to.full ?? to.bare, type: 'unavailable' }), to);
+  };
+  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since)) yield* storeUnreceived(kernel, owner, content);
+  for (const content of contents) {
+    const to = 'to' in content ? parseJid(content.to) : undefined;
+    if (content.type === 'shown') for (const subscriber of yield* subscribersSeeing(kernel, owner, content.list)) sayGone(content.from, subscriber);
+    else if (content.type === 'directed') sayGone(content.from, to);
+    else if (content.type === 'occupant' && to !== undefined) deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
+  }
+  for (const note of notes) home.settle(note);
+}
+
+/** The subscribers who have seen a resource with this active privacy list. */
+function* subscribersSeeing(kernel: Kernel, owner: BareJid, activeList: string | undefined): Task<readonly Jid[]> {
+  const account = yield* acquire(kernel, owner);
+  try {
+    const subscribers = [...subscribersOf(yield* rosterOf(account))].flatMap((contact) => parseJid(contact) ?? []);
+    return subscribers.filter((contact) => isAllowed(kernel, { account, activeList }, 'presence-out', contact));
+  } finally {
+    release(kernel, account);
+  }
+}

@@ -1,0 +1,112 @@
+/** What a home does for each kind of errand. Not here: what they mean (../shard-request.ts), their order (request-queue.ts). @module */
+import { exists } from '../accounts/account.ts';
+import { route } from '../destination.ts';
+import type { ShardRequest, ShardRequests } from '../shard-request.ts';
+import type { Home } from '../home.ts';
+import { invariant } from '../invariant.ts';
+import type { Kernel } from '../kernel.ts';
+import { routeAgain } from '../messages/repeated.ts';
+import { noteReceived } from '../messages/unreceived.ts';
+import { submit } from '../routing/submit.ts';
+import { endSessions, outdated } from '../sessions/expel.ts';
+import { forgetNeighbour, outliveNeighbour, removeAccount } from '../sessions/removal.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Task } from '../task.ts';
+import { unpack } from '../xml/packed.ts';
+import { expireDrains, detachClients, closePeers } from './leaving.ts';
+import { writeHandoffState } from './handoff-state.ts';
+import { admitStream, evict } from './stream-transfer.ts';
+import { recover } from './recovery.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { copier, deliverWritten } from '../routing/arrive.ts';
+import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
+import { hasGone } from '../presence/directed.ts';
+import { noRooms } from '../rooms/survey.ts';
+import { ask } from '../task.ts';
+import { presence } from '../stanzas/stanza.ts';
+import { disown, receiveSubscription } from '../presence/subscriptions.ts';
+import { regroup } from '../presence/groups.ts';
+import { countRegistration } from '../features/register.ts';
+import { putQuestion, takeAnswer } from '../routing/questions.ts';
+import { nodesOf } from '../features/pep/account-nodes.ts';
+import { onlineAt, profileOf } from '../features/administration/overview.ts';
+import { dismiss } from '../features/administration/accounts.ts';
+import { motdOf, tellAll } from '../features/administration/announcements.ts';
+
+type Result<R> = [R] extends [null] ? Task | void : Task<R> | R;
+
+function jidOf(address = ''): Jid {
+  const jid = parseJid(address);
+  invariant(jid !== undefined, 'homes agree on what an address is');
+  return jid;
+}
+
+/** An errand for several addresses. */
+export type Copying = Extract<ShardRequest, { readonly recipients: readonly string[] }>;
+
+/** Does it for those of one bare JID. */
+export type Copier = (recipients: readonly Jid[]) => Task | undefined;
+
+export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, request: ShardRequest<K>) => Copier } = {
+  'stanza.copy': (kernel, { stanza, doubtedSince }) => copier(kernel, unpack(stanza), doubtedSince),
+  'presence.copy': presenceCopier,
+  'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
+};
+
+/** One with a `to` must not wait for another with a `to`: two homes would wait for each other. */
+export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['type']>]: (kernel: Kernel, request: ShardRequest<K>, home: Home) => Result<ShardRequests[K]['reply']> } = {
+  'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
+    const to = parseJid(address);
+    invariant(to !== undefined && home.has(to), 'homes agree on who has an address');
+    return doubtedSince === undefined ? route(kernel, unpack(stanza), to) : routeAgain(kernel, unpack(stanza), to, doubtedSince);
+  },
+  'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
+  'presence.probe': answerHome,
+  'presence.show': showNeighbours,
+  'presence.believed': (kernel, { to, from }) => mayBelieve(kernel, parseJid(to), from),
+  'presence.gone': (kernel, { addresses }) => addresses.filter((address) => hasGone(kernel, address)),
+  'rooms.survey': (_, { creator }, { rooms }) => rooms?.survey(creator) ?? noRooms,
+  'account.exists': (kernel, { to }) => exists(kernel, to),
+  *'account.remove'(kernel, { account, doubtedSince }) {
+    // The former home may have died between the store's removal and its word to the others.
+    const isDone = doubtedSince !== undefined && !(yield* ask({ op: 'account.read', account })).exists;
+    const isRemoved = isDone || (yield* removeAccount(kernel, account));
+    if (isRemoved) kernel.expel(account);
+    return isRemoved;
+  },
+  'account.bar'(kernel, { account, outcome }) {
+    endSessions(kernel, account, outdated);
+    if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
+  },
+  'contact.leave': (kernel, { from, to, kind: type }) => receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
+  'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
+  'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
+  'account.gone': (kernel, { account }) => outliveNeighbour(kernel, account),
+  'account.expel': (kernel, { account }) => kernel.expel(account),
+  *'account.rekey'(kernel, { account, credentials }) {
+    const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
+    if (isKnown) endSessions(kernel, account, outdated);
+    return isKnown;
+  },
+  'groups.fill': (kernel) => regroup(kernel),
+  'registration.count': countRegistration,
+  'question.put': (kernel, { to, stanza }) => putQuestion(kernel, jidOf(to), unpack(stanza)),
+  'question.answer': (kernel, { stanza }) => void takeAnswer(kernel, unpack(stanza), jidOf(stanza[1].from)),
+  'node.greet': (kernel, { reader, owners, nodes }) => nodesOf(kernel).greet(jidOf(reader), owners, nodes),
+  'node.meet': (kernel, { to, seen }) => nodesOf(kernel).meet({ seer: to, seen }),
+  'headline.deliver': (kernel, { to, stanza, xml }) => deliverWritten(kernel, unpack(stanza), jidOf(to), () => xml),
+  'admin.online': onlineAt,
+  'admin.profile': (kernel, { account, withContacts }) => profileOf(kernel, account, withContacts),
+  'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
+  'admin.announce': (kernel, { text }) => tellAll(kernel, text),
+  'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
+  'motd.tell': (kernel) => motdOf(kernel).greetAll(kernel),
+  'home.open': (kernel, _, home) => recover(kernel, home),
+  'home.close': (kernel, _, home) => noteReceived(kernel, home),
+  'home.part': (kernel, _, home) => detachClients(kernel, home),
+  'home.settle': closePeers,
+  'home.hurry': expireDrains,
+  'home.pack': (kernel, _, home) => writeHandoffState(kernel, home),
+  'stream.admit': (kernel, { stream, newcomer }) => admitStream(kernel, stream, newcomer),
+  'stream.evict': (kernel, { stream }) => evict(kernel, stream),
+};

@@ -1,0 +1,142 @@
+/** Where errands come in. Those for one bare JID are done in their order, as the stanzas of a stream are: messages for the store may follow each other, and
+ *  anything else waits for what came before. Spec: RFC 6120 §10.1. Not here: what is done (request-handlers.ts). @module */
+import type { ShardRequest } from '../shard-request.ts';
+import type { Home } from '../home.ts';
+import type { Input, Order } from '../input.ts';
+import type { Kernel } from '../kernel.ts';
+import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
+import type { QueueState } from '../ordered-queue.ts';
+import { PRE_AUTH, FIRST_SHARD, shardOf } from '../shards.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import { isTask } from '../task.ts';
+import type { Task } from '../task.ts';
+import { pack, unpack } from '../xml/packed.ts';
+import { copiers, handlers } from './request-handlers.ts';
+import { transferStream } from './stream-transfer.ts';
+import { keepsItsOrder } from '../federation/inbox.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Copier, Copying } from './request-handlers.ts';
+import { regroupAll } from '../presence/groups.ts';
+
+interface Arrival {
+  readonly id: number;
+  readonly errand: ShardRequest;
+}
+
+/** An errand, or that part of it which is for one bare JID. */
+interface Job {
+  readonly request: ShardRequest;
+  readonly work: () => unknown;
+  /** Told nothing if it has failed. */
+  readonly answer: (reply?: unknown) => void;
+}
+
+/** The jobs for one bare JID. */
+interface Lane extends QueueState<Job> {
+  readonly name: string;
+}
+
+export class RequestQueue {
+  readonly #kernel: Kernel;
+  readonly #home: Home;
+  readonly #lanes = new Map<string, Lane>();
+  /** A waiting job is not answered, so its sender's stream fills its own backlog and is paused there. The link
+   *  between the nodes is never paused for a lane: it also carries the answers that running jobs wait for. */
+  readonly #jobs = new OrderedQueue<Kernel, Lane, Job>({
+    mayBegin: (kernel, lane, job) => lane.tasks === 0 || (hasRoomForWrite(kernel, lane) && this.#isForStore(job)),
+    begin: (_, lane, job) => this.#beginInLane(lane, job),
+  });
+
+  constructor(kernel: Kernel, home: Home) {
+    this.#kernel = kernel;
+    this.#home = home;
+  }
+
+  /** @returns false for what any core does by itself */
+  take(input: Input | Order): boolean {
+    if (input.type !== 'errand.arrived') return this.#home.config.shard === PRE_AUTH && this.#forwardToHome(input);
+    const { id, errand: request } = input as Arrival;
+    const answer = (reply?: unknown): void => this.#home.tell({ op: 'home.answer', errand: id, reply });
+    const work = handlers[request.type as keyof typeof handlers] as ((kernel: Kernel, request: ShardRequest, home: Home) => unknown) | undefined;
+    const job = { request, answer, work: () => work?.(this.#kernel, request, this.#home) };
+    if ('recipients' in request && request.type in copiers) this.#fanOut(request, answer);
+    // Only a later release knows it.
+    else if (work === undefined) answer();
+    else if ('to' in request) this.#enqueue(request.to.split('/', 1)[0] ?? '', job);
+    else this.#begin(job, () => {});
+    return true;
+  }
+
+  /** What concerns an account goes from the door to its home. */
+  #forwardToHome(input: Input | Order): boolean {
+    const [kernel, home] = [this.#kernel, this.#home];
+    const { shards } = home.config;
+    if (input.type === 'sasl.succeeded') {
+      const stream = kernel.streams.get(input.stream);
+      if (stream !== undefined) transferStream(kernel, home, stream, input);
+    } else if (input.type === 'account.removing') {
+      const { account } = input;
+      const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
+      // The home tells every door what has come of it, unless the errand can't be sent.
+      kernel.run(removal, () => {}, () => kernel.onRemoval?.({ account, outcome: 'failed' }));
+    } else if (input.type === 'password.changed') kernel.run(home.ask(shardOf(input.account, shards), { type: 'account.bar', account: input.account }));
+    else if (input.type === 'groups.changed' && input.groups === undefined) regroupAll(kernel);
+    else if (input.type === 'stanza.submitted') {
+      const from = parseJid(input.element.attrs.from ?? '');
+      kernel.run(home.ask(from === undefined || home.has(from) ? FIRST_SHARD : home.shardOf(from), { type: 'stanza.submit', stanza: pack(input.element) }));
+    } else return false;
+    return true;
+  }
+
+  /** Each recipient gets its copy in its own turn, and waits for no other. */
+  #fanOut(request: Copying, answerAll: Job['answer']): void {
+    const byBare = new Map<string, Jid[]>();
+    for (const to of request.recipients.flatMap((address) => parseJid(address) ?? [])) byBare.set(to.bare, [...(byBare.get(to.bare) ?? []), to]);
+    let copy: Copier | undefined;
+    let left = byBare.size + 1;
+    const answer = (): void => void ((left -= 1) === 0 && answerAll(null));
+    for (const [name, recipients] of byBare) this.#enqueue(name, { request, answer, work: () => (copy ??= copiers[request.type](this.#kernel, request as never))(recipients) });
+    answer();
+  }
+
+  #enqueue(name: string, job: Job): void {
+    const lane = this.#lanes.get(name)
+      ?? { name, queue: [], tasks: 0, isStoring: false, isProceeding: false, isPaused: false };
+    this.#lanes.set(name, lane);
+    this.#jobs.add(this.#kernel, lane, job);
+  }
+
+  #beginInLane(lane: Lane, job: Job): void {
+    const isFirst = (lane.tasks += 1) === 1;
+    this.#begin(job, () => {
+      lane.tasks -= 1;
+      this.#jobs.drain(this.#kernel, lane);
+      if (lane.tasks + lane.queue.length === 0) this.#lanes.delete(lane.name);
+    });
+    if (isFirst && lane.tasks > 0) lane.isStoring = this.#isForStore(job);
+  }
+
+  #isForStore({ request }: Job): boolean {
+    return request.type === 'stanza.route' && request.doubtedSince === undefined && keepsItsOrder(this.#kernel, unpack(request.stanza));
+  }
+
+  /** An errand at which an invariant breaks has failed; the others go on. */
+  #begin(job: Job, done: () => void): void {
+    const kernel = this.#kernel;
+    let isAnswered = false;
+    const answer = (reply?: unknown): void => {
+      if (isAnswered) return;
+      isAnswered = true;
+      job.answer(reply);
+      done();
+    };
+    try {
+      const result = job.work();
+      if (isTask(result)) kernel.run(result as Task<unknown>, (reply) => answer(reply ?? null), answer);
+      else answer(result ?? null);
+    } catch (error) {
+      kernel.effects.push({ type: 'report', stream: undefined, error });
+      answer();
+    }
+  }
+}

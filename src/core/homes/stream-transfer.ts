@@ -1,0 +1,49 @@
+/** A client negotiates with the door of the process that has its socket. When SASL has succeeded, and before the client hears so, its stream goes on at the home of
+ *  its account. Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster). @module */
+import { stepStream } from '../../../machines/stream.ts';
+import type { AuthenticatedStream } from '../shard-request.ts';
+import type { Home } from '../home.ts';
+import type { Input, StreamId } from '../input.ts';
+import type { Kernel } from '../kernel.ts';
+import { Stream } from '../resources.ts';
+import { advanceStream, beginStream, receiveSuccess, successFault } from '../streams/negotiation.ts';
+import { enqueue } from '../streams/queue.ts';
+import { pack, unpack } from '../xml/packed.ts';
+
+/** At a door. */
+export function transferStream(kernel: Kernel, home: Home, stream: Stream, success: Extract<Input, { type: 'sasl.succeeded' }>): void {
+  if (!stream.state.matches({ negotiating: 'authenticating' }) || successFault(kernel, stream, success.account) !== undefined) return receiveSuccess(kernel, stream, success);
+  const { id, channel, origin, entropy, lang, peer, version, queue } = stream;
+  const request = stream.login?.request;
+  if (request !== undefined) request.children = request.children.filter((child) => typeof child === 'string' || child.name !== 'initial-response');
+  advanceStream(kernel, stream, { type: 'stream.lost' });
+  // It is lost to this core alone.
+  kernel.effects = kernel.effects.filter(({ type }) => type === 'cancelTimer');
+  kernel.reading.forget(id);
+  home.tell({ op: 'home.pass', stream: id, queue, newcomer: { channel, origin, entropy, lang, peer, version, success, login: request && pack(request) } });
+}
+
+/** At the home. */
+export function admitStream(kernel: Kernel, id: StreamId, { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream): void {
+  const stream = new Stream(id, channel, opening);
+  kernel.streams.set(id, stream);
+  kernel.concerned = id;
+  beginStream(kernel, stream);
+  // The door has carried out what follows from these.
+  for (const event of [{ type: 'header.received', secure: channel.secure }, { type: 'auth.requested', mechanism: '', permitted: true }] as const) {
+    stream.state = kernel.transit('stream', id, stepStream, stream.state, event).state;
+  }
+  Object.assign(stream, { lang, peer, version, isOpen: true, login: login && { request: unpack(login), steps: [], results: [] } } satisfies Partial<Stream>);
+  // A second attempt could be for an account of another home.
+  if (successFault(kernel, stream, success.account) !== undefined) advanceStream(kernel, stream, { type: 'stream.failed', condition: 'not-authorized' });
+  else receiveSuccess(kernel, stream, { ...success, stream: id });
+}
+
+/** A client that can resume its session does so at another node; at an error it would forget the session (XEP-0198 §5). */
+export function evict(kernel: Kernel, id: StreamId): void {
+  const stream = kernel.streams.get(id);
+  const shutdown = { type: 'stream.broken', stream: id, condition: 'system-shutdown' } as const;
+  if (stream === undefined) kernel.peers.get(id)?.take(shutdown);
+  else if (stream.resource?.session.value === 'resumable') kernel.effects.push({ type: 'disconnect', stream: id });
+  else enqueue(kernel, stream, shutdown);
+}

@@ -1,0 +1,78 @@
+/** One home as the pages of all nodes see it. A node that looks may die without a word, so each question holds for a while only; afterwards nothing is recorded. @module */
+import { PRE_AUTH } from '../../core/shards.ts';
+import type { HomeConfig } from '../../core/shards.ts';
+import type { MessageRow } from '../message.ts';
+import type { Recorder } from '../recorder.ts';
+import type { Subject } from '../subject.ts';
+import { listOf, messagesOf, openedOf } from '../view.ts';
+import type { Row } from '../view.ts';
+import type { View, ViewQuery } from './views.ts';
+
+const lingerMs = 10_000;
+
+export class HomeInspector {
+  readonly recorder: Recorder;
+  readonly home: HomeConfig;
+  /** Where it is, in words. */
+  readonly #place: string;
+  /** Behind each of its keys, which tells them from those of any other home. */
+  readonly #mark: string;
+  readonly #held = new Map<string, NodeJS.Timeout>();
+
+  constructor(recorder: Recorder, home: HomeConfig, node: string) {
+    this.recorder = recorder;
+    this.home = home;
+    this.#place = home.shard === PRE_AUTH ? `door of ${node}` : `shard ${home.shard} on ${node}`;
+    this.#mark = home.shard === PRE_AUTH ? ` ${node}` : ` ${home.shard}.${home.epoch}`;
+  }
+
+  view({ query, about }: ViewQuery): View {
+    const { recorder } = this;
+    const open = this.#ownKey(query.open ?? '');
+    this.#hold('looking', () => {
+      recorder.begin(Date.now());
+      return () => recorder.end();
+    });
+    if (open !== undefined) this.#hold(`open ${open}`, () => recorder.open(open));
+    recorder.count();
+    const { rows, messages, message, ...list } = listOf(recorder, { ...query, open });
+    const opened = open === undefined ? undefined : openedOf(recorder, open, query.since);
+    return {
+      list: { ...list, rows: rows.map((row) => this.#row(row)), messages: messages.map((each) => this.#message(each)), ...(message && { message: this.#message(message) }) },
+      opened: opened && { ...opened, row: this.#row(opened.row), messages: [] },
+      concerned: (opened?.messages ?? (about === undefined ? [] : messagesOf(recorder, about))).map((each) => this.#message(each)),
+    };
+  }
+
+  /** @param key as a page knows it */
+  subject(key: string): Subject | undefined {
+    return this.recorder.roll.get(this.#ownKey(key) ?? '');
+  }
+
+  /** What the recorder calls something of this home. */
+  #ownKey(key: string): string | undefined {
+    const { shard, shards } = this.home;
+    const number = Number(/^message (\d{1,12})$/.exec(key)?.[1]);
+    if (number % shards === shard) return `message ${Math.floor(number / shards)}`;
+    return key.endsWith(this.#mark) ? key.slice(0, -this.#mark.length) : undefined;
+  }
+
+  #row(row: Row): Row {
+    return { ...row, key: row.key + this.#mark, place: this.#place };
+  }
+
+  #message(message: MessageRow): MessageRow {
+    const stops = message.stops.map((stop) => ({ ...stop, key: stop.key + this.#mark }));
+    return { ...message, stops, n: message.n * this.home.shards + this.home.shard, place: this.#place };
+  }
+
+  /** @param begin gives what ends it */
+  #hold(name: string, begin: () => () => void): void {
+    if (this.#held.get(name)?.refresh() !== undefined) return;
+    const end = begin();
+    this.#held.set(name, setTimeout(() => {
+      this.#held.delete(name);
+      end();
+    }, lingerMs).unref());
+  }
+}

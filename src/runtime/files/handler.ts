@@ -1,0 +1,129 @@
+/** Files over HTTP: whose request is for which file, and how long files stay. Spec: XEP-0363 §7, §8. Not here: how one is taken in (uploads.ts) and given
+ *  (download.ts), where files are kept (storage.ts). @module */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { filesOf } from '../../core/config.ts';
+import type { FilesConfig } from '../../core/config.ts';
+import { dayMs, dayOf, SlotTokens } from '../../core/features/upload-token.ts';
+import { lastGoneDay } from '../../core/features/upload-usage.ts';
+import type { Allowance } from '../../core/features/upload-usage.ts';
+import type { Store } from '../../core/store.ts';
+import type { Log } from '../log.ts';
+import type { Metrics } from '../metrics.ts';
+import { preflightHeaders, refuse } from './answers.ts';
+import { sendFile } from './download.ts';
+import type { FileStorage } from './storage.ts';
+import { Uploads } from './uploads.ts';
+import type { FileKey } from './uploads.ts';
+
+/** How files are served: with the limits that the core has in `files`, and the `secret` that it has.
+ *  @public */
+export interface FilesOptions extends Pick<FilesConfig, 'maxBytes' | 'accountBytes' | 'time'> {
+  readonly storage: FileStorage;
+  readonly secret: string;
+  /** Where addresses of files begin; `/files` unless given. */
+  readonly path?: string;
+}
+
+/** What a door works with. */
+interface Dependencies {
+  readonly store: Store;
+  readonly log: Log;
+  readonly metrics?: Metrics;
+  readonly clock?: () => number;
+}
+
+/** Between two removals of old files. */
+const tidyMs = 3_600_000;
+
+/** Answers for files.
+ *  @example
+ *  const door = new FileDoor({ storage: memoryFiles(), secret }, { store, log });
+ *  createServer((request, response) => door.answer(request, response) || response.writeHead(404).end()); */
+export class FileHandler {
+  readonly #storage: FileStorage;
+  readonly #allowance: Allowance;
+  readonly #path: string;
+  readonly #dependencies: Dependencies;
+  readonly #clock: () => number;
+  readonly #uploads: Uploads;
+  readonly #forgetting = new Set<Promise<void>>();
+  readonly #timer: NodeJS.Timeout;
+  #isStopping = false;
+
+  constructor({ storage, secret, path = '/files', ...limits }: FilesOptions, dependencies: Dependencies) {
+    this.#storage = storage;
+    this.#allowance = filesOf(limits);
+    this.#path = path;
+    this.#dependencies = dependencies;
+    this.#clock = dependencies.clock ?? Date.now;
+    this.#uploads = new Uploads({ ...dependencies, storage, tokens: new SlotTokens(secret), allowance: this.#allowance, clock: this.#clock });
+    this.#timer = setInterval(() => void this.tidy(), tidyMs).unref();
+    void this.tidy();
+  }
+
+  /** Answers a request for a file.
+   *  @param path of the request
+   *  @param proceed tells a client that waits for it to send the body (RFC 9110 §10.1.1)
+   *  @returns false, with nothing done, when it is for something else */
+  answer(request: IncomingMessage, response: ServerResponse, path: string, proceed?: () => void): boolean {
+    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`) ? path.slice(this.#path.length + 1).split('/') : [];
+    const day = dayOf(id);
+    if (day === undefined || name === undefined || more.length > 0) return false;
+    this.#answer(request, response, { id, day }, proceed).catch((error: unknown) => {
+      if (response.headersSent || response.destroyed) return void response.destroy();
+      this.#dependencies.log.error({ err: error }, 'a file could not be served');
+      refuse(request, response, 500, 'The server has failed. Try again later.', true);
+    });
+    return true;
+  }
+
+  /** Removes the files of an account, and what is on its way. A stop waits for that. */
+  forget(account: BareJid): Promise<void> {
+    const work = this.#forget(account).finally(() => this.#forgetting.delete(work));
+    this.#forgetting.add(work);
+    return work;
+  }
+
+  async #forget(account: BareJid): Promise<void> {
+    await this.#uploads.breakOff(account);
+    await this.#attempt(() => this.#storage.forget(account), 'the files of a removed account could not be removed');
+  }
+
+  /** Removes what is older than files may be. */
+  tidy(): Promise<void> {
+    return this.#attempt(() => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time)), 'old files could not be removed');
+  }
+
+  /** Breaks off what is under way, and takes nothing more. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    clearInterval(this.#timer);
+    await Promise.all([this.#uploads.breakOff(), ...this.#forgetting]);
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse, file: FileKey, proceed?: () => void): Promise<void> {
+    if (this.#isStopping) return refuse(request, response, 503, 'The server is stopping. Try again later.', proceed === undefined);
+    switch (request.method) {
+      case 'OPTIONS': return void response.writeHead(204, preflightHeaders).end();
+      case 'GET': case 'HEAD': return this.#sendFile(request, response, file);
+      case 'PUT': return this.#uploads.take(request, response, file, proceed);
+      default: return refuse(request, response, 405, 'This is the address of a file.', proceed === undefined, { Allow: preflightHeaders['Access-Control-Allow-Methods'] });
+    }
+  }
+
+  async #sendFile(request: IncomingMessage, response: ServerResponse, { id, day }: FileKey): Promise<void> {
+    const file = await this.#storage.find(id, day);
+    if (file === undefined) return refuse(request, response, 404, 'There is no such file, or it was removed.');
+    const leftMs = (day + 1) * dayMs + this.#allowance.time - this.#clock();
+    return sendFile(request, response, file, { id, leftMs, moved: (bytes) => this.#dependencies.metrics?.moved('sent', bytes) });
+  }
+
+  async #attempt(work: () => Promise<unknown>, sentence: string): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      this.#dependencies.log.error({ err: error }, sentence);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+/** Begins a life of a node, in one transaction: a node that is not let in has changed nothing. Nodes enter one after the other. Not here: who may live beside
+ *  whom (src/nodes/compatibility.ts). @module */
+import { shardOf } from '../../../core/shards.ts';
+import { startNumbers } from '../archive.ts';
+import type { Connection } from '../connection.ts';
+import { isContention } from '../failure.ts';
+import { connected } from '../fence.ts';
+import { migrate } from '../migrate.ts';
+import type { PostgresStoreOptions } from '../options.ts';
+import { connectionName, endIncarnations, hasLapsed, lock, lockKeys, now, raiseEpoch, thisProcess } from '../ownership.ts';
+import { GroupedStore } from '../store.ts';
+import { digest, installFunctions } from './functions.ts';
+import { IncarnationFence, timeouts } from './incarnation-fence.ts';
+
+/** A life of another process.
+ *  @internal */
+export interface OtherIncarnation<Settings> {
+  readonly id: string;
+  readonly node: string;
+  readonly holder: string;
+  readonly terms: Settings;
+  readonly renewed: number;
+  readonly hasLapsed: boolean;
+}
+
+/** @internal */
+export interface JoinRequest<Settings> {
+  readonly incarnation: string;
+  readonly node: string;
+  /** The same for all lives of a process: a new one ends those before it. */
+  readonly run: string;
+  readonly shards: number;
+  readonly leaseMs: number;
+  /** JSON, for those who come later. */
+  readonly terms: Settings;
+  /** Whether it can enter now. Those whose leases have lapsed are ended if it does.
+   *  @param aheadMs by how much this machine's clock is ahead of the database's at least; below 0, behind */
+  accepts(others: readonly OtherIncarnation<Settings>[], aheadMs: number): boolean;
+}
+
+/** A migration may rightly take long. */
+const migrationMs = 600_000;
+
+/** @returns the store of the new life; undefined where it has not entered, and may try again
+ *  @throws (rejects) DatabaseFailure
+ *  @internal */
+export function join<Settings>(options: PostgresStoreOptions, request: JoinRequest<Settings>): Promise<GroupedStore | undefined> {
+  const { incarnation, leaseMs } = request;
+  return connected(options, connectionName(incarnation, 'store'), async (connection) => {
+    try {
+      await connection.soon(connection.run(`${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`));
+      await lock(connection, options, 'xact_lock_shared');
+      await connection.soon(connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`));
+      await connection.soon(migrate(connection, options.url, false), migrationMs);
+      if (await connection.soon(register(connection, request))) return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
+    } catch (error) {
+      if (!isContention(error)) throw error;
+    }
+    return void await connection.close();
+  });
+}
+
+async function register<Settings>(connection: Connection, request: JoinRequest<Settings>): Promise<boolean> {
+  const { incarnation, node, run, shards, leaseMs, terms: settings } = request;
+  const others = (): Promise<OtherIncarnation<Settings>[]> => connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
+  const aheadMs = await clockAhead(connection);
+  if (!request.accepts(await others(), aheadMs)) return false;
+  await endIncarnations(connection, `run = $1 OR ${hasLapsed}`, run);
+  // One may have renewed its lease at the last moment.
+  const living = (await others()).map((other) => ({ ...other, hasLapsed: false }));
+  if (!request.accepts(living, aheadMs)) return false;
+  if (living.length === 0) await initializeCluster(connection, shards);
+  await installFunctions(connection);
+  await connection.rows(`
+    WITH made AS (INSERT INTO life (id, node, run, holder, terms, functions, lease, born, renewed) VALUES ($1, $2, $3, $4, $5, $6, $7, ${now}, ${now}) RETURNING id)
+    INSERT INTO fence (life, commits) SELECT id, 0 FROM made`, incarnation, node, run, thisProcess(), JSON.stringify(settings), digest, leaseMs);
+  await connection.run('COMMIT');
+  return true;
+}
+
+async function clockAhead(connection: Connection): Promise<number> {
+  const before = Date.now();
+  const { time } = await connection.row<{ time: number }>(`SELECT ${now} AS time`);
+  return Math.max(0, before - time) + Math.min(0, Date.now() - time);
+}
+
+/** The first node takes the database, and says how many shards there are. */
+async function initializeCluster(connection: Connection, shards: number): Promise<void> {
+  await raiseEpoch(connection, 'the nodes of a cluster');
+  await connection.run(startNumbers);
+  const had = await connection.row<{ shards: number; epoch: number }>('SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home');
+  if (had.shards === shards) return;
+  await connection.run('DELETE FROM home');
+  await connection.rows('INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2', shards, had.epoch);
+  const owners = (await connection.rows<{ owner: string }>('SELECT DISTINCT owner FROM note')).map(({ owner }) => [owner, shardOf(owner, shards)]);
+  await connection.rows(`
+    WITH old AS (DELETE FROM note RETURNING *)
+    INSERT INTO note (shard, owner, key, text) SELECT DISTINCT ON (owner, key) ($1::jsonb->owner)::integer, owner, key, text FROM old ORDER BY owner, key`,
+  JSON.stringify(Object.fromEntries(owners)));
+}
