@@ -7,15 +7,15 @@ import type { Input, Order, StreamId } from '../core/input.ts';
 import type { Core } from '../core/server.ts';
 import { PRE_AUTH } from '../core/shards.ts';
 import type { StoreReply, StoreRequest } from '../core/store.ts';
-import { unpack } from '../core/xml/packed.ts';
 import { RequestSender } from './request-sender.ts';
 import { HandoffBarrier } from './handoff-barrier.ts';
+import { HostedStreams } from './hosted-streams.ts';
 import type { Edge } from './edge.ts';
 import { stepHome } from '../../machines/home.ts';
 import type { HomeEvent, HomeState } from '../../machines/home.ts';
-import type { Address, FromEdge, FromHome, Envelope, NodeContext, StreamEffect, ToEdge } from './envelope.ts';
+import type { Address, FromEdge, FromHome, Envelope, NodeContext } from './envelope.ts';
 
-type Asking = Extract<Effect, { type: 'store' }>;
+type StoreEffect = Extract<Effect, { type: 'store' }>;
 
 /** Before it tries again to open. */
 const retryMs = 1_000;
@@ -26,16 +26,7 @@ const peerGraceMs = 1_000;
 /** What the core is to do, by the machine's action. */
 const requestOf = { finish: 'home.close', detachClients: 'home.part', quiesce: 'home.settle', writeHandoffState: 'home.pack' } as const;
 
-/** A stream of this core, and where its socket is. */
-interface HostedStream {
-  readonly node: string;
-  readonly stream: StreamId;
-  readonly isClient: boolean;
-  /** Requests that wait until what was sent has left the edge. */
-  flushing?: Map<number, StoreRequest>;
-}
-
-const operationOf = (effect: Asking): StoreRequest | HomeRequest | HomeNotice => effect.operation;
+const operationOf = (effect: StoreEffect): StoreRequest | HomeRequest | HomeNotice => effect.operation;
 
 const isForPacking = (told: Input | Order): boolean => 'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
 
@@ -47,11 +38,7 @@ export class HostedCore {
   readonly #edge: Edge;
   #state = stepHome.initial;
   #isDropped = false;
-  /** By what the core calls them. */
-  readonly #streams = new Map<StreamId, HostedStream>();
-  #clients = 0;
-  /** The clients to which the core has not said its last word. */
-  readonly #addressed = new Set<StreamId>();
+  readonly #streams: HostedStreams;
   #requests = 0;
   readonly #timers = new Set<string>();
   /** The errands at work, and who is told their replies. */
@@ -68,6 +55,12 @@ export class HostedCore {
     this.address = address;
     this.core = core;
     this.sender = new RequestSender(context, address);
+    this.#streams = new HostedStreams(context, address, {
+      acceptsStreams: () => this.state === 'serving',
+      feed: (input) => this.feed(input),
+      run: (request) => this.run(request),
+      store: (request, operation) => this.#request({ type: 'store', request, operation }),
+    });
   }
 
   get state(): HomeState {
@@ -111,7 +104,7 @@ export class HostedCore {
     for (const { stream, xml } of written) byStream.get(stream)?.push(xml);
     for (const [stream, stanzas] of byStream) this.receive(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas } });
     const early = this.#early.flatMap(([from, message]) => (from === node && 'stream' in message ? message.stream : []));
-    const streams = [...this.#streams.values()].flatMap((hosted) => (hosted.node === node ? hosted.stream : []));
+    const streams = this.#streams.on(node);
     for (const stream of new Set([...early, ...streams])) this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
   }
 
@@ -121,7 +114,7 @@ export class HostedCore {
     if (message.type === 'moving') this.#barrier.noteMoving(message.from);
     else if (message.type === 'moved') this.sender.noteMoved(message.from);
     else if (this.state === 'opening') this.#early.push([from, message]);
-    else if (message.type !== 'errand') this.#receiveFromEdge(from, message);
+    else if (message.type !== 'errand') this.#streams.receive(from, message);
     else if (this.state === 'settling') this.#barrier.receive(from, message);
     else this.#takeRequest(from, message);
   }
@@ -162,13 +155,15 @@ export class HostedCore {
   }
 
   get #isAtRest(): boolean {
-    return this.sender.open + this.#requests + this.#shardRequests.size + this.#addressed.size === 0;
+    return this.sender.open + this.#requests + this.#shardRequests.size + this.#streams.unclosedClients === 0;
   }
 
   get #isDone(): boolean {
     switch (this.state) {
-      case 'draining': return (this.#state.context.isMoving ? this.#addressed.size : this.sender.open + this.#clients) === 0;
-      case 'settling': return this.#isAtRest && [...this.#streams.values()].every(({ isClient, flushing }) => isClient && (flushing?.size ?? 0) === 0);
+      case 'draining':
+        if (this.#state.context.isMoving) return this.#streams.unclosedClients === 0;
+        return this.sender.open + this.#streams.clients === 0;
+      case 'settling': return this.#isAtRest && this.#streams.hasOnlyFlushedClients;
       case 'packing': return this.#isAtRest;
       case 'closing': return this.#isAtRest && this.#streams.size === 0;
       default: return false;
@@ -184,12 +179,7 @@ export class HostedCore {
       // At rest it waits only for peers to close, and would have to bounce what is for them.
       if (!this.#isAtRest) this.#barrier.takeAll();
       this.run({ type: 'home.hurry' });
-      for (const [id, hosted] of [...this.#streams]) {
-        const { node, stream, isClient } = hosted;
-        if (isClient ? this.#addressed.has(id) : state === 'draining' || waitedMs < peerGraceMs) continue;
-        this.#tellEdge(hosted, { type: 'disconnect', stream });
-        this.#receiveFromEdge(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
-      }
+      this.#streams.disconnectLingering(state !== 'draining' && waitedMs >= peerGraceMs);
     });
   }
 
@@ -197,42 +187,6 @@ export class HostedCore {
     // The next home has said goodbye for the sessions of that one.
     const isStale = epoch < (this.#context.homes.get(shard)?.epoch ?? 0);
     if (!isStale && this.state !== 'closing') this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
-  }
-
-  #receiveFromEdge(node: string, message: FromEdge): void {
-    const stream = node === this.#context.name ? message.stream : `${message.stream}@${node}`;
-    const isNew = message.type === 'newcomer' || (message.type === 'input' && message.input.type === 'stream.opened');
-    const hosted = this.#streams.get(stream) ?? (isNew && this.state === 'serving' ? this.#admit(stream, { node, stream: message.stream, isClient: message.type === 'newcomer' }) : undefined);
-    if (hosted === undefined) return;
-    switch (message.type) {
-      case 'newcomer': return this.run({ type: 'stream.admit', stream, newcomer: message.newcomer });
-      case 'element': return this.feed({ type: 'stream.element', stream, element: unpack(message.element) });
-      case 'evict': return this.run({ type: 'stream.evict', stream });
-      case 'flushed': {
-        const operation = hosted.flushing?.get(message.request);
-        hosted.flushing?.delete(message.request);
-        return operation && this.#request({ type: 'store', request: message.request, operation });
-      }
-      case 'input': {
-        const isLast = message.input.type === 'stream.lost' || message.input.type === 'connect.failed';
-        if (isLast && this.#streams.delete(stream) && hosted.isClient) this.#clients -= 1;
-        if (isLast) this.#addressed.delete(stream);
-        this.feed(stream === message.stream ? message.input : { ...message.input, stream });
-        if (isLast) for (const request of hosted.flushing?.keys() ?? []) this.#reply(request, undefined);
-      }
-    }
-  }
-
-  #admit(stream: StreamId, hosted: HostedStream): HostedStream {
-    this.#streams.set(stream, hosted);
-    if (hosted.isClient) this.#clients += 1;
-    if (hosted.isClient) this.#addressed.add(stream);
-    this.#tellEdge(hosted, { type: 'admitted', stream: hosted.stream });
-    return hosted;
-  }
-
-  #tellEdge({ node }: HostedStream, message: ToEdge): void {
-    this.#context.send(node, ['edge', this.address.shard, this.address.epoch, message]);
   }
 
   #reply(request: number, reply: unknown): void {
@@ -249,19 +203,11 @@ export class HostedCore {
       case 'cancelTimer':
         this.#timers.delete(this.#timerOf(effect.timer));
         return this.#context.cancelTimer(this.#timerOf(effect.timer));
-      default: return this.#performOnStream(effect);
+      default: return this.#streams.perform(effect);
     }
   }
 
-  #performOnStream(effect: StreamEffect): void {
-    const { stream } = effect;
-    if (effect.type === 'connect') this.#streams.set(stream, { node: this.#context.name, stream, isClient: false });
-    else if (effect.type === 'close' || effect.type === 'disconnect') this.#addressed.delete(stream);
-    const hosted = this.#streams.get(stream);
-    if (hosted !== undefined) this.#tellEdge(hosted, hosted.stream === stream ? effect : { ...effect, stream: hosted.stream });
-  }
-
-  #ask(effect: Asking): (() => void) | void {
+  #ask(effect: StoreEffect): (() => void) | void {
     const { request, after } = effect;
     const operation = operationOf(effect);
     const fail = (): void => this.#reply(request, undefined);
@@ -269,7 +215,7 @@ export class HostedCore {
       case 'home.ask': return this.sender.ask(request, operation.shard, operation.errand) ? undefined : fail;
       case 'home.bar': return this.#context.sendToAll(['barred', operation.account, operation.outcome ?? null]);
       case 'home.pass':
-        this.#streams.delete(operation.stream);
+        this.#streams.forget(operation.stream);
         return this.#edge.pass(operation);
       case 'home.answer': {
         const answered = this.#shardRequests.get(operation.errand);
@@ -278,10 +224,7 @@ export class HostedCore {
       }
     }
     if (after === undefined) return this.#request(effect);
-    const hosted = this.#streams.get(after);
-    if (hosted === undefined) return fail;
-    (hosted.flushing ??= new Map()).set(request, effect.operation);
-    this.#tellEdge(hosted, { type: 'flush', stream: hosted.stream, request });
+    return this.#streams.storeAfterFlush(after, request, effect.operation) ? undefined : fail;
   }
 
   #request(effect: Extract<Effect, { request: number }>): void {
