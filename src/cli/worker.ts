@@ -58,7 +58,7 @@ export function runWorker(): void {
       const store = new RemoteStore(call);
       const log = logOf(config, slot, call);
       cluster = new Membership(slot, secret, call);
-      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), isAttended: slot.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
+      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), servesOperators: slot.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
       server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
       return addressesOf(await server.catch((error: unknown) => {
         log.debug({ err: error }, 'stopped by an error');
