@@ -1,6 +1,6 @@
-/** What can wait while nobody looks at a client: presence and chat states, of which mostly the last word counts. All else passes, and takes along
- *  what waits of the same sender, so nothing overtakes anything. A client that has lost its stream is not looked at either. Spec: XEP-0352 §5.
- *  Not here: the way of what passes (write.ts). @module */
+/** Client State Indication: presence and chat states are deferred while a client is inactive or detached, and mostly
+ *  only the latest is kept. Any other stanza passes, after the deferred stanzas of the same sender, so order is kept.
+ *  Spec: XEP-0352 §5. Not here: the way of what passes (write.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Receipt } from './outbox.ts';
@@ -8,7 +8,7 @@ import { childElements } from './stanzas/stanza.ts';
 import { detached } from './xml/detached.ts';
 import { NS } from './xml/namespaces.ts';
 
-/** So many characters wait; with more all goes out. */
+/** The most characters that are deferred; beyond it, all are sent. */
 const most = 262_144;
 
 interface Deferred {
@@ -17,9 +17,9 @@ interface Deferred {
   readonly receipt: Receipt | undefined;
 }
 
-/** Stanzas that wait for their reader, in their order. */
+/** The deferred stanzas of one client, in their order. */
 export class DeferredStanzas {
-  /** By what a newer one takes the place of. */
+  /** The stanzas, under a key that a newer stanza with the same meaning shares. */
   readonly #stanzas = new Map<string, Deferred>();
   #length = 0;
   #last = 0;
@@ -36,14 +36,14 @@ export class DeferredStanzas {
     this.#last += 1;
     const of = `${from} ${to}`;
     const key = detached(kind === 'each' ? `each ${this.#last}` : `${kind} ${of}`);
-    // That somebody has gone is only news to who has heard that he was there.
+    // Available presence also replaces a deferred unavailable presence of the same sender.
     for (const former of kind === 'presence' ? [key, `gone ${of}`] : [key]) this.#replace(former);
     this.#stanzas.set(key, { from: detached(from), xml: detached(xml), receipt });
     this.#length += xml.length;
     return true;
   }
 
-  /** Gives back what waits, in its order, and forgets it.
+  /** Removes and returns deferred stanzas, in their order.
    *  @param besides only what must come before this stanza: what its sender has said */
   take(besides?: string): readonly Deferred[] {
     const bare = besides === undefined ? undefined : bareOf(parse(besides).attrs['from'] ?? '');
@@ -52,7 +52,7 @@ export class DeferredStanzas {
     return taken.map(([, stanza]) => stanza);
   }
 
-  /** Forgets what is not to be said any more. */
+  /** Drops the deferred stanzas that must no longer be sent. */
   screen(isToBeSaid: (xml: string) => boolean): void {
     for (const [key, stanza] of this.#stanzas) {
       if (isToBeSaid(stanza.xml)) continue;
@@ -80,7 +80,8 @@ export class DeferredStanzas {
 
 const bareOf = (jid: string): string => jid.replace(/\/.*/s, '');
 
-/** What a stanza is the last word about; `each` where a newer one says nothing of it; undefined where it can't wait. */
+/** The kind of state that a stanza reports, where a newer stanza replaces it; `each` where none does; undefined where
+ *  it can't be deferred. */
 function kindOf(stanza: Element): 'presence' | 'gone' | 'state' | 'each' | undefined {
   const { name, attrs: { type } } = stanza;
   const children = childElements(stanza);
@@ -88,7 +89,7 @@ function kindOf(stanza: Element): 'presence' | 'gone' | 'state' | 'each' | undef
     if (type !== undefined && type !== 'unavailable') return undefined;
     const x = stanza.getChild('x', NS.mucUser);
     if (x === undefined) return type === undefined ? 'presence' : 'gone';
-    // What a room says of the client itself, or of a new nick, is awaited (XEP-0045 §7.2.2, §7.6).
+    // The client waits for a room's self-presence and for changes of nicks (XEP-0045 §7.2.2, §7.6).
     return x.getChild('status') === undefined ? 'each' : undefined;
   }
   if (name !== 'message' || type === 'error') return undefined;

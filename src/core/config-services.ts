@@ -1,11 +1,11 @@
-/** What the core is told about what it offers beside chat: rooms, an archive, publishing, files, calls. Each is there when its configuration is. Not here: everything else
- *  (config.ts). @module */
+/** The configuration of the core's services beside chat: rooms, archive, publishing, files, calls. A service exists
+ *  when it is configured. Not here: everything else (config.ts). @module */
 
 /** The rooms that this server hosts (XEP-0045). */
 export interface RoomsConfig {
   /** The domainpart of the rooms, prepared and enforced; another than the accounts'. */
   readonly domain: string;
-  /** Those that are not given are those of {@link defaultRoomLimits}. */
+  /** Limits that are not given are those of {@link defaultRoomLimits}. */
   readonly limits?: Partial<RoomLimits>;
   /** Milliseconds after which a new room that nobody has configured is open to others, as it is; 300,000 unless given (XEP-0045 §10.1.1). */
   readonly openAfterMs?: number;
@@ -69,7 +69,7 @@ export interface ArchiveConfig {
 export interface PubsubConfig {
   /** The domainpart of a service where accounts of this server make nodes for everybody (XEP-0060), prepared and enforced; another than the accounts'. None without it. */
   readonly domain?: string;
-  /** Those that are not given are those of {@link defaultPubsubLimits}. */
+  /** Limits that are not given are those of {@link defaultPubsubLimits}. */
   readonly limits?: Partial<PubsubLimits>;
   /** With false, the three places of bookmarks are not kept the same (XEP-0402 §5.3, XEP-0411). */
   readonly convertsBookmarks?: boolean;
@@ -116,12 +116,12 @@ export function filesOf({ maxBytes = 1_073_741_824, accountBytes = 5_368_709_120
 
 /** Where clients find the server that helps them to call each other (XEP-0215). */
 export interface CallsConfig {
-  /** Its name or IP address. */
+  /** The name or IP address of the STUN and TURN server. */
   readonly host: string;
   /** For STUN over UDP, and TURN over UDP and TCP; 3478 unless given. */
   readonly port?: number;
   /** For TURN over TLS. */
   readonly tlsPort?: number;
-  /** What it has as `static-auth-secret`. Without it, it relays nothing, and clients only learn from it under which address others see them (STUN). */
+  /** The TURN server's `static-auth-secret`. Without it, clients are offered only STUN. */
   readonly secret?: string;
 }

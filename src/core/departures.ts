@@ -1,5 +1,5 @@
-/** Accounts that were removed a short time ago. What was begun before, or is still on its way, is not for whoever has taken the name since.
- *  Not here: the removal (sessions/removal.ts). @module */
+/** Recently removed accounts. Work that began before a removal must not affect a new account of the same name. Not
+ *  here: the removal (sessions/removal.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AnyRequest } from './pubsub/operations.ts';
 
@@ -8,7 +8,7 @@ const changes: ReadonlySet<AnyRequest['op']> = new Set([
   'node.write', 'node.remove', 'item.write', 'item.remove',
 ]);
 
-/** Which accounts have gone, each with the number of the last request to the store that was made by then. */
+/** The removed accounts, each with the number of the last store request before its removal. */
 export class Departures {
   readonly #last = new Map<BareJid, number>();
 
@@ -28,7 +28,7 @@ export class Departures {
     return this.#last.has(account);
   }
 
-  /** Whether a request would change something of an account that has gone since the work began that it is part of.
+  /** Whether a request would change an account that was removed after the request's task began.
    *  @param since the last request that was made before that */
   isOutdated(request: AnyRequest, since: number): boolean {
     if (this.#last.size === 0) return false;

@@ -1,18 +1,18 @@
-/** Extensions that are told what happens: who is told of what is worked out once. Not here: what there is to be told (feature.ts), stanzas that extensions may change
- *  (routing/intercept.ts). @module */
+/** Calls the hooks of extensions. Which extension has which hook is worked out once. Not here: what there is to be told
+ *  (feature.ts), stanzas that extensions may change (routing/intercept.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Feature, Host, PassedPresence } from './feature.ts';
 import type { Account, Resource } from './resources.ts';
 
-/** Where the extensions run. */
+/** The host of the extensions, with its accounts. */
 interface Surroundings extends Host {
   readonly accounts: ReadonlyMap<BareJid, Account>;
 }
 
 export class Extensions {
   readonly #host: Surroundings;
-  /** Those that add something to presence. */
+  /** The extensions that add elements to presence. */
   readonly completers: readonly Feature[];
   readonly #witnesses: readonly Feature[];
   readonly #heralds: readonly Feature[];
@@ -27,7 +27,7 @@ export class Extensions {
     this.#introduced = features.filter(({ met }) => met !== undefined);
   }
 
-  // Whoever finds out something that nobody wants to hear does so for nothing.
+  // With these getters, callers skip preparing an event for which no extension has a hook.
   get hearOfPresence(): boolean {
     return this.#witnesses.length > 0;
   }
@@ -40,12 +40,12 @@ export class Extensions {
     return this.#introduced.length > 0;
   }
 
-  /** Presence has been passed on. */
+  /** Tells the extensions that presence was routed. */
   hasPassed(presence: PassedPresence): void {
     for (const feature of this.#witnesses) feature.passed?.(this.#host, presence);
   }
 
-  /** A message has reached an account.
+  /** Tells the extensions that a message has reached an account.
    *  @param only the one client that it was for */
   hasReached(account: BareJid, message: Element, only?: Resource): void {
     if (!this.hearOfMessages) return;
@@ -54,12 +54,12 @@ export class Extensions {
     for (const feature of this.#heralds) feature.reached?.(this.#host, reached);
   }
 
-  /** An account is no more. */
+  /** Tells the extensions that an account was removed. */
   wasRemoved(account: BareJid): void {
     for (const feature of this.#host.features) feature.removed?.(this.#host, account);
   }
 
-  /** Somebody may see an account that he did not see before. */
+  /** Tells the extensions that `seer` may now see the presence of `seen`. */
   haveMet(seer: BareJid, seen: BareJid): void {
     for (const feature of this.#introduced) feature.met?.(this.#host, { seer, seen });
   }

@@ -1,5 +1,6 @@
-/** Groups whose members are each other's contacts: who is in which, and what that puts into a roster. Nothing of it is ever stored. Not here: how it is laid over a user's own
- *  roster (accounts/contacts.ts), who is told when it changes (presence/groups.ts). @module */
+/** Shared roster groups, whose members are each other's contacts: the members, and the roster items that follow. These
+ *  items are never stored. Not here: how it is laid over a user's own roster (accounts/contacts.ts), who is told when
+ *  it changes (presence/groups.ts). @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -13,11 +14,11 @@ const none: readonly string[] = [];
 
 /** The groups of a server. */
 export class SharedGroups {
-  /** As they are wanted; accounts that there are not, too. */
+  /** The groups as configured, including accounts that don't exist. */
   wanted: Groups = {};
-  /** Another one for other members. */
+  /** A hash of the members, for roster versions. */
   version = '';
-  /** By account, in the order of the groups; lists with the same groups are one. */
+  /** The groups of each account, in their order; equal lists are one object. */
   #groupsOf = new Map<BareJid, readonly string[]>();
   #members = new Map<string, readonly BareJid[]>();
   #records = new Map<string, RosterRecord>();
@@ -49,7 +50,7 @@ export class SharedGroups {
     return new Set([...before.keys(), ...accounts].filter((account) => !isSame(before.get(account), this.#groupsOf.get(account))));
   }
 
-  /** What stands in the roster of an account because of its groups. */
+  /** The roster items that an account has because of its groups. */
   *of(account: BareJid): Generator<RosterRecord> {
     for (const contact of new Set((this.#groupsOf.get(account) ?? none).flatMap((group) => this.#members.get(group) ?? []))) {
       const record = this.between(account, contact);
@@ -57,7 +58,8 @@ export class SharedGroups {
     }
   }
 
-  /** What stands there of one contact. Rosters share it: it takes much room where everybody knows everybody. */
+  /** The shared roster item of one contact. Rosters share the object, which saves memory where everybody knows
+   *  everybody. */
   between(account: BareJid, contact: BareJid): RosterRecord | undefined {
     const [mine = none, theirs = none] = [this.#groupsOf.get(account), this.#groupsOf.get(contact)];
     const groups = mine === theirs ? mine : mine.filter((group) => theirs.includes(group));

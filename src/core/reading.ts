@@ -1,9 +1,10 @@
-/** Streams of which nothing more is read for a while, and why: there may be several reasons, and all must go before it is read on. Spec: RFC 6120 §13.12.
- *  Not here: what is too much, which those say who ask for it. @module */
+/** The streams whose reading is paused, with the reasons. Reading resumes when no reason is left. Spec: RFC
+ *  6120 §13.12. Not here: what is too much, which those say who ask for it. @module */
 import type { Effect } from './effect.ts';
 import type { StreamId } from './input.ts';
 
-/** `backlog`: enough of what it has sent waits already. `held`: too much is held back for all accounts together, and it has added to that. */
+/** The reason for a pause. `backlog`: too much of the stream's input waits. `held`: too much is held for all accounts
+ *  together, and the stream has added to it. */
 export type Pause = 'backlog' | 'held';
 
 export class Reading {
@@ -27,12 +28,12 @@ export class Reading {
     return [{ type: 'resume', stream }];
   }
 
-  /** The stream is gone. */
+  /** Forgets a stream that has ended. */
   forget(stream: StreamId): void {
     this.#paused.delete(stream);
   }
 
-  /** Those that are paused for a reason. */
+  /** The streams that are paused for a reason. */
   pausedFor(why: Pause): readonly StreamId[] {
     return [...this.#paused].filter(([, reasons]) => reasons.has(why)).map(([stream]) => stream);
   }

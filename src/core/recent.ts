@@ -1,4 +1,4 @@
-/** A map that forgets the oldest of what it keeps, so that nobody makes it grow. @module */
+/** A bounded map that drops its oldest entry, so that no peer can make it grow. @module */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { detached } from './xml/detached.ts';
@@ -33,12 +33,12 @@ export class Recent<V> {
     return this.#values.has(kept(key));
   }
 
-  /** The oldest first, under keys that stand for the ones they were given. */
+  /** The entries, the oldest first; a long key appears as its hash. */
   entries(): readonly (readonly [string, V])[] {
     return [...this.#values];
   }
 
-  /** Forgets those for which something holds.
+  /** Removes the entries that match a predicate.
    *  @param isForgotten is given each key as it is kept, a long one as its hash */
   forget(isForgotten: (key: string, value: V) => boolean): void {
     for (const [key, value] of this.#values) if (isForgotten(key, value)) this.#values.delete(key);

@@ -1,5 +1,5 @@
-/** Addresses in what a store keeps, when their domain becomes another: in JIDs, in attributes of XML, in records. What people have written is left
- *  as it is. Not here: where all that is kept (move.ts). @module */
+/** Rewrites the addresses in stored data when a domain is renamed: in JIDs, XML attributes and records. Text that
+ *  people wrote is left as it is. Not here: where all that is kept (move.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -65,7 +65,7 @@ export class Addresses {
     };
   }
 
-  /** Whether it is an address of one of the new domains. */
+  /** Whether a JID belongs to one of the new domains. */
   isNew(jid: BareJid): boolean {
     return [...this.#domains.values()].includes(jid.slice(jid.indexOf('@') + 1));
   }

@@ -2,7 +2,7 @@
  *  comparison, and it stays below 2^53 until the year 2248. Not here: where messages are kept (memory-archive.ts, sqlite-archive.ts). @module */
 import type { ArchiveQuery } from '../core/archive/operations.ts';
 
-/** How many messages one millisecond has room for; those that are too many take the next one's. */
+/** The archive numbers per millisecond; further messages take numbers of the next one. */
 const perMillisecond = 1024;
 
 /** The number of a message, by its time and the last number: it grows, also when the clock has gone back.

@@ -3,7 +3,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { databaseFile, defaultPatienceMs, wait } from './sqlite-database.ts';
 
-/** What there is of a domain.
+/** The numbers of accounts and rooms of one domain.
  *  @internal */
 export interface KeptDomain {
   readonly domain: string;

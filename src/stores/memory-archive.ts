@@ -4,19 +4,19 @@ import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '.
 import { firstAt, numberAt, numbersIn, partsOf, rangeOf, timeOf } from './archive.ts';
 import { fitting } from './operations.ts';
 
-/** One message as it is kept. Who waits for it has it as well, and its text.
+/** One archived message. The offline queue shares this object, and with it the text.
  *  @internal */
 export interface Kept extends ArchivedMessage {
   readonly owner: BareJid;
   xml: string;
-  /** The archive has it no more. */
+  /** Whether the message has expired from the archive. */
   isExpired: boolean;
 }
 
 /** All archives.
  *  @internal */
 export class Archives {
-  /** All messages in the order of their numbers, which is the one in which a map has them; and by whose they are. */
+  /** All messages in the order of their numbers, and the same messages by owner. */
   readonly #all = new Map<number, Kept>();
   readonly #byOwner = new Map<BareJid, Map<number, Kept>>();
   #last = 0;

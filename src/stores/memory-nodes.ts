@@ -5,7 +5,7 @@ import { fitting, noNode, withoutPerson } from './operations.ts';
 
 interface Node {
   record: NodeRecord;
-  /** In the order of their publication, which is the one in which a map has them. */
+  /** The items, in the order of their publication. */
   readonly items: Map<string, ItemRecord>;
 }
 

@@ -1,5 +1,5 @@
-/** Brings the accounts of one domain to another, with all that belongs to them, and the rooms and services below the one to below the other. In one transaction,
- *  which a trial takes back. Not here: what an address looks like in what is kept (addresses.ts). @module */
+/** Moves the accounts of one domain to another, with their data, rooms and services, in one transaction. A trial rolls
+ *  it back. Not here: what an address looks like in what is kept (addresses.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { RosterRecord } from '../core/store.ts';
@@ -13,15 +13,15 @@ import type { SqliteStoreOptions } from './sqlite-database.ts';
 export interface Moved {
   readonly accounts: number;
   readonly rooms: number;
-  /** Entries of rosters that are for those who have moved. */
+  /** Roster items that refer to moved accounts. */
   readonly contacts: number;
-  /** Messages that wait. */
+  /** Offline messages. */
   readonly messages: number;
   /** Entries for people of other servers, who know the old address alone: they stay without a subscription. */
   readonly strangers: number;
 }
 
-/** Moves them.
+/** Moves a domain in a data directory.
  *  @param isTrial says how much it would be, and changes nothing
  *  @throws Error when somebody has the directory, or an account or a room is there already
  *  @internal */
@@ -42,7 +42,7 @@ export function moveDomain(options: SqliteStoreOptions, from: string, to: string
   }
 }
 
-/** Moves them in an open database.
+/** Moves a domain in an open database.
  *  @internal */
 export function move(database: DatabaseSync, from: string, to: string): Moved {
   const addresses = new Addresses(new Map([[from, to], ...domainsBelow(database, from).map((domain) => [domain, `${domain.slice(0, -from.length)}${to}`] as const)]));
@@ -79,12 +79,12 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   return { accounts, rooms, contacts, messages, strangers };
 }
 
-/** How many messages that wait have their text in an archive, and will have another. */
+/** Counts the offline messages whose text is in an archive and will be rewritten. */
 function waitingInArchives(database: DatabaseSync): number {
   return Number(database.prepare('SELECT count(*) AS messages FROM offline JOIN archive ON archive.id = archived WHERE archive.xml <> new_xml(archive.xml)').get()?.['messages']);
 }
 
-/** An archive may know somebody by the new address already: then both are one peer. */
+/** Rewrites the archives. If an archive has a peer under both the old and the new address, the two are merged. */
 function moveArchives(change: (sql: string) => number): void {
   change('UPDATE owner SET jid = new_jid(jid) WHERE jid <> new_jid(jid)');
   change(`
@@ -101,7 +101,7 @@ function domainsBelow(database: DatabaseSync, domain: string): readonly string[]
   return all.map((row) => String(row['domain'])).filter((each) => each.endsWith(`.${domain}`));
 }
 
-/** Of two accounts, rooms or nodes of one name neither may be lost. */
+/** Refuses a move that would give two accounts, rooms or nodes the same name. */
 function refuseTaken(database: DatabaseSync): void {
   const named = (table: string): string => `SELECT new_jid(jid) AS name FROM ${table} WHERE jid <> new_jid(jid) AND new_jid(jid) IN (SELECT jid FROM ${table}) ORDER BY name`;
   const nodes = `

@@ -1,7 +1,7 @@
-/** Who has a data directory to itself: one server or, for a moment, one command. SQLite holds the lock, on a file that stays empty: it needs no
- *  hard link, holds between containers that share a volume, and ends with the process, however that ends. Who the owner is stands in another
- *  file, which is believed only while the lock is held. Not here: the locks on the store itself, which several processes may have open
- *  (sqlite-database.ts). @module */
+/** The exclusive lock on a data directory, held by one server or, briefly, one command. SQLite holds the lock, on a
+ *  file that stays empty: it needs no hard link, works between containers that share a volume, and ends with the
+ *  process. Another file describes the owner, and is trusted only while the lock is held. Not here: the locks on the
+ *  store itself, which several processes may have open (sqlite-database.ts). @module */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -17,16 +17,16 @@ export interface Owner {
   readonly host: string;
   /** A time of ISO 8601. */
   readonly since: string;
-  /** It is done in a moment: others wait for it. */
+  /** Whether the owner will finish in a moment, so that others wait for it. */
   readonly isBrief: boolean;
-  /** What it serves, and where clients connect, once it listens. */
+  /** The domain that the owner serves and its client address, once it listens. */
   readonly domain?: string;
   readonly address?: string;
-  /** Where it takes orders (src/cli/control.ts). */
+  /** The owner's control socket (src/cli/control.ts). */
   readonly control?: string;
 }
 
-/** What the refusal of a second owner has as its `code`; a class would not come through from another thread. */
+/** The `code` of the error for a second owner; an error class would not survive the transfer between threads. */
 const ownedCode = 'WAYSTATE_OWNED';
 
 /** Whether a store can't be opened because its directory is somebody else's.
@@ -45,7 +45,7 @@ export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }:
   try {
     makeDirectory(directory, 0o700);
     createPrivately(file);
-    // It is never written to, so there is no journal; and SQLite doesn't wait, since it could not say for whom.
+    // The lock file is never written, so it needs no journal. SQLite doesn't wait, since it could not name the owner.
     lock = new DatabaseSync(file, { timeout: 0 });
     lock.exec('PRAGMA journal_mode = MEMORY');
     take(lock, directory, busyTimeoutMs);
@@ -83,7 +83,7 @@ function refusalOf(directory: string, owner: Owner | undefined): string {
   return `The data directory ${directory} is in use by process ${pid}${place && ` ${place}`}, since ${since.slice(0, 16).replace('T', ' ')} UTC.`;
 }
 
-/** Who owns a directory, if anybody does: after a crash it names one who is gone.
+/** The described owner of a directory, if any; after a crash it is a process that is gone.
  *  @internal */
 export function ownerOf(directory: string): Owner | undefined {
   try {
@@ -93,10 +93,10 @@ export function ownerOf(directory: string): Owner | undefined {
   }
 }
 
-/** Says who owns a directory, or more of it. Only the owner may.
+/** Writes the description of a directory's owner. Only the owner may call this.
  *  @internal */
 export function describe(directory: string, owner: Owner): void {
-  // What another user has left there can be removed, and not written to.
+  // A file that another user has left can be removed, but not overwritten.
   rmSync(ownerFile(directory), { force: true });
   writeFileSync(ownerFile(directory), JSON.stringify(owner), { mode: 0o600, flag: 'wx' });
 }

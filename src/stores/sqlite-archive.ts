@@ -41,7 +41,7 @@ function appending(database: DatabaseSync, queue: OfflineQueue, known: Known): O
   return ({ entries }) => entries.map(append);
 }
 
-/** The ways into the archive: each is a range of one index, or a few numbers. */
+/** The access paths of archive queries: each is a range of one index, or a few ids. */
 const ways = {
   owner: 'archive INDEXED BY archive_owner WHERE owner = ? AND id BETWEEN ? AND ?',
   peer: 'archive INDEXED BY archive_peer WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ?',
@@ -87,8 +87,8 @@ function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<Archive
   }
 }
 
-/** How many messages of an archive are removed at once when its owner goes; the rest goes later. Each changes two pages of the indexes, so these take some
- *  30 ms.
+/** How many archived messages of a deleted owner are removed in one batch. Each changes two index pages, so a batch
+ *  takes some 30 ms.
  *  @internal */
 export const removalBite = 250;
 
@@ -104,7 +104,7 @@ export function archiveRemoval(database: DatabaseSync, known: Known): (owner: Ba
   };
 }
 
-/** Removes messages of those who are gone. */
+/** Removes the archived messages of deleted accounts and rooms. */
 function clearing(database: DatabaseSync, known: Known): (limit: number) => number {
   const find = database.prepare('SELECT id FROM owner WHERE jid IS NULL LIMIT 1');
   const forget = database.prepare('DELETE FROM owner WHERE id = ?');
@@ -124,7 +124,7 @@ function clearing(database: DatabaseSync, known: Known): (limit: number) => numb
 
 function expiring(database: DatabaseSync, known: Known): OperationsOf<'archive'>['archive.expire'] {
   const clear = clearing(database, known);
-  // The nodes of those who are gone go the same way.
+  // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
   const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ?');
   return ({ before, limit }) => {

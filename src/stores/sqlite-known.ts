@@ -1,15 +1,16 @@
-/** What the thread of the store knows by heart of its archives: the numbers of owners and peers, and the last of a message. So a message costs one statement in
- *  place of four. It is all forgotten when another process has written, and when something was undone (sqlite-batch.ts). @module */
+/** The store thread's cache of archive ids: those of owners and peers, and the last message number. With it a message
+ *  costs one statement instead of four. It is cleared when another process has written, and after a rollback
+ *  (sqlite-batch.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 
-/** The most names that are known at a time. */
+/** The most addresses that are cached. */
 const limit = 20_000;
 
 /** The last number that was given, in the archive or before what had it was removed.
  *  @internal */
 export const lastNumber = 'SELECT max(archive_id, coalesce((SELECT max(id) FROM archive), 0)) AS last FROM retired';
 
-/** The numbers that are known.
+/** The cached ids.
  *  @internal */
 export class Known {
   readonly #owners: Names;
@@ -43,7 +44,7 @@ export class Known {
     return this.#owners.find(jid);
   }
 
-  /** The same, with a new one for who has had none; undefined when there is neither an account nor a room. */
+  /** The id of an account or a room, created if it has none; undefined when neither exists. */
   ownerToBe(jid: string): number | undefined {
     return this.#owners.findOrMake(jid);
   }
@@ -53,7 +54,7 @@ export class Known {
     return this.#peers.find(jid);
   }
 
-  /** The same, with a new one for who has had none. */
+  /** The id of a bare address, created if it has none. */
   peerToBe(jid: string): number {
     return this.#peers.findOrMake(jid) as number;
   }

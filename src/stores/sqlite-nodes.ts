@@ -72,7 +72,7 @@ export function nodeRemoval(database: DatabaseSync, bite: number): (owner: BareJ
   };
 }
 
-/** Removes items of those who are gone, and answers how many; with the last one goes the node.
+/** Removes the items of deleted accounts, and answers how many; a node goes with its last item.
  *  @internal */
 export function nodeClearing(database: DatabaseSync): (limit: number) => number {
   const find = database.prepare("SELECT id FROM node WHERE owner = '' LIMIT 1");
@@ -89,7 +89,7 @@ export function nodeClearing(database: DatabaseSync): (limit: number) => number 
   };
 }
 
-/** Two ends to begin at. */
+/** The statements that read from the oldest and from the newest end. */
 interface Way {
   readonly oldest: StatementSync;
   readonly newest: StatementSync;
@@ -149,7 +149,7 @@ function latest(database: DatabaseSync): OperationsOf<'item'>['item.last'] {
 
 const unknown: ReaderStanding = { isGuarded: false };
 
-/** How somebody stands to accounts. */
+/** Reads the relation of a reader to each of several accounts. */
 function standing(database: DatabaseSync): (owners: readonly BareJid[], reader: BareJid) => ReadonlyMap<BareJid, ReaderStanding> {
   const read = database.prepare(`
     SELECT account.jid AS owner, guarded, record FROM account LEFT JOIN roster ON roster.account = account.id AND roster.jid = ? WHERE account.jid IN (SELECT value FROM json_each(?))`);

@@ -1,5 +1,5 @@
-/** How what was begun in SQLite is undone. It may have given a transaction up by itself, as it does when the disk is full, and not
- *  every Node that is served tells whether there is one (`isTransaction`, from 22.16 on): to try is to know. @module */
+/** Rolls back in SQLite. SQLite may have ended the transaction by itself, as it does when the disk is full, and
+ *  `isTransaction` needs Node 22.16, so the rollback is simply tried. @module */
 import type { DatabaseSync } from 'node:sqlite';
 
 /** Undoes the open transaction, or what it has done since a savepoint.

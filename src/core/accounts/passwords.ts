@@ -1,4 +1,5 @@
-/** What is kept of a new password, whoever gives it to an account. Not here: which passwords SASL can use (runtime/sasl/password.ts). @module */
+/** The credentials that are stored for a new password, whoever sets it. Not here: which passwords SASL can use
+ *  (runtime/sasl/password.ts). @module */
 import { StanzaError } from '../stanzas/error.ts';
 import type { Credentials } from '../store.ts';
 import { StoreFailure, derive } from '../task.ts';

@@ -1,5 +1,6 @@
-/** A roster is the user's own, and what groups of the server put over it. Only the user's own is stored: what a group has given is gone with it, and what was there before is there
- *  again. Not here: who is in which group (../groups.ts). @module */
+/** A roster is the user's own items with the server's shared groups laid over them. Only the user's own items are
+ *  stored, so they reappear unchanged when a group is removed. Not here: who is in which group
+ *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SharedGroups } from '../groups.ts';
 import type { Roster } from '../resources.ts';
@@ -18,7 +19,7 @@ export function shareContacts(roster: Roster, groups: SharedGroups, account: Bar
 /** The user's own record of a contact. */
 export const ownRecord = ({ records, shared, own }: Roster, jid: BareJid): RosterRecord | undefined => (shared.has(jid) ? own : records).get(jid);
 
-/** Changes it, and with it what the roster shows. */
+/** Changes the user's own record of a contact, and the merged record that the roster shows. */
 export function setOwn(roster: Roster, jid: BareJid, record: RosterRecord | undefined): void {
   const { records, shared, own } = roster;
   if (record === undefined || !shared.has(jid)) own.delete(jid);
@@ -28,7 +29,7 @@ export function setOwn(roster: Roster, jid: BareJid, record: RosterRecord | unde
   else records.set(jid, shown);
 }
 
-/** What the roster shows where the user's own record is this one: a colleague under the user's name for him, in his groups too. */
+/** The merged record of a contact: the shared group's record, with the user's name and groups for that contact. */
 export function shownRecord({ shared }: Roster, jid: BareJid, own: RosterRecord | undefined): RosterRecord | undefined {
   const given = shared.get(jid);
   if (given === undefined || own === undefined) return given ?? own;
@@ -36,7 +37,7 @@ export function shownRecord({ shared }: Roster, jid: BareJid, own: RosterRecord 
   return { ...given, approved, ...(name !== undefined && { name }), groups: [...new Set([...own.groups, ...given.groups])] };
 }
 
-/** What the user has of his own once he has changed what the roster shows: a name and groups. The rest is the server's. */
+/** The part of an edited roster item that belongs to the user: its name and groups. The rest is the server's. */
 export function ownPart(roster: Roster, shown: RosterRecord): RosterRecord {
   const { jid, name, groups } = shown;
   const given = roster.shared.get(jid);
@@ -46,5 +47,5 @@ export function ownPart(roster: Roster, shown: RosterRecord): RosterRecord {
   return { jid, subscription, approved, groups: own, listed: true, ...(name !== undefined && { name }), ...(request !== undefined && { request }) };
 }
 
-/** How the roster is called, as it is now (RFC 6121 §2.6). */
+/** The roster's current version string (RFC 6121 §2.6). */
 export const versionOf = ({ version, shared, groupsVersion }: Roster): string => (shared.size === 0 ? String(version) : `${version}-${groupsVersion}`);

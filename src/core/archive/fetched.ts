@@ -1,6 +1,7 @@
-/** What a client has read of an archive in one piece: it is not sent that again as stored messages. Spec: XEP-0313 §6.3. @module */
+/** The range of its archive that a client has read without a gap. Those messages are not sent to it again from the
+ *  offline store. Spec: XEP-0313 §6.3. @module */
 
-/** The numbers between two, as far as they were read without a gap. */
+/** A range of archive numbers that was read without a gap. */
 export class Fetched {
   #after = Infinity;
   #upTo = -Infinity;
@@ -14,7 +15,7 @@ export class Fetched {
     this.#upTo = isAdjacent ? Math.max(this.#upTo, upTo) : upTo;
   }
 
-  /** As `add` takes it; undefined while nothing was read. */
+  /** The range, as the arguments of `add`; undefined while nothing was read. */
   get range(): readonly [after: number, upTo: number] | undefined {
     return this.#after > this.#upTo ? undefined : [this.#after, this.#upTo];
   }

@@ -1,11 +1,11 @@
-/** The identifiers that an archive gives its messages: the store's number, and a proof that this archive has given it. Nobody can guess one, an identifier of
- *  another archive is known as such, and none has to be kept. Spec: XEP-0313 §3, XEP-0359 §3. @module */
+/** The ids of archived messages: the store's number and a MAC keyed for this archive. So an id can't be guessed, an id
+ *  of another archive is recognised, and none has to be stored. Spec: XEP-0313 §3, XEP-0359 §3. @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
-/** Reused for each proof, so that an archived message allocates no hash and no buffers. */
+/** Hash state and buffers, reused for each MAC so that an archived message allocates none. */
 const [blank, hash] = [sha256.create(), sha256.create()];
 const [letters, digest] = [new Uint8Array(16), new Uint8Array(sha256.outputLen)];
 const proof = digest.subarray(0, 8);
@@ -29,7 +29,7 @@ export class ArchiveIds {
     return `${text}-${this.#proofOf(text)}`;
   }
 
-  /** @returns undefined for what this archive has not given */
+  /** The number in an id; undefined for an id that this archive has not issued. */
   numberOf(id: string): number | undefined {
     const [, text = '', given = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];
     return text !== '' && (this.#isRedacted || given === this.#proofOf(text)) ? Number.parseInt(text, 36) : undefined;

@@ -1,5 +1,6 @@
-/** Messages that say under which identifier they are archived: each copy of one says the same, so a client knows it again wherever it comes from. Spec: XEP-0359
- *  §3, §5, XEP-0313 §3.5. Not here: the identifiers themselves (ids.ts), what is archived (messages/content.ts). @module */
+/** The `<stanza-id/>` of archived messages. Each copy of a message has the same, so a client can discard duplicates.
+ *  Spec: XEP-0359 §3, §5, XEP-0313 §3.5. Not here: the identifiers themselves (ids.ts), what is archived
+ *  (messages/content.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
@@ -30,18 +31,18 @@ const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean => name === 's
 
 const markIn = ({ children }: Element, by: BareJid): Element | undefined => children.find((child): child is Element => typeof child !== 'string' && isMarkBy(child, by));
 
-/** Clients compare addresses, not their letters (RFC 7622 §3). */
+/** Whether a text is the account's JID after normalisation, which is how clients compare it (RFC 7622 §3). */
 function isSpellingOf(text: string, account: BareJid): boolean {
   const jid = parseJid(text);
   return jid?.bare === account && jid.resource === undefined;
 }
 
-/** Takes out what others say in the name of an account (XEP-0359 §5). */
+/** Removes `<stanza-id/>` elements that others have added in the name of an account (XEP-0359 §5). */
 export function dropClaims(message: Element, by: BareJid): void {
   if (markIn(message, by) !== undefined) message.children = message.children.filter((child) => typeof child === 'string' || !isMarkBy(child, by));
 }
 
-/** Has a message say under which number it is archived; before what others say, since some clients read no further.
+/** Adds the `<stanza-id/>` to a message, as its first child, since some clients read only the first one.
  *  @param xml the same message, written
  *  @returns that with the identifier */
 export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid, number: number): string {
@@ -51,7 +52,7 @@ export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid,
   return withFirst(xml, id);
 }
 
-/** The same for a message that is only written. */
+/** Adds the `<stanza-id/>` to a serialised message. */
 export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string => withFirst(xml, markOf(by, idsOf(kernel, by).idOf(number)));
 
 /** A message with nothing in it is written without an end tag, and so without a place for a child. */
@@ -73,7 +74,8 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
   return id === undefined ? undefined : idsOf(kernel, by).numberOf(id);
 }
 
-/** A stored message as it is sent: one that the archive has too says so, and since when it waits (XEP-0203 §4). */
+/** The text in which an offline message is sent. An archived one gets its `<stanza-id/>` and `<delay/>` here
+ *  (XEP-0203 §4). */
 export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived }: OfflineMessage): string {
   if (archived === undefined) return xml;
   const delay = serialize(new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'));

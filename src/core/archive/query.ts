@@ -1,4 +1,5 @@
-/** Questions to an archive, and the answers as they are written. Spec: XEP-0313 §4, XEP-0059. Not here: who may ask (features/archive.ts, rooms/archive.ts). @module */
+/** Reads archive queries and writes their results. Spec: XEP-0313 §4, XEP-0059. Not here: who may ask
+ *  (features/archive.ts, rooms/archive.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { formElement, formIn, readForm } from '../stanzas/forms.ts';
@@ -14,20 +15,20 @@ import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import type { ArchivedMessage, ArchivePage, ArchiveQuery } from './operations.ts';
 
-/** Messages of a page when the client names no number, and at the most. */
+/** The default and the maximum number of messages on a page. */
 const USUAL = 50;
 const MOST = 250;
-/** Characters that a message on a page has at least, what is written around it included. */
+/** The minimum length of a message on a page, in characters, its wrapper included. */
 const SHORTEST = 200;
-/** Messages are counted up to this, and up to that when nothing but the count is wanted. */
+/** The highest count that is reported with a page, and when only the count is requested. */
 const COUNTED = 1_000;
 const COUNTED_ALONE = 100_000;
 const limits = { fields: 16, affiliations: MOST, fieldCharacters: 3_071 };
 
-/** What is asked, and how it is to be answered. */
+/** A parsed archive query, and the form of its results. */
 export interface Question {
   readonly query: ArchiveQuery;
-  /** The same without the place of the page: what its count is about (XEP-0059 §2.6). */
+  /** The query without its paging, for the total count (XEP-0059 §2.6). */
   readonly whole: ArchiveQuery;
   /** The newest come first (XEP-0313 §4.3.4). */
   readonly isFlipped: boolean;
@@ -59,7 +60,7 @@ const earlier = (a: number | undefined, b: number | undefined): number | undefin
 
 const notThere = (): StanzaError => new StanzaError('item-not-found', 'The archive has no message of this id.');
 
-/** What each field of the form asks for (§4.1); undefined where its value means nothing. */
+/** The filter for each field of the query form (§4.1); undefined for an invalid value. */
 const readers: Readonly<Record<string, (values: readonly string[], ids: ArchiveIds) => Filter | StanzaError | undefined>> = {
   'FORM_TYPE': () => ({}),
   'with': ([text = '']) => {
@@ -103,7 +104,7 @@ function filterOf(fields: Submitted, ids: ArchiveIds): Filter | StanzaError {
   return filter;
 }
 
-/** Which page is wanted (XEP-0059 §2). */
+/** Reads the requested page from `<set/>` (XEP-0059 §2). */
 function pageOf(set: Element, ids: ArchiveIds): (Pick<ArchiveQuery, 'limit' | 'isLast' | 'after' | 'before'>) | StanzaError {
   const text = (name: string): string | undefined => ownChildren(set, name)[0]?.getText().trim();
   const [max, after, before] = [text('max'), text('after'), text('before')];
@@ -120,7 +121,7 @@ function pageOf(set: Element, ids: ArchiveIds): (Pick<ArchiveQuery, 'limit' | 'i
   return { ...page, ...numbers };
 }
 
-/** From which archive results come, and for whom. */
+/** The sender and the recipient of results, and the ids of their archive. */
 interface Addresses {
   readonly from: string;
   readonly to: string;
@@ -143,7 +144,7 @@ export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isF
   return { page: { messages, more: read.more || messages.length < read.messages.length }, results: isLast === isFlipped ? results : results.reverse() };
 }
 
-/** A message as it is sent to whoever has asked (§4.2, XEP-0297). */
+/** Wraps an archived message in a `<result/>` for the requester (§4.2, XEP-0297). */
 function resultOf({ id, at, xml }: ArchivedMessage, queryId: string | undefined, { from, to, ids }: Addresses): string {
   const message = new Element('message', { from, to });
   message.c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
@@ -153,7 +154,7 @@ function resultOf({ id, at, xml }: ArchivedMessage, queryId: string | undefined,
   return `${text.slice(0, end)}<message xmlns="${NS.client}"${xml.slice('<message'.length)}${text.slice(end)}`;
 }
 
-/** Writes what closes a page (§4.2, §4.3).
+/** Writes the `<fin/>` that ends a page (§4.2, §4.3).
  *  @param count of all that the question is about */
 export function finOf({ messages, more }: ArchivePage, count: number | undefined, ids: ArchiveIds): Element {
   const fin = new Element('fin', { xmlns: NS.archive, ...(!more && { complete: 'true' }) });
@@ -168,7 +169,7 @@ export function finOf({ messages, more }: ArchivePage, count: number | undefined
   return fin;
 }
 
-/** The form that a question may have (§4.1.5). */
+/** The form that lists the supported query fields (§4.1.5). */
 export function questionForm(): Element {
   const query = new Element('query', { xmlns: NS.archive });
   const text = (name: string, type = 'text-single') => ({ var: name, type, values: [] });

@@ -1,21 +1,22 @@
-/** A room of another server sends a private message to each client that has entered, one stanza each: they are one message of the archive. Spec: XEP-0313 §6.1.1,
- *  XEP-0045 §7.5. Not here: archiving it (messages/accept.ts). @module */
+/** A remote room sends a private message once for each of the user's clients in the room. These stanzas are archived as
+ *  one message. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it (messages/accept.ts). @module */
 import type { Element } from 'ltx';
 import { Recent } from '../recent.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** Messages that are remembered for one account, and for how many milliseconds: a room sends the stanzas of one in a row. */
+/** How many private messages are remembered per account, and for how many milliseconds. A room sends the copies of one
+ *  message in a row. */
 const MOST = 16;
 const TIME = 10_000;
 
 /** One private message. */
 export interface Whisper {
   readonly at: number;
-  /** The resources for which it has come. */
+  /** The resources for which a copy has arrived. */
   readonly resources: Set<string>;
-  /** Its number, once the archive has it. */
+  /** The message's archive number, once it is archived. */
   number?: number;
 }
 
@@ -23,7 +24,7 @@ export interface Whisper {
 export class Whispers {
   readonly recent = new Recent<Whisper>(MOST);
 
-  /** The message that a stanza belongs to. What comes for the same resource once more was said once more. */
+  /** Finds the message of which a stanza is a copy. A second stanza for the same resource is a new message. */
   note(stanza: Element, resource: string, at: number): Whisper {
     const key = serialize(readdressed(stanza, { to: '' }));
     const known = this.recent.get(key);

@@ -1,5 +1,6 @@
-/** What entities can do, as far as they prove it: an answer whose hash is the one that was announced holds for everybody who announces that. Spec: XEP-0115 §6, XEP-0390 §5.
- *  Not here: how a hash is made (hash.ts), who wants to know (pubsub/audience.ts). @module */
+/** A cache of entity capabilities: a disco#info result that matches the announced hash holds for everybody who
+ *  announces that hash. Spec: XEP-0115 §6, XEP-0390 §5. Not here: how a hash is made (hash.ts), who wants to know
+ *  (pubsub/audience.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Question } from '../feature.ts';
@@ -10,29 +11,29 @@ import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { capabilityHashOf, isKnownHash, verificationOf } from './hash.ts';
 
-/** Answers that are remembered for everybody, and entities that wait for one. */
+/** The most verified results that are cached, and the most entities that wait for one result. */
 const MOST_KNOWN = 2_000;
 const MOST_WAITING = 1_000;
-/** Of those that announce the same, how many are asked at a time: one that has gone without a word holds nobody up. */
+/** How many entities with the same hash are queried at a time, so that one silent entity delays nobody. */
 const MOST_ASKED = 4;
 /** Children of an answer that are read, and the characters of each name. */
 const MOST_FEATURES = 500;
 const MOST_CHARACTERS = 1_023;
 
-/** The nodes of which an entity wants to hear (XEP-0163 §4.3.2). */
+/** The nodes for which an entity wants notifications (XEP-0163 §4.3.2). */
 export type Interests = readonly string[];
 
-/** What a presence announces. */
+/** The capabilities hash in a presence. */
 export interface Announcement {
-  /** The same for all who announce the same. */
+  /** The cache key, equal for all entities that announce the same hash. */
   readonly key: string;
-  /** The node under which it can be asked for. */
+  /** The node for the disco#info query. */
   readonly node: string;
-  /** The hash that the answer must have; undefined where nobody can tell. */
+  /** Whether a disco#info result matches the hash; undefined where the algorithm is unknown. */
   readonly isProven?: (info: Element) => boolean;
 }
 
-/** What a presence says of its sender's capabilities; undefined when it says nothing. */
+/** Reads the capabilities hash of a presence; undefined when it has none. */
 export function announcementIn(presence: Element): Announcement | undefined {
   const hashes = childIn(presence, 'c', NS.caps2);
   for (const { attrs: { algo = '' }, ...hash } of hashes === undefined ? [] : childElements(hashes).filter(({ name, attrs }) => name === 'hash' && attrs.xmlns === NS.hashes)) {
@@ -46,14 +47,14 @@ export function announcementIn(presence: Element): Announcement | undefined {
   return hash === undefined || !isKnownHash(hash) ? announced : { ...announced, key: `${hash} ${ver}`, isProven: (info) => verificationOf(info, hash) === ver };
 }
 
-/** One who waits to be known. */
+/** An entity whose capabilities are not known yet. */
 interface Waiting {
   readonly entity: Jid;
   readonly asker: BareJid;
   readonly done: (interests: Interests | undefined) => void;
 }
 
-/** Who asks them. */
+/** Sends the disco#info queries. */
 interface Asker {
   request(question: Question, answered: (result: Element | undefined) => void): void;
 }
@@ -61,21 +62,21 @@ interface Asker {
 export class Capabilities {
   readonly #host: Asker;
   readonly #known = new Recent<Interests>(MOST_KNOWN);
-  /** By what they have announced; the first few are being asked. */
+  /** The waiting entities by announced hash; the first few of each list are being queried. */
   readonly #waiting = new Map<string, Waiting[]>();
 
   constructor(host: Asker) {
     this.#host = host;
   }
 
-  /** Finds out what an entity wants to hear of: a few are asked for all that announce the same.
+  /** Finds the nodes for which an entity wants notifications. A few entities are queried for all with the same hash.
    *  @param asker the account in whose name it is asked
    *  @param done undefined when nobody has told */
   learn(announced: Announcement, entity: Jid, asker: BareJid, done: Waiting['done']): void {
     const known = this.#known.get(announced.key);
     if (known !== undefined) return done(known);
     const one: Waiting = { entity, asker, done };
-    // What can't be proven is for this one alone.
+    // A result that can't be verified holds for this entity alone, and is not cached.
     if (announced.isProven === undefined) return this.#ask(announced, one, (info) => done(info && interestsIn(info)));
     const waiting = this.#waiting.get(announced.key) ?? [];
     if (waiting.length === MOST_WAITING) return done(undefined);
@@ -87,7 +88,7 @@ export class Capabilities {
     this.#host.request({ from: asker, to: entity, type: 'get', payload: new Element('query', { xmlns: NS.discoInfo, node }) }, answered);
   }
 
-  /** Asks one, and takes a proven answer for all. */
+  /** Queries one entity; a verified result answers for all that wait. */
   #askFor(announced: Announcement, one: Waiting): void {
     const { key } = announced;
     this.#ask(announced, one, (info) => {
@@ -110,7 +111,7 @@ export class Capabilities {
   }
 }
 
-/** Undefined for an answer that is too long to be one. */
+/** The `+notify` nodes of a disco#info result; undefined for a result with too many children. */
 function interestsIn(info: Element): Interests | undefined {
   if (info.children.length > MOST_FEATURES) return undefined;
   return ownChildren(info, 'feature').flatMap(({ attrs: { var: name = '' } }) => (name.endsWith('+notify') && name.length <= MOST_CHARACTERS ? [detached(name.slice(0, -'+notify'.length))] : []));

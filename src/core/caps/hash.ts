@@ -1,4 +1,5 @@
-/** What an entity says of itself, as one hash. Spec: XEP-0115 §5, XEP-0390 §4. Not here: who asks for it, and who is believed (capabilities.ts). @module */
+/** The capabilities hash of a disco#info result. Spec: XEP-0115 §5, XEP-0390 §4. Not here: who asks for it, and who is
+ *  believed (capabilities.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import { sha3_256 } from '@noble/hashes/sha3.js';
@@ -9,13 +10,14 @@ import { NS } from '../xml/namespaces.ts';
 
 type Hash = (message: Uint8Array) => Uint8Array;
 
-/** By the names of XEP-0300 §3. */
+/** The hash functions, by their names in XEP-0300 §3. */
 const hashes: ReadonlyMap<string, Hash> = new Map([['sha-1', sha1], ['sha-256', sha256], ['sha-512', sha512], ['sha3-256', sha3_256]]);
 
 /** Whether hashes of this kind can be made. */
 export const isKnownHash = (algorithm: string): boolean => hashes.has(algorithm);
 
-/** In the order of their octets, which for text in UTF-8 is that of the code points: that of JavaScript differs beyond the basic plane. */
+/** Compares texts by their UTF-8 octets, which is code point order. JavaScript's order differs beyond the basic
+ *  plane. */
 function byOctets(a: string, b: string): number {
   const [left, right] = [[...a], [...b]];
   const at = left.findIndex((character, index) => character !== right[index]);

@@ -18,7 +18,7 @@ import { write } from '../write.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
-/** A core has it when its configuration has `archive`. */
+/** The extension for archive queries; a core has it when its configuration has `archive`. */
 export const archive: Feature = {
   name: 'archive',
   serverFeatures: [NS.archive],
@@ -48,7 +48,8 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   return finOf(page, whole?.count, ids);
 }
 
-/** Nothing is missing between the messages of a page, unless it is about one peer or a few ids; nor between the page and the place that it was asked for by. */
+/** Records the range that a client has read without a gap: the page, and up to the id from which it was requested. A
+ *  page that is filtered by peer or ids has gaps. */
 function noteRead(resource: Resource, { query: { with: peer, ids, start, end, after, before, isLast } }: Question, { messages }: ArchivePage): void {
   const first = messages[0]?.id;
   const last = messages.at(-1)?.id;

@@ -1,5 +1,5 @@
-/** Where clients find the server that helps them to call each other, and what they log in with there. Spec: XEP-0215. Not here: that server, which is a program of its own, such as
- *  coturn. @module */
+/** Announces the STUN and TURN server to clients, with credentials. Spec: XEP-0215. Not here: that server, which is a
+ *  program of its own, such as coturn. @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha1 } from '@noble/hashes/legacy.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -17,7 +17,7 @@ const VALIDITY = 604_800_000;
 
 type Attributes = Readonly<Record<string, string>>;
 
-/** A core has it when its configuration has `calls`. */
+/** The extension for calls; a core has it when its configuration has `calls`. */
 export function calls(config: CallsConfig): Feature {
   const services = servicesOf(config);
   const answer = ({ at }: Host, { payload, resource }: IqRequest): IqAnswer => {
@@ -33,7 +33,7 @@ export function calls(config: CallsConfig): Feature {
   };
 }
 
-/** Without a secret nobody could use a relay, and clients find out their addresses only. */
+/** The services to announce: STUN, and TURN only if there is a secret for its credentials. */
 function servicesOf({ host, port = 3478, tlsPort, secret }: CallsConfig): readonly Attributes[] {
   const service = (type: string, transport: string, at: number): Attributes => ({ type, host, port: String(at), transport });
   const relays = [service('turn', 'udp', port), service('turn', 'tcp', port), ...(tlsPort === undefined ? [] : [service('turns', 'tcp', tlsPort)])];
@@ -42,7 +42,8 @@ function servicesOf({ host, port = 3478, tlsPort, secret }: CallsConfig): readon
 
 const isRelay = ({ type }: Attributes): boolean => type !== 'stun';
 
-/** Those that the relay works out for itself from the secret that both know: the name says until when they are good, and for whom, in a way that means something here only. */
+/** Temporary TURN credentials, which the relay verifies with the shared secret. The username has the expiry time and a
+ *  pseudonym of the account. */
 function credentialsOf(secret: string, account: string, at: number): Attributes {
   const key = utf8ToBytes(secret);
   const pseudonym = bytesToHex(hmac(sha256, key, utf8ToBytes(account))).slice(0, 16);

@@ -7,15 +7,16 @@ import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { serverInfo } from './disco.ts';
 
-/** What is announced, and the nodes under which it can be asked for. */
+/** The stream features with the hashes, and the disco#info nodes that belong to them. */
 interface Announced {
   readonly offer: string;
   readonly nodes: readonly string[];
 }
 
-/** By core: what the server says of itself stays the same. */
+/** The hashes of each core, whose capabilities never change. */
 const announced = new WeakMap<Host['features'], Announced>();
-/** By what is said, and where: checks make cores by the thousand, and these hashes would be the most that each of them costs. */
+/** The hashes by domain and disco#info text. Checks create thousands of cores, and hashing would be their greatest
+ *  cost. */
 const hashed = new Map<string, Announced>();
 const MOST_HASHED = 16;
 

@@ -15,7 +15,7 @@ export const carbons: Feature = {
   ],
 };
 
-/** Once more is no fault (§4). */
+/** Switches carbons on or off for a client; a repeated request is no error (§4). */
 function want({ resource }: CoreRequest, isWanted: boolean): IqAnswer {
   if (resource === undefined) return new StanzaError('forbidden');
   resource.hasCarbons = isWanted;

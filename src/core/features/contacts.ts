@@ -1,4 +1,5 @@
-/** Whom people can write to about the server: its operators, or whoever takes reports of abuse. Spec: XEP-0157. @module */
+/** The contact addresses of the server, such as those of its operators and for reports of abuse. Spec:
+ *  XEP-0157. @module */
 import type { Feature } from '../feature.ts';
 
 /** XEP-0157 §3. Without addresses there is no form: an empty one would say that there is nobody. */

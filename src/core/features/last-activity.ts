@@ -25,8 +25,8 @@ function answer(host: Host, { account, from }: IqRequest): IqAnswer | Task<IqAns
   return account === from.bare ? since(host, host.at) : ofContact(host, { account, from });
 }
 
-/** Who may not see the user learns nothing, not even whether there is one (§7). To who may, a user who is there and hides is one who has left (THEOREMS T5): one that is
- *  connected and not available counts as away. */
+/** Answers for a contact. A requester without a subscription learns nothing, not even whether the account exists (§7).
+ *  To a subscriber, a user who is invisible or not available counts as away (THEOREMS T5). */
 function* ofContact(kernel: Kernel, { account: jid, from }: { readonly account: NonNullable<IqRequest['account']>; readonly from: IqRequest['from'] }): Task<IqAnswer> {
   const account = yield* acquire(kernel, jid);
   try {
@@ -39,5 +39,5 @@ function* ofContact(kernel: Kernel, { account: jid, from }: { readonly account: 
   }
 }
 
-/** The clock may have been set back meanwhile. */
+/** The result with the seconds since a time; never negative, even if the clock was set back. */
 const since = ({ at }: Host, then: number): Element => new Element('query', { xmlns: NS.last, seconds: String(Math.max(0, Math.floor((at - then) / 1000))) });

@@ -1,4 +1,5 @@
-/** The services that the clients of each account want to be woken by: a document of the account, remembered while it is needed. Not here: when they are told (push.ts). @module */
+/** The push services that an account's clients have enabled: a stored document of the account, with a cache. Not here:
+ *  when they are told (push.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { Recent } from '../recent.ts';
@@ -13,7 +14,7 @@ const MOST_ACCOUNTS = 10_000;
 
 const place = { space: NS.push, key: '' } as const;
 
-/** What a client has asked for. */
+/** One push registration. */
 export interface Enabled {
   readonly jid: string;
   readonly node: string;
@@ -23,11 +24,11 @@ export interface Enabled {
   readonly options: string;
 }
 
-/** Those of all accounts of a core. */
+/** The push registrations of all accounts of a core. */
 export class PushServices {
   readonly #known = new Recent<readonly Enabled[]>(MOST_ACCOUNTS);
 
-  /** Undefined when the store has to be asked. */
+  /** The cached registrations of an account; undefined when the store has to be asked. */
   atHand(account: BareJid): readonly Enabled[] | undefined {
     return this.#known.get(account);
   }
@@ -42,7 +43,8 @@ export class PushServices {
     return services;
   }
 
-  /** Changes them in memory at once, so that the change of another client builds on this one, and durably before the task goes on. */
+  /** Changes an account's registrations: in memory at once, so that another client's change builds on this one, and
+   *  durably before the task goes on. */
   *change(account: BareJid, changed: (services: readonly Enabled[]) => readonly Enabled[]): Task {
     const services = changed(yield* this.read(account));
     this.#known.set(account, services);
@@ -54,7 +56,7 @@ export class PushServices {
     }
   }
 
-  /** Asks the store the next time. */
+  /** Drops an account from the cache. */
   forget(account: BareJid): void {
     this.#known.take(account);
   }

@@ -1,11 +1,12 @@
-/** Which messages are worth waking a telephone for, and what its service learns of them. Not here: who is woken (push.ts). @module */
+/** Which messages cause a push notification, and what the push service learns of them. Not here: who is woken
+ *  (push.ts). @module */
 import type { Element } from 'ltx';
 import { hasWords } from '../messages/content.ts';
 import { formElement, textIn } from '../stanzas/forms.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** As much as a notification shows, in whole characters. */
+/** Matches as much of a body as a notification shows, in whole characters. */
 const beginning = /^.{1,200}/su;
 
 const isCall = (message: Element): boolean => childElements(message).some(({ name, attrs: { xmlns = '' } }) => name === 'propose' && xmlns.startsWith('urn:xmpp:jingle-message:'));
@@ -13,7 +14,8 @@ const isCall = (message: Element): boolean => childElements(message).some(({ nam
 /** The body of such a message only says that it is encrypted. */
 const isEncrypted = (message: Element): boolean => childElements(message).some(({ name, attrs }) => ['encrypted', 'encryption', 'openpgp'].includes(name) || attrs.xmlns === 'jabber:x:encrypted');
 
-/** Whether a user wants to be woken: for words and calls, and once. A message that says since when it has been on its way was told of then. */
+/** Whether a message causes a notification: text and calls do. A message with this server's `<delay/>` has caused one
+ *  already. */
 export function isWorthwhile(message: Element, domain: string): boolean {
   return (hasWords(message) || isCall(message)) && !childElements(message).some(({ name, attrs }) => name === 'delay' && attrs.xmlns === NS.delay && attrs.from === domain);
 }

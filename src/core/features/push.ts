@@ -1,5 +1,6 @@
-/** Wakes telephones: when a message has reached a user and one of his clients isn't there to get it, the service that the client has named is told.
- *  Spec: XEP-0357. Not here: which clients get a message (messages/deliver.ts), what a service learns (push-summary.ts), how services are kept (push-services.ts). @module */
+/** Push notifications: when a message reaches a user and one of the user's clients is away, that client's push service
+ *  is notified. Spec: XEP-0357. Not here: which clients get a message (messages/deliver.ts), what a service learns
+ *  (push-summary.ts), how services are kept (push-services.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Feature, Host, IqAnswer, IqRequest, ReachedMessage } from '../feature.ts';
@@ -19,7 +20,7 @@ import { isWorthwhile, summaryOf } from './push-summary.ts';
 
 /** Services that one account may name: a few devices, each perhaps with several apps. */
 const MOST_SERVICES = 10;
-/** Characters of what a client wants to have sent along. */
+/** The most characters of node and publish options in one registration. */
 const MOST_CHARACTERS = 4_096;
 /** Services whose refusals are counted at a time. */
 const MOST_REFUSING = 10_000;
@@ -59,7 +60,7 @@ class Notifier {
     this.#host = host;
   }
 
-  /** §5. The same service and node once more stand for what was said of them before. */
+  /** Enables a push service (§5); the same service and node replace an earlier registration. */
   *enable({ payload, resource }: IqRequest): Task<IqAnswer> {
     if (resource?.account.exists !== true) return new StanzaError('not-allowed');
     const { jid: text = '', node = '' } = payload.attrs;
@@ -83,7 +84,7 @@ class Notifier {
     return null;
   }
 
-  /** Tells the services of those clients that are not there. */
+  /** Notifies the push services of the clients that are away. */
   consider(reached: ReachedMessage): void {
     const { account, message } = reached;
     const known = this.services.atHand(account);
@@ -125,7 +126,7 @@ class Notifier {
     this.#host.request?.({ to, type: 'set', payload }, (_, error) => this.#judge(account, service, error));
   }
 
-  /** What may pass, and what says nothing of the service itself, is no reason to give it up. */
+  /** Counts a service's refusals, and drops it after too many. Temporary errors and unreachable servers don't count. */
   #judge(account: BareJid, service: Enabled, error: Element | undefined): void {
     const key = `${account} ${service.jid} ${service.node}`;
     const isOfService = error !== undefined && error.attrs.type !== 'wait' && !childElements(error).some(({ name }) => name.startsWith('remote-server-'));
@@ -138,7 +139,7 @@ class Notifier {
 
   *#drop(account: BareJid, gone: Named): Task {
     const services = yield* this.services.read(account);
-    // Anybody can say that he gives up: that is no reason to write.
+    // Anybody can send such a message, so the store is written only if a registration really goes.
     if (without(services, gone).length < services.length) yield* this.services.change(account, (all) => without(all, gone));
   }
 }
@@ -151,7 +152,8 @@ interface Named {
 
 const without = (services: readonly Enabled[], { jid, node }: Named): readonly Enabled[] => services.filter((each) => each.jid !== jid || (node !== undefined && each.node !== node));
 
-/** Where the sender of a message says that it has no place for the account any more (§8). Other devices with the same app have other nodes. */
+/** The registration that a push service cancels with this message (§8). Other devices with the same app have other
+ *  nodes. */
 function givenUpBy(message: Element): Named | undefined {
   const pubsub = childIn(message, 'pubsub', NS.pubsub);
   const isNone = pubsub !== undefined && ownChildren(pubsub, 'affiliation').some(({ attrs: { affiliation } }) => affiliation === 'none');

@@ -1,10 +1,10 @@
-/** What time it is. Spec: XEP-0202. @module */
+/** Entity time. Spec: XEP-0202. @module */
 import { Element } from 'ltx';
 import type { Feature } from '../feature.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** XEP-0202 §2. The server goes by UTC, wherever its machine stands: where that is is nobody's business (§6). */
+/** XEP-0202 §2. The server reports UTC, so that it doesn't reveal its location (§6). */
 export const time: Feature = {
   name: 'time',
   serverFeatures: [NS.time],

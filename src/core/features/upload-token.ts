@@ -1,5 +1,6 @@
-/** What a slot is to the HTTP side: the name of a file in its address, and a token that lets one client put it there. Both say all that has to be known of
- *  them, so that neither side keeps any slots. Spec: XEP-0363 §4, §9.1. Not here: who gets a slot (upload.ts), what is done with one (src/runtime/files).
+/** Upload slots as the HTTP side sees them: the file's id in the URL, and a token that authorises the upload. Both are
+ *  self-contained, so neither side stores slots. Spec: XEP-0363 §4, §9.1. Not here: who gets a slot (upload.ts), what
+ *  is done with one (src/runtime/files).
  *  @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -11,9 +12,9 @@ import { parseBare } from '../stanzas/jid.ts';
 export interface Slot {
   /** The name of the file in addresses and in storage: 36 letters and digits. */
   readonly id: string;
-  /** Its name where it comes from. */
+  /** The file name that the client gave. */
   readonly name: string;
-  /** Exactly so many bytes. */
+  /** The exact size in bytes. */
   readonly size: number;
   /** The media type that was announced; empty when none was. */
   readonly type: string;
@@ -22,7 +23,8 @@ export interface Slot {
   readonly until: number;
 }
 
-/** What browsers may show: nothing that runs (XEP-0363 §9.1). The place of a type in this list is in the names of files: new ones go to the end. */
+/** The media types that browsers may display: nothing executable (XEP-0363 §9.1). A type's index is part of file ids,
+ *  so new types go at the end. */
 const shownTypes: readonly string[] = [
   'application/octet-stream', 'image/jpeg', 'image/png', 'image/gif', 'image/webp', 'image/avif', 'image/heic', 'image/heif', 'image/bmp', 'image/jxl', 'text/plain',
   'audio/mpeg', 'audio/mp4', 'audio/x-m4a', 'audio/aac', 'audio/ogg', 'audio/opus', 'audio/webm', 'audio/wav', 'audio/x-wav', 'audio/flac', 'audio/x-flac', 'audio/amr', 'audio/3gpp',
@@ -68,7 +70,7 @@ export class SlotTokens {
     return `${text}.${this.#mac(`token ${text}`)}`;
   }
 
-  /** @returns undefined for what it has not made */
+  /** The slot of a token; undefined for a token that this key has not signed. */
   read(token: string): Slot | undefined {
     const [text = '', mac = ''] = token.split('.');
     if (!isSame(mac, this.#mac(`token ${text}`))) return undefined;
@@ -83,7 +85,7 @@ export class SlotTokens {
   }
 }
 
-/** Compares without telling by the time how much of it is right. */
+/** Compares two texts in constant time. */
 function isSame(given: string, wanted: string): boolean {
   let difference = given.length ^ wanted.length;
   for (let at = 0; at < wanted.length; at += 1) difference |= given.charCodeAt(at) ^ wanted.charCodeAt(at);

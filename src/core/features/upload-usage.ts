@@ -29,7 +29,7 @@ function daysOf(document: string | null, at: number, time: number): Days {
 
 const sumOf = (days: Days): number => days.reduce((sum, [, bytes]) => sum + bytes, 0);
 
-/** When there will be room for a file: a time that is over when there is now, in milliseconds since the epoch.
+/** The time, in milliseconds since the epoch, from which a file fits into the quota; `at` if it fits now.
  *  @param document what is kept of the account */
 export function roomFrom(document: string | null, size: number, at: number, { accountBytes, time }: Allowance): number {
   const days = daysOf(document, at, time);

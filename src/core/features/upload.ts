@@ -23,7 +23,7 @@ import { roomFrom, usageDocument } from './upload-usage.ts';
 
 /** How long an upload may take to begin (XEP-0363 §8). */
 const slotMs = 300_000;
-/** What file systems take; of a longer name the ending stays. */
+/** The longest file name that file systems take, in bytes; a longer one is cut before its extension. */
 const longestName = 255;
 
 const serviceName = 'HTTP File Upload';
@@ -72,7 +72,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   };
 }
 
-/** Whoever has no TLS is on this machine. */
+/** The base URL for a client; it depends on TLS, because a client without TLS is on this machine. */
 const baseOf = ({ url }: FilesConfig, { stream }: Resource): string => (typeof url === 'function' ? url(stream.channel.secure) : url);
 
 /** §3. */
@@ -82,7 +82,7 @@ function info(maxBytes: number): Element {
   return query;
 }
 
-/** What is asked for (§4, §5). */
+/** Reads the name, size and type in a slot request (§4, §5). */
 function wantedBy(request: Element): { readonly name: string; readonly size: number; readonly type: string } | StanzaError {
   const { filename = '', size = '', 'content-type': type = '' } = request.attrs;
   // eslint-disable-next-line no-control-regex -- they are what is looked for
@@ -103,10 +103,10 @@ function shortened(name: string): string {
   return characters.join('') + ending;
 }
 
-/** Also without what ends an address in a text (RFC 3986 §2.2). */
+/** Escapes a file name for a URL, also the characters that would end a URL in running text (RFC 3986 §2.2). */
 const escaped = (name: string): string => encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\uFFFD')).replaceAll(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
 
-/** §4. In a header, since addresses are written to the logs of proxies. */
+/** Writes a slot (§4). The token goes in a header, since proxies log URLs. */
 function slotElement(url: string, token: string): Element {
   const slot = new Element('slot', { xmlns: NS.upload });
   slot.c('put', { url }).c('header', { name: 'Authorization' }).t(`Bearer ${token}`);

@@ -1,7 +1,7 @@
-/** What two servers know of each other's stanzas on one stream: what is on its way is kept until the other one has acknowledged it, and this one
- *  acknowledges what it answers for. It outlives the stream if that may be resumed. Spec: XEP-0198 §4, §5. Not here: the rules of counting
- *  (machines/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what becomes of stanzas that nobody has acknowledged
- *  (link-queue.ts). @module */
+/** Stream management between two servers: sent stanzas are kept until the peer acknowledges them, and received ones are
+ *  acknowledged once handled. The state outlives a stream that may be resumed. Spec: XEP-0198 §4, §5. Not here: the
+ *  rules of counting (machines/acknowledged.ts), who may resume a stream (link.ts, resumptions.ts), what becomes of
+ *  stanzas that nobody has acknowledged (link-queue.ts). @module */
 import type { Element } from 'ltx';
 import { isWithin, stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
@@ -15,20 +15,21 @@ import { Arrivals } from './arrivals.ts';
 import { handedOver } from './parcel.ts';
 import type { Parcel, Sender } from './parcel.ts';
 
-/** So many unacknowledged stanzas, and the other server is asked at once. */
+/** The number of unacknowledged stanzas at which an acknowledgement is requested at once. */
 const window = 100;
-/** How long after a stanza the other server is asked: a request costs little between servers, and the less is in doubt when a line breaks. */
+/** The delay between a stanza and the request for its acknowledgement. Requests are cheap between servers, and a short
+ *  delay leaves less in doubt when a connection breaks. */
 const askAfterMs = 100;
-/** How long an answer waits at most for the store. */
+/** The longest that an `<a/>` waits for the store. */
 const patienceMs = 5_000;
-/** Characters that may be on their way, unless the configuration says otherwise. */
+/** The default limit of unacknowledged characters. */
 const mostUnacknowledged = 16_777_216;
 
-/** The stream at hand. */
+/** The stream whose stanzas are counted. */
 export interface CountedStream {
   readonly id: StreamId;
   say(xml: string): void;
-  /** Ends it.
+  /** Ends the stream with an error.
    *  @param error what the other server is told */
   fail(error: string): void;
 }
@@ -45,13 +46,13 @@ export class Acknowledgements {
   readonly #name: StreamId;
   #stream: CountedStream;
   #state = stepAcknowledged.initial;
-  /** What was sent and is not acknowledged, in its order, and the characters of it. */
+  /** The unacknowledged stanzas in their order, and their total length. */
   #posted: Posted[] = [];
   #length = 0;
   readonly #arrivals = new Arrivals(() => this.#advance({ type: 'stanza.handled' }));
-  /** The other server has asked, and waits for the store. */
+  /** The peer has sent `<r/>`, and the answer waits for the store. */
   #isAsked = false;
-  /** The stanzas of the other server count. */
+  /** Both ends have agreed on stream management, so the peer's stanzas are counted. */
   #isConfirmed = false;
   #isClosed = false;
   #id: string | undefined;
@@ -79,17 +80,17 @@ export class Acknowledgements {
     return this.#state.value === 'waiting';
   }
 
-  /** All that has come is handled. */
+  /** Whether all received stanzas are handled. */
   get areHandled(): boolean {
     return this.#arrivals.areHandled;
   }
 
-  /** Nothing is on its way to the other server. */
+  /** Whether all sent stanzas are acknowledged. */
   get isQuiet(): boolean {
     return this.#posted.length === 0;
   }
 
-  /** More is on its way than may be: the other server acknowledges nothing. */
+  /** Whether the unacknowledged stanzas exceed their limit. */
   get isFull(): boolean {
     return this.#length > (this.#kernel.config.federation?.unacknowledgedLimit ?? mostUnacknowledged);
   }
@@ -101,20 +102,20 @@ export class Acknowledgements {
     this.#id = id;
   }
 
-  /** A stanza has been sent. */
+  /** Keeps a sent stanza until it is acknowledged. */
   post(parcel: Parcel, sender: Sender, length: number): void {
     this.#posted.push({ parcel, sender, length });
     this.#length += length;
     this.#advance({ type: 'stanza.written' });
   }
 
-  /** A stanza has come.
+  /** Notes a received stanza.
    *  @returns to be called when this server answers for it */
   receive(): (() => void) | undefined {
     return this.#isConfirmed ? this.#arrivals.add() : undefined;
   }
 
-  /** Does something once all that has come is handled. */
+  /** Runs `work` once all received stanzas are handled, if the stream still waits to be resumed. */
   whenHandled(work: () => void): void {
     this.#arrivals.after(() => {
       if (this.isWaiting) work();
@@ -151,29 +152,30 @@ export class Acknowledgements {
     this.#kernel.cancelTimer(this.#timer('answer'));
   }
 
-  /** The other server acknowledges nothing. */
+  /** Ends the stream because the peer acknowledges too little. */
   giveUp(): void {
     this.#stream.fail(streamErrorXml('resource-constraint', 'Too much waits to be acknowledged'));
   }
 
-  /** Asks whether the other server is there. */
+  /** Sends `<r/>`, to learn whether the peer is alive. */
   ask(): void {
     this.#advance({ type: 'ack.wanted' });
   }
 
-  /** Says what was handled, for the last time; the closing tag follows, or the stream error before it. */
+  /** Sends the last `<a/>`; only a stream error and the closing tag may follow. */
   close(): void {
     if (this.#isClosed) return;
     this.#say(ackXml(this.handled));
     this.#isClosed = true;
   }
 
-  /** All has arrived: who closes a stream in order has said what it has handled, and reads on until this server has closed it too (RFC 6120 §4.4). */
+  /** Treats all sent stanzas as acknowledged: a peer that closes in order reads on until this server has closed too
+   *  (RFC 6120 §4.4). */
   settle(): void {
     this.#forget(this.#posted.length);
   }
 
-  /** The connection is lost. */
+  /** Suspends counting, because the connection is lost. */
   suspend(): void {
     this.#hush();
     this.#advance({ type: 'stream.lost' });
@@ -191,7 +193,7 @@ export class Acknowledgements {
     this.#advance({ type: 'stream.resumed', h });
   }
 
-  /** Nobody will acknowledge anything any more: what is left goes back to its senders.
+  /** Returns the unacknowledged stanzas to their senders, because no acknowledgement can come any more.
    *  @param h what the other server says to have handled, if it does */
   release(h?: number): void {
     if (h !== undefined && this.isWithin(h)) this.#forget((h - this.#state.context.acked + MODULUS) % MODULUS);
@@ -243,7 +245,7 @@ export class Acknowledgements {
     if (!this.#isClosed) this.#stream.say(xml);
   }
 
-  /** The oldest have arrived. */
+  /** Drops the oldest stanzas, which the peer has acknowledged. */
   #forget(count: number): void {
     for (const { parcel, length } of this.#posted.splice(0, count)) {
       this.#length -= length;

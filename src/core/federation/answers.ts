@@ -1,27 +1,28 @@
-/** Which requests to other servers have had their answer. Each has one, though an answer may come twice when a line has broken, or after the request was given up.
- *  Spec: RFC 6120 §8.2.3, XEP-0198 §4. Not here: when a request is given up (repetition.ts). @module */
+/** Tracks which IQ requests to other servers are answered. Each gets one answer, although an answer may arrive twice
+ *  after a broken connection, or after the request was given up. Spec: RFC 6120 §8.2.3, XEP-0198 §4. Not here: when a
+ *  request is given up (repetition.ts). @module */
 import type { Element } from 'ltx';
 import { Recent } from '../recent.ts';
 
-/** Requests of which it is remembered that they were answered. */
+/** The most answered requests that are remembered. */
 const MOST_REMEMBERED = 1_000;
 
-/** Answers of late. */
+/** The recently answered requests. */
 export class Answers {
   readonly #had = new Recent<true>(MOST_REMEMBERED);
 
-  /** A stanza goes to another server. One that asks again under the same `id` gets another answer. */
+  /** Notes an outgoing stanza. A new request with the same `id` gets a new answer. */
   ask(stanza: Element): void {
     if (isRequest(stanza)) this.#had.take(keyOf(stanza.attrs.from, stanza.attrs.to, stanza.attrs.id));
   }
 
-  /** A request is given up.
+  /** Marks a request as given up.
    *  @returns whether it has had no answer */
   giveUp({ attrs: { from, to, id } }: Element): boolean {
     return this.#settle(keyOf(from, to, id));
   }
 
-  /** A stanza has come from another server.
+  /** Notes a stanza from another server.
    *  @returns whether it is to be taken: a second answer is not */
   isWanted({ name, attrs: { type, from, to, id } }: Element): boolean {
     return name !== 'iq' || (type !== 'result' && type !== 'error') || this.#settle(keyOf(to, from, id));

@@ -1,9 +1,10 @@
-/** What has come over a stream and this server does not answer for yet. It is counted in the order in which it came, and nothing before a stanza that still waits
- *  for the store. Spec: XEP-0198 §4. Not here: the count (machines/acknowledged.ts). @module */
+/** Received stanzas that are not handled yet. They are counted in the order of their arrival, so none is counted before
+ *  an earlier one that waits for the store. Spec: XEP-0198 §4. Not here: the count
+ *  (machines/acknowledged.ts). @module */
 
 interface Arrival {
   isHandled: boolean;
-  /** To be done behind it. */
+  /** Runs when this stanza has been counted. */
   then?: () => void;
 }
 
@@ -17,12 +18,12 @@ export class Arrivals {
     this.#count = count;
   }
 
-  /** All that has come is handled. */
+  /** Whether all received stanzas are handled. */
   get areHandled(): boolean {
     return this.#waiting.length === 0;
   }
 
-  /** Something has come.
+  /** Notes a received stanza.
    *  @returns to be called when this server answers for it */
   add(): () => void {
     const arrival: Arrival = { isHandled: false };
@@ -37,7 +38,7 @@ export class Arrivals {
     };
   }
 
-  /** Does something once all that has come so far is handled. */
+  /** Runs `work` once all stanzas received so far are handled. */
   after(work: () => void): void {
     const last = this.#waiting.at(-1);
     if (last === undefined) work();

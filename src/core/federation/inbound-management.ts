@@ -1,6 +1,7 @@
-/** What goes back over a stream that another server has opened, and what is acknowledged on it: who is known may ask for acknowledgements, once, or for a
- *  stream that was lost. Spec: XEP-0198 §3 to §6, XEP-0288 §2.2. Not here: counting (acknowledgements.ts), which streams may be resumed (resumptions.ts), the
- *  streams that this server opens (link-management.ts). @module */
+/** Stream management and bidirectional use of an incoming server stream. An authenticated peer may enable
+ *  acknowledgements once, or resume a lost stream. Spec: XEP-0198 §3 to §6, XEP-0288 §2.2. Not here: counting
+ *  (acknowledgements.ts), which streams may be resumed (resumptions.ts), the streams that this server opens
+ *  (link-management.ts). @module */
 import type { Element } from 'ltx';
 import { defaultDelays } from '../config.ts';
 import type { StreamId } from '../input.ts';
@@ -12,14 +13,14 @@ import type { Pair } from './dialback.ts';
 import type { AdoptedFate } from './link.ts';
 import type { Resumable, Resumptions } from './resumptions.ts';
 
-/** Those who send to other servers. */
+/** The outgoing links, which may use an incoming stream. */
 export interface Senders {
   readonly resumptions: Resumptions;
   /** Stanzas from `pair.to` to `pair.from` may go over the stream as well (XEP-0288). */
   adopt(pair: Pair, stream: StreamId, counts: Acknowledgements | undefined): void;
-  /** What goes over the stream is acknowledged from now on. */
+  /** Tells the links on a stream that their stanzas are acknowledged from now on. */
   count(stream: StreamId, counts: Acknowledgements): void;
-  /** Says what becomes of the stream to those who send over it. */
+  /** Tells the links on a stream what has become of it. */
   tell(stream: StreamId, fate: AdoptedFate): void;
 }
 
@@ -28,11 +29,12 @@ export class InboundManagement {
   readonly #kernel: Kernel;
   readonly #stream: Resumable;
   readonly #senders: Senders;
-  /** What is acknowledged on the stream; absent where nothing is. */
+  /** The stream's acknowledgements; absent without stream management. */
   counts: Acknowledgements | undefined;
-  /** The other server takes stanzas over it as well (XEP-0288). */
+  /** Whether the peer accepts stanzas over this stream too (XEP-0288). */
   isBidirectional = false;
-  /** Those for these pairs, once it has said whether it acknowledges them: by asking for that, or by a stanza. */
+  /** The domain pairs that may use the stream once it is known whether the peer acknowledges: after its `<enable/>` or
+   *  its first stanza. */
   #offered: readonly Pair[] = [];
 
   constructor(kernel: Kernel, stream: Resumable, senders: Senders) {
@@ -41,7 +43,7 @@ export class InboundManagement {
     this.#senders = senders;
   }
 
-  /** The other server may be written to for a pair, if it wants to. */
+  /** Offers the stream to the link of a domain pair, if the peer has asked for bidirectional use. */
   offer(pair: Pair): void {
     this.#offered = [...this.#offered, pair];
     if (this.counts !== undefined) this.#lend();
@@ -53,7 +55,7 @@ export class InboundManagement {
     if (this.isBidirectional) for (const pair of offered) this.#senders.adopt(pair, this.#stream.id, this.counts);
   }
 
-  /** A stanza has come.
+  /** Notes a received stanza.
    *  @returns to be called when this server answers for it */
   receive(): (() => void) | undefined {
     if (this.#offered.length > 0) this.#lend();
@@ -87,14 +89,14 @@ export class InboundManagement {
     this.#lend();
   }
 
-  /** Nothing more is sent back this way, and there is no way back to the stream, though it may not be over. */
+  /** Stops sending over the stream and forbids its resumption, although it may still be open. */
   retire(): void {
     this.isBidirectional = false;
     if (this.counts !== undefined) this.#senders.resumptions.forget(this.counts);
     this.#senders.tell(this.#stream.id, 'link.idle');
   }
 
-  /** The connection is of no use any more; the other server may come back to the stream. */
+  /** Handles a lost connection; the peer may resume the stream. */
   leave(): void {
     const { counts } = this;
     const mayReturn = counts !== undefined && this.#senders.resumptions.lose(counts);

@@ -1,5 +1,5 @@
-/** Stanzas of another server that come over a stream which this one has opened. Spec: XEP-0288 §2.2, RFC 6120 §8.1. Not here: streams that it has opened itself
- *  (inbound.ts), their order (inbox.ts). @module */
+/** Stanzas that another server sends back over a stream that this server has opened. Spec: XEP-0288 §2.2, RFC
+ *  6120 §8.1. Not here: streams that it has opened itself (inbound.ts), their order (inbox.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { returnError } from '../destination.ts';
@@ -12,7 +12,7 @@ import type { Answers } from './answers.ts';
 import { Inbox, keepsItsOrder } from './inbox.ts';
 import type { Lanes } from './lanes.ts';
 
-/** What is served here, and the order of what comes. */
+/** The hosted domains, and the queues that order incoming stanzas. */
 export interface LinkInboxHost {
   readonly lanes: Lanes;
   readonly answers: Answers;
@@ -20,7 +20,7 @@ export interface LinkInboxHost {
   isHosted(domain: string): boolean;
 }
 
-/** What comes over one stream. */
+/** The incoming stanzas of one outgoing stream. */
 export class LinkInbox {
   readonly #kernel: Kernel;
   readonly #host: LinkInboxHost;

@@ -1,5 +1,6 @@
-/** Stream management on a stream that this server has opened: it asks for it where it is offered, and for the stream that was lost before. Spec: XEP-0198 §3, §5.
- *  Not here: counting (acknowledgements.ts), the other server's part (inbound-management.ts), when a stream is opened anew (link.ts). @module */
+/** Stream management on a stream that this server has opened: it is enabled where offered, or a lost stream is resumed.
+ *  Spec: XEP-0198 §3, §5. Not here: counting (acknowledgements.ts), the other server's part (inbound-management.ts),
+ *  when a stream is opened anew (link.ts). @module */
 import { Element } from 'ltx';
 import type { LinkEvent } from '../../../machines/link.ts';
 import type { Kernel } from '../kernel.ts';
@@ -13,9 +14,9 @@ import type { CountedStream } from './acknowledgements.ts';
 export class LinkManagement {
   readonly #kernel: Kernel;
   readonly #stream: CountedStream;
-  /** Of the stream before, until it is resumed or can't be. */
+  /** The acknowledgements of the lost stream, until it is resumed or given up. */
   #lost: Acknowledgements | undefined;
-  /** What is acknowledged on the stream; absent where nothing is. */
+  /** The stream's acknowledgements; absent without stream management. */
   counts: Acknowledgements | undefined;
   #isOffered = false;
 
@@ -36,8 +37,8 @@ export class LinkManagement {
     return this.#isOffered;
   }
 
-  /** Asks for the stream that was lost, once all that has come over it is handled: what is not counted by then would come again. Without one it asks for
-   *  acknowledgements from here on. */
+  /** Sends `<resume/>` once all stanzas of the lost stream are handled, since uncounted ones would be sent again.
+   *  Without a lost stream, sends `<enable/>`. */
   request(): void {
     const lost = this.#lost;
     if (lost === undefined) return this.#enable();
@@ -56,7 +57,7 @@ export class LinkManagement {
     this.#lost = undefined;
   }
 
-  /** The stream is gone.
+  /** Handles the end of the stream.
    *  @param isExpected the other server may have something to send over the next one
    *  @returns what the next one is to go on with; without it, what was on its way goes back to the link */
   leave(isExpected: boolean): Acknowledgements | undefined {

@@ -1,5 +1,5 @@
-/** A stanza on its way to another server, and what is told of it. Spec: RFC 6120 §10.4.3. Not here: what waits for a link (link-queue.ts), what is on its way
- *  over a stream (acknowledgements.ts). @module */
+/** A stanza for another server, and how its fate is reported. Spec: RFC 6120 §10.4.3. Not here: what waits for a link
+ *  (link-queue.ts), what is on its way over a stream (acknowledgements.ts). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { isOwnProbe, returnError } from '../destination.ts';
@@ -12,21 +12,21 @@ import type { Jid } from '../stanzas/jid.ts';
 export interface Parcel {
   readonly stanza: Element;
   readonly to: Jid;
-  /** It was sent before, over a stream that was lost, and may have arrived. */
+  /** Whether the stanza was sent before, over a stream that was lost, and may have arrived. */
   readonly isRepeated?: true;
 }
 
-/** Whoever has sent something, and gets it back if nobody has acknowledged it. */
+/** The queue that takes unacknowledged stanzas back. */
 export interface Sender {
   takeBack(parcels: readonly Parcel[]): void;
 }
 
-/** The other server has it, as far as is known. */
+/** Reports a message as routed: the other server has it, as far as is known. */
 export function handedOver(kernel: Kernel, { stanza, to }: Parcel): void {
   if (stanza.name === 'message' && kernel.onFate !== undefined) settle(kernel, stanza, to, { fate: 'routed' });
 }
 
-/** Sends it back, because it can't be carried (RFC 6120 §10.4.3). */
+/** Bounces a stanza that can't be sent (RFC 6120 §10.4.3). */
 export function refuse(kernel: Kernel, { stanza, to, isRepeated }: Parcel, condition: StanzaErrorCondition): void {
   if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
     if (stanza.name === 'message') settle(kernel, stanza, to, { fate: 'dropped', rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this' });

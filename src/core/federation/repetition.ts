@@ -1,5 +1,6 @@
-/** What becomes of stanzas that were on their way when their stream was lost, and that may have arrived: most are sent once more, with the `id` that they
- *  had. Spec: XEP-0198 §4, RFC 6120 §8.3.3.17. Not here: streams that are resumed, where it is known what has arrived (acknowledgements.ts).
+/** The unacknowledged stanzas of a lost stream, which may have arrived: most are sent again, with the same `id`. Spec:
+ *  XEP-0198 §4, RFC 6120 §8.3.3.17. Not here: streams that are resumed, where it is known what has arrived
+ *  (acknowledgements.ts).
  *  @module */
 import type { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
@@ -7,7 +8,7 @@ import { childElements } from '../stanzas/stanza.ts';
 import { isRequest } from './answers.ts';
 import type { Parcel } from './parcel.ts';
 
-/** Sorts them.
+/** Divides the unacknowledged stanzas of a lost stream.
  *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second time or asks for an answer that nobody can say
  *  whether it will come. Presence that newer presence makes void is in neither. */
 export function sortLost(lost: readonly Parcel[]): { readonly again: readonly Parcel[]; readonly failed: readonly Parcel[] } {
@@ -24,5 +25,5 @@ export function sortLost(lost: readonly Parcel[]): { readonly again: readonly Pa
 }
 
 const isAvailability = ({ name, attrs: { type } }: Element): boolean => name === 'presence' && (type === undefined || type === 'unavailable');
-/** That somebody enters a room, and what a room says of somebody, is more than presence (XEP-0045 §7.2). */
+/** Whether presence is a join or comes from a room; later presence doesn't replace that (XEP-0045 §7.2). */
 const isOfRoom = (stanza: Element): boolean => childElements(stanza).some(({ name, attrs: { xmlns } }) => name === 'x' && (xmlns === NS.muc || xmlns === NS.mucUser));

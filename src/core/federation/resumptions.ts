@@ -1,6 +1,6 @@
-/** Streams that other servers have opened and may resume: as long as they are up, and for a moment after they were lost. Everything about a request is
- *  checked before anything changes. Spec: XEP-0198 §5. Not here: what is acknowledged (acknowledgements.ts), the streams that this server resumes
- *  (link-management.ts). @module */
+/** Incoming server streams that may be resumed: while they are up, and briefly after they are lost. A request to resume
+ *  is checked completely before anything changes. Spec: XEP-0198 §5. Not here: what is acknowledged
+ *  (acknowledgements.ts), the streams that this server resumes (link-management.ts). @module */
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel.ts';
 import { Recent } from '../recent.ts';
@@ -9,30 +9,30 @@ import { NS } from '../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from './acknowledgements.ts';
 import type { Proofs } from './proofs.ts';
 
-/** Streams that nobody has come back to, of which it is remembered how much was handled. */
+/** The most expired streams whose handled count is remembered. */
 const MOST_REMEMBERED = 1_000;
 
-/** Whose a stream is, and what it is good for. */
+/** The peer of a stream, and what it is authorised for. */
 export interface Party {
-  /** Those in its header. */
+  /** The domains in the stream header. */
   readonly domains: string;
   readonly proofs: Proofs;
-  /** It carries stanzas to the other server, too (XEP-0288). */
+  /** Whether the stream carries stanzas to the other server, too (XEP-0288). */
   readonly isBidirectional: boolean;
 }
 
 /** A stream that is up, as far as it may be resumed or resume another one. */
 export interface Resumable extends CountedStream {
   readonly party: Party;
-  /** It can take the place of another one. */
+  /** Whether this stream can resume another one. */
   readonly isFree: boolean;
-  /** Another one has taken its place. */
+  /** Ends this stream, because another one resumes it. */
   displace(): void;
-  /** It takes the place of another one. */
+  /** Makes this stream continue another one. */
   replace(counts: Acknowledgements): void;
 }
 
-/** Who sends to another server over its streams. */
+/** A link that sends to another server over that server's streams. */
 export interface Carrier {
   isWaitingFor(counts: Acknowledgements): boolean;
   proceed(stream: string, counts: Acknowledgements): void;
@@ -47,7 +47,7 @@ interface Session {
   stream: Resumable | undefined;
 }
 
-/** All of them. */
+/** The resumable incoming streams of a server. */
 export class Resumptions {
   readonly #kernel: Kernel;
   readonly #carriers: () => readonly Carrier[];
@@ -59,7 +59,7 @@ export class Resumptions {
     this.#carriers = carriers;
   }
 
-  /** A stream is managed from now on, in place of one that was lost before if its server has come without asking for that.
+  /** Registers a managed stream. It replaces a lost stream of the same peer that the peer has not asked to resume.
    *  @param id by which it may be resumed, if it may */
   begin(stream: Resumable, counts: Acknowledgements, id: string | undefined): void {
     const { party } = stream;
@@ -67,12 +67,12 @@ export class Resumptions {
     if (id !== undefined) this.#sessions.set(id, { id, party, counts, stream });
   }
 
-  /** The stream has ended in order, or with an error: there is no way back. */
+  /** Forbids the resumption of a stream that has ended in order, or with an error. */
   forget(counts: Acknowledgements): void {
     if (counts.id !== undefined) this.#sessions.delete(counts.id);
   }
 
-  /** A stream is lost.
+  /** Notes that a stream is lost.
    *  @returns whether it may be resumed */
   lose(counts: Acknowledgements): boolean {
     const session = this.#sessions.get(counts.id ?? '');
@@ -87,7 +87,8 @@ export class Resumptions {
     this.#kernel.startTimer(timerOf(session), 'returnTimeout', () => this.#end(session));
   }
 
-  /** A server asks for a stream that was lost. What has come over that one is handled first: what was not counted by then would come again. */
+  /** Handles `<resume/>`. The stanzas of the lost stream are handled first, since uncounted ones would be sent
+   *  again. */
   resume(by: Resumable, element: Element): void {
     const { previd = '' } = element.attrs;
     const session = this.#sessions.get(previd);
@@ -95,7 +96,7 @@ export class Resumptions {
     if (session === undefined || !isSame(by.party, session.party)) return by.say(failedXml('item-not-found', this.#handledOf(previd, by.party)));
     if (h === undefined) return by.say(failedXml('bad-request'));
     if (!session.counts.isWithin(h)) return by.say(failedXml('item-not-found'));
-    // The other server knows better than this one's connection whether it is still there.
+    // The peer knows better than this server whether the old connection is dead.
     session.stream?.displace();
     this.#kernel.cancelTimer(timerOf(session));
     session.counts.whenHandled(() => {
@@ -104,7 +105,7 @@ export class Resumptions {
     });
   }
 
-  /** The server stops: nobody is waited for. */
+  /** Gives up all lost streams, because the server stops. */
   stop(): void {
     for (const session of [...this.#sessions.values()]) if (session.stream === undefined) this.#end(session);
   }
@@ -118,7 +119,7 @@ export class Resumptions {
     for (const carrier of this.#waitingFor(counts)) carrier.proceed(by.id, counts);
   }
 
-  /** Nobody has come back.
+  /** Gives up a lost stream.
    *  @param stream of the same server, which has begun anew */
   #end(session: Session, stream?: Resumable, counts?: Acknowledgements): void {
     this.#kernel.cancelTimer(timerOf(session));
@@ -142,6 +143,6 @@ export class Resumptions {
 }
 
 const timerOf = ({ id }: Session): string => `return ${id}`;
-/** Whether a stream is good for all that another one was. */
+/** Whether a stream is authorised for everything that another one was. */
 const isSame = (party: Party, other: Party): boolean =>
   party.domains === other.domains && party.proofs.includes(other.proofs) && (party.isBidirectional || !other.isBidirectional);

@@ -1,5 +1,6 @@
-/** Members of a group see each other without asking: what is pushed to them, and whom they are shown to or hidden from, when the groups change. Who is away hears of it at the next
- *  login, by the version of the roster. Spec: RFC 6121 §2.1.6, §3.1.5, §3.2.2, THEOREMS T5, T6. Not here: who is in which group (../groups.ts). @module */
+/** Roster pushes and presence when shared groups change. An offline member learns of a change at the next login, by the
+ *  roster version. Spec: RFC 6121 §2.1.6, §3.1.5, §3.2.2, THEOREMS T5, T6. Not here: who is in which group
+ *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
 import { isSame } from '../groups.ts';
@@ -10,7 +11,7 @@ import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { sendPresence } from './subscriptions.ts';
 
-/** Contacts that are pushed to one client at a time. Of more it hears when it next asks for its roster. */
+/** The most contacts that are pushed to one client at a time. It gets the rest with its next roster request. */
 const MOST_PUSHES = 500;
 
 /** Puts the accounts that there are into groups.
@@ -21,18 +22,18 @@ export function* regroup(kernel: Kernel, groups: Groups = kernel.groups.wanted):
   fill(kernel, accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true));
 }
 
-/** The same, where nobody waits for it. What fails is done with the next change, or the next account. */
+/** Runs {@link regroup} in the background. After a failure, the next change of groups or accounts tries again. */
 export function regroupLater(kernel: Kernel, groups?: Groups): void {
   kernel.run(regroup(kernel, groups));
 }
 
-/** There are other accounts than before: that concerns the groups of every home. */
+/** Fills the groups of every home again, after accounts were added or removed. */
 export function regroupAll(kernel: Kernel): void {
   regroupLater(kernel);
   if (Object.keys(kernel.groups.wanted).length > 0) kernel.home?.sendToOthers({ type: 'groups.fill' });
 }
 
-/** An account is being removed: nobody shares anything with it. */
+/** Takes an account that is being removed out of all groups. */
 export function leaveGroups(kernel: Kernel, account: BareJid): void {
   if (kernel.groups.accounts.includes(account)) fill(kernel, kernel.groups.accounts.filter((other) => other !== account));
 }
@@ -42,7 +43,8 @@ function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
   if (changed.size > 0) for (const account of [...kernel.accounts.values()]) if (account.roster !== undefined) share(kernel, account, account.roster, changed);
 }
 
-/** One half of what two members are to each other: the other member has the other half, in the same step if it has the same home. */
+/** Applies changed groups to one member's roster. The other members' rosters change in the same step if they have the
+ *  same home. */
 function share(kernel: Kernel, account: Account, roster: Roster, changed: ReadonlySet<BareJid>): void {
   const { groups } = kernel;
   const { jid } = account;

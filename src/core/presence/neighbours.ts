@@ -1,5 +1,6 @@
-/** Presence between the homes of a cluster: what one core looks up in its memory, a home is asked. Nothing here needs the store, and who is away stays silent.
- *  Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks (broadcast.ts, directed.ts, privacy-change.ts). @module */
+/** Presence between the homes of a cluster: what a single core looks up in memory, a home asks of another home. Nothing
+ *  here needs the store, and offline accounts don't answer. Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks
+ *  (broadcast.ts, directed.ts, privacy-change.ts). @module */
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../shard-request.ts';
 import type { Home } from '../home.ts';
@@ -39,7 +40,8 @@ export function presenceCopier(kernel: Kernel, { stanza: packed, manner }: Shard
   };
 }
 
-/** A goodbye may cross a probe: a resource that has not been shown its sender hears none. */
+/** Delivers unavailable presence. It may cross a probe, so a resource that never saw the sender available doesn't get
+ *  it. */
 function deliverGoodbye(kernel: Kernel, { bare }: Jid, stanza: Element, xml: string): void {
   const { from = '' } = stanza.attrs;
   for (const resource of kernel.accounts.get(bare)?.resources.values() ?? []) {
@@ -50,12 +52,14 @@ function deliverGoodbye(kernel: Kernel, { bare }: Jid, stanza: Element, xml: str
   }
 }
 
-/** A resource that hears no broadcasts any more believes only in those who have named it. */
+/** Forgets the broadcast presence that a resource has seen, once it gets no more broadcasts; directed presence is
+ *  kept. */
 export function forgetNeighbours({ neighbours }: Resource): void {
   for (const [address, isNamed] of neighbours ?? []) if (!isNamed) neighbours?.delete(address);
 }
 
-/** False for a resource that hears broadcasts, and has heard last that the other is unavailable. */
+/** Whether a resource may take another for available; false if it gets broadcasts and last saw the other
+ *  unavailable. */
 export function mayBelieve(kernel: Kernel, jid: Jid | undefined, other: string): boolean {
   const resource = resourceAt(kernel, jid);
   return resource?.hearsPresence !== true || resource.neighbours?.has(other) === true;
@@ -63,12 +67,13 @@ export function mayBelieve(kernel: Kernel, jid: Jid | undefined, other: string):
 
 /** Asks for the presence of accounts or resources of other homes, for one resource. */
 export function probeHomes(home: Home, { jid: from, neighbours: known }: Resource, neighbours: readonly Jid[]): void {
-  // It believes in them again when the answer has come.
+  // The resource sees these contacts as available again only when the answer arrives.
   for (const { full = '' } of neighbours) if (known?.get(full) === false) known.delete(full);
   for (const [shard, contacts] of home.byShard(neighbours)) home.send(shard, { type: 'presence.probe', from, contacts });
 }
 
-/** Of a resource that is named, and has told the asker directly, no more is said than that it is available. */
+/** Answers another home's probe. A resource that has only sent directed presence to the asker is shown as available,
+ *  without details. */
 export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'presence.probe'>, home: Home): void {
   const seer = parseJid(from);
   if (seer === undefined) return;
@@ -83,7 +88,8 @@ export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'pre
   if (stanzas.length > 0) home.send(home.shardOf(seer), { type: 'presence.show', to: from, stanzas });
 }
 
-/** A resource that has become unavailable since it asked would never hear that these go. */
+/** Delivers the answers to a probe, unless the resource has become unavailable meanwhile and would miss their
+ *  unavailable presence. */
 export function showNeighbours(kernel: Kernel, { to: address, stanzas }: ShardRequest<'presence.show'>): void {
   const to = parseJid(address);
   const resource = resourceAt(kernel, to);

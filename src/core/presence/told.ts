@@ -1,6 +1,6 @@
-/** Whom a resource has told of itself by directed presence, and who of them has parted from it since: what is remembered of either, so that
- *  it does not grow while the session lasts. Spec: RFC 6121 §4.6.1, §4.6.6. Not here: what they are told (directed.ts), when a room says that
- *  the resource has left (farewells.ts). @module */
+/** The recipients of a resource's directed presence, and which of them have left since, kept so that the list stays
+ *  bounded. Spec: RFC 6121 §4.6.1, §4.6.6. Not here: what they are told (directed.ts), when a room says that the
+ *  resource has left (farewells.ts). @module */
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -60,8 +60,8 @@ export function hasToldResource({ directed }: Resource, { jid, account, hearsPre
   return directed?.get(jid)?.value === 'told' || (hearsPresence && directed?.get(account.jid)?.value === 'told');
 }
 
-/** Somebody who was told has parted: it takes no place among those who may be told, and is forgotten later (directed.ts). What crosses its word
- *  on the way, such as one more join, may make it believe again.
+/** Notes that a recipient of directed presence has left: it no longer counts against the limit, and is forgotten later
+ *  (directed.ts). A stanza that crosses its goodbye, such as another join, may make it see the resource again.
  *  @param isKnown it knows that the resource is not there for it: a room that has put it out */
 export function part(kernel: Kernel, resource: Resource, address: string, isKnown: boolean): void {
   if (resource.directed?.get(address)?.value !== 'told') return;
@@ -82,7 +82,7 @@ export function moveWithin(kernel: Kernel, resource: Resource, before: string, a
   note(kernel, resource, after, { type: 'directed.available' });
 }
 
-/** An entity need not be told any more: it knows. */
+/** Forgets a recipient of directed presence that knows already that the resource is unavailable. */
 export function forget(kernel: Kernel, resource: Resource, address: string): void {
   resource.parted?.delete(address);
   note(kernel, resource, address, { type: 'resource.unavailable', broadcast: true });

@@ -13,13 +13,14 @@ import { optionOf } from './options.ts';
 export const pubsubError = (condition: ConstructorParameters<typeof StanzaError>[0], specific: string, text?: string): StanzaError =>
   new StanzaError(condition, text, { name: specific, xmlns: NS.pubsubErrors });
 
-/** What somebody is at a node. */
+/** The affiliation of an address at a node. */
 export function affiliationOf({ affiliations }: Node, { isOwner }: Relation, { bare }: Jid): NodeAffiliation | 'none' {
   return isOwner ? 'owner' : affiliations.get(bare) ?? 'none';
 }
 
-/** Why somebody may not read a node, or subscribe to it; undefined when he may. Who doesn't see the owner online hears the same of each node, also of one that
- *  isn't there: nobody learns that way what the owner has, or that there is such an account (THEOREMS T5). */
+/** The error for a reader who may not read a node or subscribe to it; undefined if it may. Without a presence
+ *  subscription, the error is the same for every node, existing or not, so it reveals neither nodes nor accounts
+ *  (THEOREMS T5). */
 export function readingRefusal(node: Node | undefined, relation: Relation, reader: Jid): StanzaError | undefined {
   if (node === undefined) return relation.isOwner || relation.isSubscriber ? new StanzaError('item-not-found') : unseen();
   const affiliation = affiliationOf(node, relation, reader);
@@ -42,7 +43,8 @@ export function readingRefusal(node: Node | undefined, relation: Relation, reade
 
 const unseen = (): StanzaError => pubsubError('not-authorized', 'presence-subscription-required');
 
-/** What the subscription of an address is, or would be (§4.2): where owners approve, it waits until they have made a member of him. */
+/** The state that a subscription has or would have (§4.2): where owners approve, it is pending until the subscriber is
+ *  a member. */
 export function subscriptionOf({ options, affiliations }: Node, address: string): 'pending' | 'subscribed' {
   const jid = optionOf(options, 'access_model') === 'authorize' ? parseJid(address) : undefined;
   return jid === undefined || affiliations.has(jid.bare) ? 'subscribed' : 'pending';

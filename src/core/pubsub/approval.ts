@@ -25,7 +25,8 @@ export function askOwners({ send }: Asked, { name, affiliations }: Node, address
   }
 }
 
-/** The answer of an owner, as the request that means the same (§8.8.2); null when he puts it off, undefined for a message without a form. */
+/** Converts an owner's approval form to the equivalent request (§8.8.2); null when the owner cancels, undefined for a
+ *  message without a form. */
 export function decisionIn(message: Element): Element | StanzaError | null | undefined {
   const form = formIn(message);
   if (form === undefined) return undefined;
@@ -40,7 +41,7 @@ export function decisionIn(message: Element): Element | StanzaError | null | und
   return request;
 }
 
-/** Lets somebody read a node, or takes that back with his subscription, and tells him.
+/** Approves or ends a subscription, with the right to read the node, and notifies the subscriber.
  *  @returns why there is no room for him */
 export function* decide({ collection, send }: Asked, node: Node, { bare, full }: Jid, isApproved: boolean): Task<StanzaError | undefined> {
   const { affiliations, subscriptions } = node;

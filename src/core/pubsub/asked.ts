@@ -14,16 +14,17 @@ export interface Asked {
   readonly at: number;
   /** `<pubsub/>`. */
   readonly payload: Element;
-  /** What is asked: its first child. */
+  /** The first child of `<pubsub/>`, which names the operation. */
   readonly element: Element;
-  /** Tells those who want to hear of a node that something has happened there.
+  /** Sends an event to those who are interested in a node.
    *  @param only the one address to tell */
   tell(node: Node, event: Element, only?: string): void;
-  /** Writes to somebody, whether he may read a node or not; where owners approve subscriptions (approval.ts). */
+  /** Sends a message to an address, whether or not it may read the node; for the approval of subscriptions
+   *  (approval.ts). */
   readonly send?: (to: string, content: Element) => void;
 }
 
-/** The node that a request of its owner names, or why he can't have that. */
+/** The node that an owner's request names, or the error if the requester doesn't own it. */
 export function ownNode({ collection, element, relation, from }: Asked): Node | StanzaError {
   const { node: name } = element.attrs;
   if (name === undefined || name === '') return pubsubError('bad-request', 'nodeid-required');

@@ -1,5 +1,6 @@
-/** Who wants to hear of which nodes: clients of this server and contacts elsewhere, as far as their presence has come here. Spec: XEP-0163 §4.3. Not here: what they may hear
- *  (access.ts), how it is known what they want (caps/capabilities.ts). @module */
+/** Which clients want notifications of which nodes: local clients, and remote contacts whose presence has arrived here.
+ *  Spec: XEP-0163 §4.3. Not here: what they may hear (access.ts), how it is known what they want
+ *  (caps/capabilities.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { announcementIn, Capabilities } from '../caps/capabilities.ts';
@@ -13,7 +14,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 
-/** Entities of other servers that are remembered; the first to come gives way. */
+/** The most remote entities that are remembered; the oldest is dropped first. */
 const MOST_ELSEWHERE = 50_000;
 
 /** A client that wants to hear of nodes. */
@@ -22,20 +23,20 @@ export interface Interested {
   readonly interests: Interests;
 }
 
-/** What is known of one client. */
+/** The interests of one client. */
 interface Wish extends Interested {
-  /** What it has announced. */
+  /** The key of the capabilities that the client has announced. */
   key: string;
   interests: Interests;
-  /** The accounts of this server that have told one of elsewhere what there is. */
+  /** For a remote client: the local accounts that have sent it their last items. */
   readonly told: Set<BareJid>;
-  /** Its presence, until it has said what it wants. */
+  /** The client's presence, while its capabilities are being queried. */
   asked?: Element | undefined;
 }
 
 /** On its way to the next home of a shard (homes/handoff-state.ts). */
 export interface MovedAudience {
-  /** Many clients have the same; a wish has the place of its own among them. */
+  /** The distinct lists of interests; each client has an index into them. */
   readonly interests: readonly Interests[];
   readonly wishes: readonly { readonly jid: string; readonly isHere: boolean; readonly key: string; readonly interests: number; readonly told: readonly BareJid[] }[];
   /** The presence of those who have not answered yet: the next home asks them again. */
@@ -46,7 +47,7 @@ export type WishFields = NoneUndecided<Exclude<keyof Wish, keyof MovedAudience['
 
 const audiences = new WeakMap<Kernel, Audience>();
 
-/** A core has one. */
+/** The audience of a core. */
 export function audienceOf(kernel: Kernel): Audience {
   const audience = audiences.get(kernel) ?? new Audience(kernel);
   audiences.set(kernel, audience);
@@ -57,7 +58,7 @@ export class Audience {
   readonly #kernel: Kernel;
   readonly #capabilities: Capabilities;
   readonly #here = new WeakMap<Resource, Wish>();
-  /** By bare JID and resourcepart. */
+  /** The remote clients, by bare JID and resourcepart. */
   readonly #elsewhere = new Map<string, Map<string, Wish>>();
   #count = 0;
 
@@ -66,7 +67,7 @@ export class Audience {
     this.#capabilities = new Capabilities(kernel);
   }
 
-  /** The clients of somebody that are there and want to hear of nodes. */
+  /** The available clients of a user that want notifications. */
   clientsOf(who: BareJid): readonly Interested[] {
     const clients: Interested[] = [];
     const account = this.#kernel.accounts.get(who);
@@ -86,7 +87,7 @@ export class Audience {
     if (stanza.attrs.type === 'unavailable') return void this.#here.delete(resource);
     const announced = announcementIn(stanza);
     const before = this.#here.get(resource);
-    // Nothing said is nothing changed (XEP-0115 §6.1).
+    // Presence without a hash leaves the capabilities as they are (XEP-0115 §6.1).
     if (announced === undefined || announced.key === before?.key) return;
     const wish: Wish = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set(), asked: stanza };
     this.#here.set(resource, wish);
@@ -94,7 +95,7 @@ export class Audience {
       if (this.#here.get(resource) !== wish) return;
       wish.asked = undefined;
       const known = wish.interests;
-      // Who has not answered is asked again at its next presence.
+      // A client that has not answered is queried again at its next presence.
       if (interests === undefined) wish.key = '';
       else wish.interests = interests;
       const more = wish.interests.filter((node) => !known.includes(node));
@@ -102,7 +103,7 @@ export class Audience {
     });
   }
 
-  /** The same for a contact elsewhere whose presence has come to an account.
+  /** Takes note of the presence that a remote contact has sent to an account.
    *  @param wants told what it wants, once for each account */
   comeFromElsewhere({ stanza, from }: PassedPresence, account: BareJid, wants: (nodes: Interests) => void): void {
     const { bare, resource = '' } = from;
@@ -133,7 +134,7 @@ export class Audience {
     };
   }
 
-  /** Behind the sessions. */
+  /** Restores the audience after a handoff; the sessions must be restored first. */
   unpack({ interests, wishes, asked }: MovedAudience): void {
     const resourceAt = ({ bare, resource = '' }: Jid): Resource | undefined => this.#kernel.accounts.get(bare)?.resources.get(resource);
     for (const { jid, isHere, key, told, interests: place } of wishes) {

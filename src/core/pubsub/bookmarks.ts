@@ -1,5 +1,6 @@
-/** Bookmarks of rooms in their two forms: one item for each room, which today's clients use, and one list of all, of which there are older clients. The items are the truth; a list is made
- *  of them, and taken apart into them. Spec: XEP-0402 §5, XEP-0048. Not here: where lists come in and go out (features/bookmarks.ts). @module */
+/** Bookmarks in their two forms: one item for each room, and the single list of older clients. The items are
+ *  authoritative; the list is converted from and to them. Spec: XEP-0402 §5, XEP-0048. Not here: where lists come in
+ *  and go out (features/bookmarks.ts). @module */
 import { Element, parse } from 'ltx';
 import { booleanOf } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -12,13 +13,13 @@ import type { ItemRecord } from './operations.ts';
 /** An item, as far as it matters here. */
 export type Bookmark = Pick<ItemRecord, 'id' | 'xml'>;
 
-/** What has to be done for the items to say what a list says. */
+/** The changes that make the items match a list. */
 export interface BookmarkChanges {
   readonly published: readonly Bookmark[];
   readonly retracted: readonly string[];
 }
 
-/** What both forms say of a room; no two ways to write the same differ here. */
+/** The fields of a bookmark that both forms have, normalised for comparison. */
 function contentOf(conference: Element): readonly string[] {
   const { name = '', autojoin } = conference.attrs;
   return [name, String(booleanOf(autojoin) ?? false), ownText(conference, 'nick'), ownText(conference, 'password')];
@@ -44,10 +45,11 @@ export function listOf(items: readonly Bookmark[], others: readonly Element[] = 
   return storage;
 }
 
-/** What a list has beside rooms. */
+/** The children of a list that are not rooms. */
 export const othersIn = (storage: Element): readonly Element[] => childElements(storage).filter((child) => child.name !== 'conference');
 
-/** Compares a list with the items: nothing is said of a room that is the same in both, or clients would leave it and come again. What only the newer form has, such as pins, is kept. */
+/** Compares a list with the items. An unchanged room is not published again, or clients would leave and rejoin it.
+ *  Extensions of an item, such as pins, are kept. */
 export function changesIn(storage: Element, items: readonly Bookmark[]): BookmarkChanges {
   const before = new Map(items.map((item) => [item.id, item]));
   const published: Bookmark[] = [];

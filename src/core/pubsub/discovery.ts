@@ -12,10 +12,11 @@ import { readingRefusal } from './access.ts';
 import type { Collection, Relation } from './nodes.ts';
 import { optionOf } from './options.ts';
 
-/** The nodes that somebody may read (§5.2): none where there is no such owner, or none for him. */
+/** The nodes that a reader may read (§5.2); an empty list where the owner doesn't exist. */
 export function listNodes(collection: Collection | undefined, relation: Relation, reader: Jid): Element {
   const query = new Element('query', { xmlns: NS.discoItems });
-  // Open nodes can be read by everybody who knows their names. They are listed for who sees the owner, or strangers would learn that there is one.
+  // Open nodes are readable by anybody who knows their names, but listed only to presence subscribers, or strangers
+  // would learn that the account exists.
   for (const node of collection !== undefined && relation.isSubscriber ? collection.nodes.values() : []) {
     const title = optionOf(node.options, 'title');
     if (readingRefusal(node, relation, reader) === undefined) query.c('item', { jid: collection?.owner, node: node.name, ...(title !== '' && { name: title }) });
@@ -23,7 +24,8 @@ export function listNodes(collection: Collection | undefined, relation: Relation
   return query;
 }
 
-/** §5.3, §5.4. Who doesn't see the owner online, and may not read the node, hears what he hears of any account (XEP-0030 §8). */
+/** The disco#info of a node (§5.3, §5.4). A stranger who may not read the node gets the same error as for any account
+ *  (XEP-0030 §8). */
 export function aboutNode(collection: Collection | undefined, name: string, relation: Relation, reader: Jid): IqAnswer {
   const node = collection?.nodes.get(name);
   const refusal = readingRefusal(node, relation, reader);
@@ -35,14 +37,14 @@ export function aboutNode(collection: Collection | undefined, name: string, rela
   return query;
 }
 
-/** §5.5; the same holds. */
+/** The disco#items of a node (§5.5). A stranger who may not read the node gets an empty list. */
 export function* itemsOfNode(collection: Collection | undefined, name: string, relation: Relation, reader: Jid): Task<IqAnswer> {
   const query = new Element('query', { xmlns: NS.discoItems, node: name });
   const refusal = readingRefusal(collection?.nodes.get(name), relation, reader);
   if (refusal !== undefined && !relation.isSubscriber) return query;
   if (refusal !== undefined || collection === undefined) return refusal ?? new StanzaError('item-not-found');
   const page = yield* ask({ op: 'item.read', owner: collection.owner, node: name, isLast: false, limit: collection.limits.items, maxLength: 262_144 });
-  // He may read it no more, since the store was asked.
+  // The reader may have lost access while the store was read.
   const since = readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader);
   if (since !== undefined) return collection.relationOf(reader).isSubscriber ? since : query;
   for (const { id } of page?.items ?? []) query.c('item', { jid: collection.owner, name: id });

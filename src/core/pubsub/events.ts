@@ -18,7 +18,7 @@ export function eventMessage(owner: string, { options }: Node, event: Element): 
   return message;
 }
 
-/** What those hear who want to (§7.1.2). */
+/** The `<items/>` of the event for a published item (§7.1.2). */
 export function itemsEvent({ name, options }: Node, { id, xml }: Pick<ItemRecord, 'id' | 'xml'>): Element {
   const items = new Element('items', { node: name });
   const item = items.c('item', id === '' ? {} : { id });
@@ -26,7 +26,8 @@ export function itemsEvent({ name, options }: Node, { id, xml }: Pick<ItemRecord
   return items;
 }
 
-/** What was published last, for whoever comes: it says when that was (XEP-0203). There are many of these at once, so that each is written without being read.
+/** The event with a node's last published item and its time (XEP-0203). Many are sent at once, so the item is written
+ *  without being parsed.
  *  @returns writes it for an address */
 export function lastItemXml(owner: string, node: string, options: Options, { id, xml, at }: ItemRecord): (to: string) => string {
   const from = attributeXml('from', owner);

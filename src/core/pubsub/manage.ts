@@ -1,4 +1,5 @@
-/** What owners do with their nodes. Spec: XEP-0060 §8. Not here: publishing (publish.ts), what the options say (options.ts). @module */
+/** The owner's operations on nodes. Spec: XEP-0060 §8. Not here: publishing (publish.ts), what the options say
+ *  (options.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { IqAnswer } from '../feature.ts';
@@ -77,7 +78,7 @@ export function* configure(asked: Asked): Task<IqAnswer> {
   return null;
 }
 
-/** §8.4: nothing of it remains. */
+/** Deletes a node with its items (§8.4). */
 export function* remove(asked: Asked): Task<IqAnswer> {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;
@@ -149,7 +150,7 @@ export function listSubscriptions(asked: Asked): IqAnswer {
   return answer;
 }
 
-/** §8.8.2: an owner may end subscriptions, and approve those that wait; nobody is subscribed against his will. */
+/** An owner ends subscriptions or approves pending ones (§8.8.2), but can't subscribe anybody. */
 export function* subscribePeople(asked: Asked): Task<IqAnswer> {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;

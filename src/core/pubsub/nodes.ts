@@ -16,15 +16,15 @@ const MOST_CHARACTERS = 1_023;
 /** Nodes of a service. */
 const MOST_NODES = 20_000;
 
-/** How somebody stands to the owner of nodes, whatever the nodes say. */
+/** The relation of an address to the owner of nodes, independent of any node's affiliations. */
 export interface Relation {
-  /** May do anything here. */
+  /** Whether the address owns all these nodes. */
   readonly isOwner: boolean;
-  /** May make nodes of his own; the owner of all may without that. */
+  /** Whether the address may create nodes; the owner of all nodes always may. */
   readonly isCreator?: boolean;
-  /** Sees the owner's presence. */
+  /** Whether the address is subscribed to the owner's presence. */
   readonly isSubscriber: boolean;
-  /** The owner's groups that have him. */
+  /** The owner's roster groups that contain the address. */
   readonly groups: readonly string[];
 }
 
@@ -42,9 +42,9 @@ export interface Collection {
   readonly owner: BareJid;
   readonly limits: PubsubLimits;
   readonly nodes: Map<string, Node>;
-  /** Bookmarks of older clients are among the others (features/pep/bookmarks.ts). */
+  /** Whether the bookmarks of older clients have been converted to items (features/pep/bookmarks.ts). */
   isMerged?: boolean;
-  /** Items that had no id, and were given one. */
+  /** How many item ids have been generated. */
   named: number;
   /** The access models that there are, where they aren't those of an account. */
   readonly models?: readonly string[];
@@ -53,7 +53,7 @@ export interface Collection {
   relationOf(somebody: Jid): Relation;
 }
 
-/** An account is no more: whoever takes its name is a stranger here.
+/** Removes the affiliation and subscriptions of a deleted account, so that a new account of that name inherits none.
  *  @returns whether the node had anything of it */
 export function forgetPerson({ affiliations, subscriptions }: Node, account: BareJid): boolean {
   const left = [...subscriptions].filter((address) => address === account || address.startsWith(`${account}/`));
@@ -67,7 +67,7 @@ export function* readNodes(owner: BareJid): Task<Map<string, Node>> {
   return new Map(listed.map(({ node, record }) => [node, restored(node, record)]));
 }
 
-/** A node as the store has it. An option that is newer than the record is as usual. */
+/** Makes a node of its stored record. An option that the record lacks has its default. */
 export function restored(name: string, { options, affiliations = [], subscriptions = [] }: NodeRecord): Node {
   return { name, options: { ...usualOptions, ...options }, affiliations: new Map(affiliations.map(({ jid, affiliation }) => [jid, affiliation])), subscriptions: new Set(subscriptions) };
 }

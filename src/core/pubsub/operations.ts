@@ -11,7 +11,7 @@ export type NodeAffiliation = 'owner' | 'publisher' | 'publish-only' | 'member' 
 export interface NodeRecord {
   /** The options of its form (XEP-0060 §16.4.3), by their names without `pubsub#`, each with its values. */
   readonly options: Readonly<Record<string, readonly string[]>>;
-  /** Of others than the owner of all nodes. */
+  /** The affiliations of everybody except the owner of all nodes. */
   readonly affiliations?: readonly { readonly jid: BareJid; readonly affiliation: NodeAffiliation }[];
   /** Addresses that have subscribed to it themselves (§6.1), bare or full. */
   readonly subscriptions?: readonly string[];
@@ -22,17 +22,17 @@ export interface ItemRecord {
   readonly id: string;
   /** Who has published it. */
   readonly publisher: BareJid;
-  /** When, in milliseconds since the epoch. */
+  /** The time of publication, in milliseconds since the epoch. */
   readonly at: number;
   /** Its payload as text; empty when it has none. */
   readonly xml: string;
 }
 
-/** How somebody stands to an owner of nodes, as far as the store knows. */
+/** The relation of a reader to an owner of nodes, as far as the store knows. */
 export interface ReaderStanding {
   /** The owner has privacy lists, which may have more to say. */
   readonly isGuarded: boolean;
-  /** What the owner's roster has of him; absent when it has nothing. */
+  /** The reader's item in the owner's roster; absent when there is none. */
   readonly contact?: Pick<RosterRecord, 'subscription' | 'groups'>;
 }
 
@@ -42,7 +42,8 @@ export interface LastItem {
   readonly node: string;
   readonly record: NodeRecord;
   readonly item: ItemRecord;
-  /** Of the one for whom it is asked. A store need not say it; then the core asks for account and roster of each owner. */
+  /** The relation of the request's `reader` to the owner. A store may leave it out; then the core reads each owner's
+   *  account and roster. */
   readonly standing?: ReaderStanding;
 }
 
@@ -72,7 +73,7 @@ export interface NodeOperations {
    *  together. Of them the oldest `limit`, with `isLast` the newest, and no more than have `maxLength` together (UTF-16 code units); one at least, unless `limit`
    *  is 0. Null when there is no such node, or no item `after` or `before`. */
   'item.read': { request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[]; readonly after?: string; readonly before?: string; readonly isLast: boolean; readonly limit: number; readonly maxLength: number }; reply: ItemPage | null };
-  /** The newest item of each of these nodes that has one, of each of these owners; with `reader`, as he is to be told of it. */
+  /** The newest item of each of these nodes of each of these owners; with `reader`, also that reader's `standing`. */
   'item.last': { request: { readonly owners: readonly BareJid[]; readonly nodes: readonly string[]; readonly reader?: BareJid }; reply: readonly LastItem[] };
   /** Removes the items with these ids, or all; answers how many there were. */
   'item.remove': { request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[] }; reply: number };

@@ -8,19 +8,20 @@ import type { FormField } from '../stanzas/forms.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { NodeRecord } from './operations.ts';
 
-/** By their names without `pubsub#`, each with its values as they are compared: `1` and `0`, and `max` for the most that this server allows. */
+/** Node options by their names without `pubsub#`, with normalised values: `1` and `0`, and `max` for this server's
+ *  limit. */
 export type Options = NodeRecord['options'];
 
-/** What a service allows one node. */
+/** The limits of one node. */
 type NodeLimits = Pick<PubsubLimits, 'items' | 'itemCharacters'>;
 
 interface Option {
   readonly type: 'boolean' | 'text-single' | 'list-single' | 'text-multi';
   readonly label: string;
   readonly usual: readonly string[];
-  /** With their labels, where only these are allowed. */
+  /** The allowed values with their labels, for an option that has a fixed set. */
   readonly choices?: readonly (readonly [value: string, label: string])[];
-  /** A number has this bound. */
+  /** The maximum of a numeric option. */
   readonly bound?: (limits: NodeLimits) => number;
 }
 
@@ -65,7 +66,7 @@ export const usualOptions: Options = Object.fromEntries(Object.entries(all).map(
 /** Whether a yes-or-no option says yes. */
 export const isOn = (options: Options, name: string): boolean => options[name]?.[0] === '1';
 
-/** What an option says; empty for nothing. */
+/** The first value of an option; empty if it has none. */
 export const optionOf = (options: Options, name: string): string => options[name]?.[0] ?? '';
 
 /** How many items are kept. */

@@ -54,7 +54,8 @@ function conditionsOf({ payload, collection }: Asked): Options | StanzaError {
   return form === undefined ? {} : readOptions(form, NS.pubsubPublishOptions, collection);
 }
 
-/** Who may make nodes does so by publishing, too; for others there is none. */
+/** The error for publishing at a missing node; none for a requester who may create nodes, since publishing creates
+ *  it. */
 const creationFault = ({ relation, from }: Asked): StanzaError | undefined => (relation.isOwner || relation.isCreator === true ? undefined : readingRefusal(undefined, relation, from));
 
 function publicationFault({ relation, from }: Asked, node: Node, conditions: Options): StanzaError | undefined {
@@ -106,7 +107,7 @@ export function* retract(asked: Asked): Task<IqAnswer> {
   const removed = yield* ask({ op: 'item.remove', owner: collection.owner, node: name, ids });
   if (removed === 0) return new StanzaError('item-not-found');
   if (notify === 'true' || notify === '1' || isOn(node.options, 'notify_retract')) {
-    // One in a message: some clients read no more of it.
+    // One retraction per message, because some clients read only the first.
     for (const id of ids) {
       const items = new Element('items', { node: name });
       items.c('retract', { id });

@@ -42,7 +42,7 @@ export function* items(asked: Asked): Task<IqAnswer> {
     op: 'item.read', owner, node: node.name, limit, maxLength: MOST_LENGTH, isLast: before !== undefined || (most !== undefined && after === undefined),
     ...(ids.length > 0 && { ids }), ...(after !== undefined && after !== '' && { after }), ...(before !== undefined && before !== '' && { before }),
   });
-  // Meanwhile he may have become one who may not read it.
+  // The reader may have lost access while the store was read.
   const refusal = readable({ ...asked, relation: asked.collection.relationOf(asked.from) });
   if (page === null || refusal instanceof StanzaError) return refusal instanceof StanzaError ? refusal : new StanzaError('item-not-found');
   return answerOf(node, page, set !== undefined || page.more);
@@ -100,13 +100,13 @@ export function* unsubscribe(asked: Asked): Task<IqAnswer> {
   const address = subscriberIn(asked);
   if (address instanceof StanzaError) return address;
   if (node === undefined) return readingRefusal(undefined, relation, from) ?? new StanzaError('item-not-found');
-  // To who may not read it, it is as if it weren't there (THEOREMS T5).
+  // To a requester who may not read the node, it looks like one that doesn't exist (THEOREMS T5).
   if (!node.subscriptions.delete(address)) return readingRefusal(node, relation, from) ?? pubsubError('unexpected-request', 'not-subscribed');
   yield* keep(collection, node, () => node.subscriptions.add(address));
   return null;
 }
 
-/** Whom the asker subscribes: nobody but itself (§6.1.3.1). */
+/** The address to subscribe, which must be the requester's own (§6.1.3.1). */
 function subscriberIn({ element, from }: Asked): string | StanzaError {
   const jid = parseJid(element.attrs.jid ?? '');
   if (jid === undefined || jid.bare !== from.bare || (jid.full !== undefined && jid.full !== from.full)) return pubsubError('bad-request', 'invalid-jid');

@@ -1,5 +1,5 @@
-/** What is asked of the nodes of one owner, by whomever: one function for each element of `<pubsub/>`. Spec: XEP-0060 §5 to §8. Not here: whom the nodes belong to,
- *  and who is told of what is new (pep.ts, service.ts). @module */
+/** Dispatches requests to the nodes of one owner: one function for each child of `<pubsub/>`. Spec: XEP-0060 §5 to §8.
+ *  Not here: whom the nodes belong to, and who is told of what is new (pep.ts, service.ts). @module */
 import type { IqAnswer } from '../feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';

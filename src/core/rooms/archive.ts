@@ -1,5 +1,5 @@
-/** The archive of a room: what goes in, and what comes out. Spec: XEP-0313 §6.1.2, XEP-0424 §4, XEP-0425. Not here: when a message goes out
- *  (archiving.ts), how a question is read (archive/query.ts). @module */
+/** The archive of a room: entries, queries and retractions. Spec: XEP-0313 §6.1.2, XEP-0424 §4, XEP-0425. Not here:
+ *  when a message goes out (archiving.ts), how a question is read (archive/query.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry } from '../archive/operations.ts';
@@ -21,14 +21,15 @@ import type { Received, Room, Sent } from './room.ts';
 /** Whether what is said in a room is archived. */
 export const isArchiving = ({ surroundings: { hasArchive = false }, configuration: { isPersistent, isArchived } }: Pick<Room, 'surroundings' | 'configuration'>): boolean => hasArchive && isPersistent && isArchived;
 
-/** Whether a message belongs there: what people write and what belongs to it, and subjects. */
+/** Whether a message is archived: content that people write, and subjects. */
 export const isForArchive = (message: Element): boolean => isLasting(message) || ownChildren(message, 'subject').length > 0;
 
-/** What the archive is to have of a message that the room sends. */
+/** The archive entry of a message that the room sends. */
 export const entryOf = (room: Room, { stanza, archive = room.jid.bare }: Sent, at: number): ArchiveEntry =>
   ({ owner: room.jid.bare, peer: stanza.attrs.from ?? room.jid.bare, at, xml: serialize(stanza), sender: archive });
 
-/** What a room answers when it has asked its archive: a question of somebody who may read it, or the order of a moderator to take a message back. */
+/** The task for a request that needs the archive: a query, or a moderator's retraction. Undefined for any other
+ *  stanza. */
 export function answerLater(room: Room, received: Received): Task<readonly Sent[]> | undefined {
   const { stanza, to } = received;
   if (stanza.name !== 'iq' || to.resource !== undefined || !isArchiving(room)) return undefined;
@@ -44,7 +45,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   [`set ${NS.archive} query`]: query,
   [`get ${NS.archive} metadata`]: reading(({ jid: { bare }, archiveIds }) => metadataOf(bare, archiveIds)),
   [`set ${NS.moderation} moderate`]: moderate,
-  // What clients sent before version 0.3 (XEP-0422).
+  // The form of moderation before version 0.3 of XEP-0425 (XEP-0422).
   ['set urn:xmpp:fasten:0 apply-to']: function* (room, received, payload) {
     const moderation = childIn(payload, 'moderate', 'urn:xmpp:message-moderate:0');
     if (moderation === undefined) return refuse(received, 'service-unavailable');
@@ -75,7 +76,8 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
   return [...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })), ...answer(received, finOf(page, whole?.count, ids))];
 }
 
-/** Whoever may see who is behind a nick today sees it in the past as well, and nobody else: it is in no text. */
+/** Whether a reader is shown the real JIDs of senders: only one who may see them in the room now. The archived text has
+ *  none. */
 function maySeeAddresses(room: Room, { from }: Received): boolean {
   const occupant = occupantAt(room, from);
   const affiliation = affiliationOf(room, from.bare);
@@ -90,7 +92,7 @@ function shownOf({ xml, sender }: ArchivedMessage, seesAddresses: boolean): stri
   return xml.slice(0, end) + serialize(x) + xml.slice(end);
 }
 
-/** A moderator takes back what somebody has said (XEP-0425 §3): all are told, and then he. */
+/** A moderator retracts a message (XEP-0425 §3). All occupants are told, and then the moderator gets the result. */
 function* moderate(room: Room, received: Received, payload: Element): Task<readonly Sent[]> {
   const moderator = occupantAt(room, received.from);
   if (moderator === undefined || roleOf(moderator) !== 'moderator') return refuse(received, 'forbidden');
@@ -107,17 +109,17 @@ function* moderate(room: Room, received: Received, payload: Element): Task<reado
   return [{ stanza: message, to: everybody(room), archive: moderator.user }, ...answer(received, null)];
 }
 
-/** Why a message is there no longer. */
+/** The retraction of an archived message. */
 interface Burial {
-  /** The `id` of the message that takes it back. */
+  /** The `id` of the retracting message. */
   readonly retraction: string;
   readonly at: number;
   readonly about?: readonly Element[];
-  /** Only what this user has said. */
+  /** If given, only a message of this user is retracted. */
   readonly sender?: BareJid;
 }
 
-/** Puts in the place of a message that it was taken back (XEP-0424 §4); newcomers hear nothing of it.
+/** Replaces an archived message by a tombstone (XEP-0424 §4), and removes it from the room's history.
  *  @returns whether there is such a message */
 function* bury(room: Room, id: string, { retraction, at, about = [], sender }: Burial): Task<boolean> {
   const number = room.archiveIds.numberOf(id);
@@ -135,14 +137,14 @@ function* bury(room: Room, id: string, { retraction, at, about = [], sender }: B
   return yield* ask({ op: 'archive.replace', owner, id: number, xml: serialize(tombstone) });
 }
 
-/** Carries out what somebody says of a message of his own: that it is taken back. */
+/** The task that retracts an occupant's own message; undefined if the stanza is no retraction. */
 export function retractionIn(room: Room, { stanza, archive: sender }: Sent, at: number): Task<boolean> | undefined {
   const retract = childIn(stanza, 'retract', NS.retraction);
   if (retract === undefined || sender === undefined || stanza.attrs.from === room.jid.bare) return undefined;
   return bury(room, retract.attrs.id ?? '', { retraction: stanza.attrs.id ?? '', at, sender });
 }
 
-/** What newcomers are told of the past after a restart. */
+/** Fills a room's history from its archive, when the room is loaded. */
 export function* recall(room: Room): Task {
   if (!isArchiving(room)) return;
   const { history: limit, historyCharacters } = room.surroundings.limits;

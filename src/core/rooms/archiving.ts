@@ -1,23 +1,23 @@
-/** What rooms say on its way through their archives: nobody hears a message before it is there. Spec: XEP-0313 §6.1.2, XEP-0359 §3.
- *  Not here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
+/** Holds a room's messages until they are archived, and sends them in order. Spec: XEP-0313 §6.1.2, XEP-0359 §3. Not
+ *  here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
 import { entryOf, retractionIn } from './archive.ts';
 import { identify } from './messages.ts';
 import type { Room, Sent } from './room.ts';
 
-/** What the service does for it. */
+/** The callbacks into the room service. */
 interface Outlet {
   readonly send: (sent: readonly Sent[]) => void;
-  /** Nothing of this room is on its way any more. */
+  /** Called when no message of a room waits for the archive any more. */
   readonly resume: (room: BareJid) => void;
 }
 
-/** The way out of all rooms of a service. */
+/** The outgoing stanzas of all rooms of a service. */
 export class Archiving {
   readonly #kernel: Kernel;
   readonly #outlet: Outlet;
-  /** For each room that waits for its archive: what goes out behind the last message that is on its way there. */
+  /** For each room that waits for its archive: the stanzas to send after its last pending message. */
   readonly #underWay = new Map<BareJid, Sent[]>();
   readonly #awaiting = new WeakMap<Sent[], readonly (() => void)[]>();
 
@@ -31,14 +31,14 @@ export class Archiving {
     return this.#underWay.has(room);
   }
 
-  /** Calls back when all that a room has said so far has gone out. */
+  /** Calls back when all stanzas of a room so far have been sent. */
   whenSaid(room: BareJid, done: () => void): void {
     const last = this.#underWay.get(room);
     if (last === undefined) done();
     else this.#awaiting.set(last, [...(this.#awaiting.get(last) ?? []), done]);
   }
 
-  /** Sends what a room says. What is to be archived goes there first, and what follows it waits. */
+  /** Sends a room's stanzas. A message that is to be archived is archived first, and later stanzas wait for it. */
   say(room: Room, sent: readonly Sent[], at: number): void {
     const now: Sent[] = [];
     for (const each of sent) {

@@ -14,7 +14,7 @@ import type { Received, Room, Sent } from './room.ts';
 /** Characters of a room's vCard; it is written with everything else that is kept of the room. */
 const MOST_CHARACTERS = 131_072;
 
-/** A request for the vCard, or a new one (XEP-0486 §3, §4). Who may see the room may see it: others are not told that there is such a room at all. */
+/** Reads or sets the room's vCard (XEP-0486 §3, §4). Outcasts, and strangers to a hidden room, get `item-not-found`. */
 export function receiveCard(room: Room, received: Received, payload: Element): readonly Sent[] {
   const { from, stanza } = received;
   const affiliation = affiliationOf(room, from.bare);

@@ -1,5 +1,5 @@
-/** What becomes of a room when the account of somebody it knows is removed: whoever takes the name next is a stranger to it, and an heir owns it
- *  where nobody else does. Spec: XEP-0077 §3.2, XEP-0045 §5.2, §10.4. Not here: which rooms there are (service.ts). @module */
+/** Removes a deleted account from a room: a new account of that name inherits nothing, and a room without an owner gets
+ *  a new one. Spec: XEP-0077 §3.2, XEP-0045 §5.2, §10.4. Not here: which rooms there are (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { RoomRecord } from '../store.ts';
@@ -8,14 +8,14 @@ import { changeAffiliation, withAffiliation } from './members.ts';
 import { recordOf } from './record.ts';
 import type { Room, Sent } from './room.ts';
 
-/** Whether what is kept of a room has anything of a user. */
+/** Whether a room's stored record mentions a user. */
 export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: BareJid): boolean {
   return creator === user || subject?.by === user || affiliations.some(({ jid }) => jid === user);
 }
 
 /** Forgets a user, who has left. */
 export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
-  // Whose a hash is can't be seen, and what it stood for is soon over anyway.
+  // A hashed key doesn't show whose it is; such entries are short-lived, so all are dropped.
   const isTheirs = (key: string, { bare }: Jid): boolean => bare === user || key.startsWith(`${user} `) || !key.includes(' ');
   for (const pending of [room.invitations, room.underWay]) pending.forget(isTheirs);
   if (!isKnownTo(recordOf(room), user)) return [];
@@ -27,8 +27,8 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
   return sent;
 }
 
-/** A room has an owner (XEP-0045 §10.4): where the last one is gone its first admin is it, or else its first member. One that is nobody's is
- *  no longer kept than somebody is in it. */
+/** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else its first member. A room with
+ *  neither becomes temporary. */
 function bequeath(room: Room): readonly Sent[] {
   if (withAffiliation(room, 'owner').length > 0) return [];
   const heir = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) => user.includes('@'));

@@ -59,7 +59,7 @@ const packOccupant = ({ nick, user, state, sessions, isShown, requests }: Occupa
   requests: mapEntries(requests.entries(), ({ asker, asked }) => ({ asker: packJid(asker), asked })),
 });
 
-/** A room that no service has yet. */
+/** Makes a room of its handoff state; the service has yet to admit it. */
 export function unpackRoom(moved: MovedRoom, surroundings: Surroundings): Room {
   const room = restoreRoom(moved.record, surroundings);
   invariant(room !== undefined, 'a room that has moved has an address');

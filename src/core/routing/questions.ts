@@ -1,4 +1,5 @@
-/** What the server asks clients and others, and what they answer. Spec: RFC 6120 §8.2.3. Not here: roster pushes, whose answers say nothing (accounts/contacts.ts). @module */
+/** IQ requests that the server sends, and their answers. Spec: RFC 6120 §8.2.3. Not here: roster pushes, whose answers
+ *  say nothing (accounts/contacts.ts). @module */
 import { Element } from 'ltx';
 import { deliver, isLocal } from '../destination.ts';
 import type { Question } from '../feature.ts';
@@ -11,12 +12,12 @@ import { serialize } from '../xml/writer.ts';
 import type { Home } from '../home.ts';
 import { pack } from '../xml/packed.ts';
 
-/** Questions that may wait for answers; one more has none. */
+/** The most pending requests; a further one fails at once. */
 const MOST_QUESTIONS = 10_000;
 
 const keyOf = (address: string, id: string): string => `${address} ${id}`;
 
-/** Asks one address. Whoever asks is told in any case, once.
+/** Sends an IQ request to one address. The callback is called exactly once.
  *  @param answered told the payload of the result; undefined when there is none, or an error, or no answer within `delays.requestTimeout` */
 export function request(kernel: Kernel, { from = kernel.config.domain, to, type, payload }: Question, answered: (result: Element | undefined, error?: Element) => void): void {
   const address = to.full ?? to.bare;
@@ -27,7 +28,7 @@ export function request(kernel: Kernel, { from = kernel.config.domain, to, type,
   // The answer may come to another home, which finds this one by the `id`.
   const mark = home === undefined || (resource !== undefined && [kernel.config.domain, to.bare].includes(from)) ? '' : `-${home.config.epoch}@${home.config.shard}`;
   let id = resource === undefined ? '' : resource.nextRequestId() + mark;
-  // It tells nobody how much else is asked.
+  // The lowest free number is used, so that the `id` doesn't reveal how many other requests there are.
   for (let number = 1; id === ''; number += 1) if (!kernel.questions.has(keyOf(address, `server-${number}${mark}`))) id = `server-${number}${mark}`;
   const key = keyOf(address, id);
   kernel.questions.set(key, answered);

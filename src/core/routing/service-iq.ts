@@ -12,7 +12,7 @@ import { isTask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** Says what a service answers.
+/** Answers a request to a service.
  *  @param payload the one child of the request */
 export type Answering = (payload: Element, type: 'get' | 'set') => IqAnswer | Task<IqAnswer>;
 

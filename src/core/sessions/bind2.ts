@@ -21,7 +21,7 @@ import { enable } from './resumption.ts';
 /** The `<bind/>` of a log-in. */
 export const inlineBindOf = (authenticate: Element): Element | undefined => childIn(authenticate, 'bind', NS.bind2);
 
-/** Binds a resource under a name of the server's making. Stored messages come with the first presence; the archive has them, too. */
+/** Binds a resource that the server names. Offline messages follow the first presence; the archive has them, too. */
 export function bindInline(kernel: Kernel, stream: Stream): void {
   const { account, login } = stream;
   const bind = login && inlineBindOf(login.request);
@@ -41,7 +41,7 @@ export function bindInline(kernel: Kernel, stream: Stream): void {
 
 const hasArchive = ({ config: { archive } }: Kernel): boolean => archive !== undefined && archive.accounts !== false;
 
-/** What the client is told of it, and of what it has asked for with it. */
+/** The `<bound/>` element, with the results of the features that the client has enabled inline. */
 export function boundXml(kernel: Kernel, { request, archive }: Login, resource: Resource): string {
   const bound = new Element('bound', { xmlns: NS.bind2 });
   const bind = inlineBindOf(request) ?? bound;
@@ -53,8 +53,8 @@ export function boundXml(kernel: Kernel, { request, archive }: Login, resource: 
   return serialize(bound);
 }
 
-/** The same for the same installation of a client, account and tag, so that who comes back is known by its name; it says nothing of any of them. What is
- *  still on its way to the full JID of an account that was removed finds nobody (RFC 6120 §7.7.1). */
+/** The resourcepart: stable for one client installation, account and tag, and revealing none of them. After a removal
+ *  of the account it is random, so that stanzas for the old full JID reach nobody (RFC 6120 §7.7.1). */
 function nameFor(kernel: Kernel, { client, entropy }: Stream, account: BareJid, tag: string): string {
   if (client === undefined || kernel.departures.has(account)) return entropy.slice(16, 32);
   return bytesToHex(hmac(sha256, utf8ToBytes(client), utf8ToBytes(`${account} ${tag}`))).slice(0, 16);

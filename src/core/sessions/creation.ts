@@ -7,7 +7,7 @@ import type { Credentials } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 
-/** Creates an account, and shows it to whom it shares a group with.
+/** Creates an account, and adds it to its shared groups.
  *  @returns false when there is one already */
 export function* createAccount(host: Host, account: BareJid, credentials: Credentials): Task<boolean> {
   const isNew = yield* ask({ op: 'account.create', account, credentials });

@@ -1,6 +1,6 @@
-/** What is remembered of sessions whose clients may still ask for them: how many of their stanzas were handled, so that they send again what was
- *  not, and nothing else. It is kept as a document of the account, since clients ask after a restart, too. No number at all is better than a
- *  wrong one. Spec: XEP-0198 §5. Not here: sessions that can still be had (resumption.ts). @module */
+/** The handled counts of ended sessions, so that a client that tries to resume sends again exactly what was not
+ *  handled. They are stored as a document of the account, since clients ask after a restart, too. A missing count is
+ *  better than a wrong one. Spec: XEP-0198 §5. Not here: sessions that can still be had (resumption.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
@@ -11,7 +11,7 @@ import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** So many sessions of one account, for so long. */
+/** The most ended sessions that are remembered per account, and for how many milliseconds. */
 const most = 10;
 const longest = 172_800_000;
 

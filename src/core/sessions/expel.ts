@@ -1,5 +1,5 @@
-/** Sessions that end because of what has become of their account: it was removed, or has another password. Spec: XEP-0077 §3.2, RFC 6120
- *  §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
+/** Ends the sessions of an account that was removed or whose password was changed. Spec: XEP-0077 §3.2, RFC
+ *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
 import { endDirected } from '../presence/directed.ts';
@@ -8,10 +8,10 @@ import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Removal } from '../observer.ts';
 
-/** What is said to the sessions of an account that is no more. */
+/** The stream error for the sessions of a removed account. */
 export const removed: StreamErrorContent = { condition: 'not-authorized', text: 'The account is no more.' };
 
-/** What is said to those that got in with a password that opens nothing any more. */
+/** The stream error for sessions that logged in with the former password. */
 export const outdated: StreamErrorContent = { condition: 'reset', text: 'The password has been changed.' };
 
 /** Ends every session of an account, and what is about to become one.
@@ -21,27 +21,27 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
   endDetached(kernel, account, error);
   for (const stream of [...kernel.streams.values()]) {
     if (stream.account === account && stream !== spared) kernel.wiring.stream(stream, { type: 'stream.failed', ...error });
-    // SASL may have looked at what was true when the exchange began.
+    // A SASL exchange in progress may have read the old credentials.
     else if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
   }
 }
 
-/** Sessions that have no stream at the moment can't be had again. */
+/** Ends the detached sessions of an account, so that they can't be resumed. */
 function endDetached(kernel: Kernel, account: BareJid, error: StreamErrorContent): void {
   for (const resource of [...(kernel.accounts.get(account)?.resources.values() ?? [])]) if (resource.isDetached) kernel.dismiss(resource, error);
 }
 
-/** Whether an account can be had by a log-in that has just succeeded. */
+/** Whether a login that has just succeeded must be refused, because its account was changed or is being removed. */
 export function isBarred(kernel: Kernel, { barred }: Stream, account: BareJid): boolean {
   return barred?.has(account) === true || kernel.accounts.get(account)?.isLeaving === true;
 }
 
-/** An account is no more: its sessions end at once, and whoever takes its name finds nothing of it in memory. */
+/** Ends the sessions of a removed account at once, and clears it from memory. */
 export function expel(kernel: Kernel, account: BareJid): void {
   const { home } = kernel;
   if (home?.owns(account) === false) return kernel.run(home.askAt(account, { type: 'account.expel', account }));
   endSessions(kernel, account, removed);
-  // Rooms elsewhere have no time left to say goodbye: the server does, before the name is somebody else's.
+  // There is no time to wait for remote rooms: the server says their goodbyes, before the name can be registered again.
   for (const { resource } of [...kernel.streams.values()]) if (resource?.account.jid === account) kernel.wiring.route(resource, { type: 'route.displaced' });
   kernel.accounts.delete(account);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
@@ -51,13 +51,14 @@ export function expel(kernel: Kernel, account: BareJid): void {
   reportRemoval(kernel, { account, outcome: 'removed' });
 }
 
-/** Tells whoever watches; in a cluster at every node, since any may have asked for it, or be taking a file of the account. */
+/** Reports a removal to the observer; in a cluster at every node, since any may have requested it, or be receiving a
+ *  file of the account. */
 export function reportRemoval(kernel: Kernel, removal: Removal): void {
   if (kernel.home === undefined) kernel.onRemoval?.(removal);
   else kernel.home.tell({ op: 'home.bar', ...removal });
 }
 
-/** Ends what other users and extensions have of an account that is no more. */
+/** Ends other users' directed presence to a removed account, and tells the extensions. */
 export function partFrom(kernel: Kernel, account: BareJid): void {
   for (const { resources } of kernel.accounts.values()) {
     for (const resource of resources.values()) {

@@ -49,7 +49,7 @@ function* remove(kernel: Kernel, account: Account, requester: Resource | undefin
   leaveNodes(kernel, account.jid);
 }
 
-/** Each home has rooms; any other service is at one of them. */
+/** Removes an account from the services of this home. Each home has rooms; any other service is at one home only. */
 function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
   for (const service of services.values()) {
     const jid = parseJid(service.domain);
@@ -57,19 +57,21 @@ function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
   }
 }
 
-/** The store does the same with what accounts have published. */
+/** Removes an account from the loaded PEP nodes of others; the store does the same for the stored ones. */
 function leaveNodes(kernel: Kernel, account: BareJid): void {
   for (const { nodes } of kernel.accounts.values()) for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
 }
 
-/** Another home is about to remove an account from the store. A node that is written here just after that must not bring its name back. */
+/** Forgets an account that another home is about to remove, so that a later write of a node doesn't store its name
+ *  again. */
 export function* forgetNeighbour(kernel: Kernel, account: BareJid): Task {
   leaveGroups(kernel, account);
   leaveNodes(kernel, account);
   yield* leaveServices(kernel, account);
 }
 
-/** It has done so. Nodes and groups may have been read anew meanwhile. */
+/** Forgets an account once more after another home has removed it, since nodes and groups may have been loaded
+ *  meanwhile. */
 export function outliveNeighbour(kernel: Kernel, account: BareJid): void {
   leaveNodes(kernel, account);
   regroupLater(kernel);

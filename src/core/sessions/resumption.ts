@@ -13,13 +13,14 @@ import { serialize } from '../xml/writer.ts';
 import { Element } from 'ltx';
 import { endedAt, remember } from './ended.ts';
 
-/** So many unacknowledged stanzas, and the client is asked at once. */
+/** The number of unacknowledged stanzas at which an acknowledgement is requested at once. */
 const window = 10;
 
-/** A client sends again what was not acknowledged as soon as it has its new session. */
+/** For how long after a failed resumption a client's stanzas may be repetitions; it resends them as soon as it has a
+ *  new session. */
 const repeatingMs = 60_000;
 
-/** Begins to count what a client gets, and gives it the name for its return if it wants one.
+/** Enables stream management for a client, and gives it a resumption id if it asks for one.
  *  @param wanted its `<enable/>`
  *  @returns the answer; the counts begin behind it (XEP-0198 §4) */
 export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): Element {
@@ -44,7 +45,7 @@ export function beginCounting(kernel: Kernel, resource: Resource): void {
   advanceOutbox(kernel, resource, { type: 'counting.begun', modulus: MODULUS, window });
 }
 
-/** The time that a client gets: what it asks for, in seconds, up to a limit. */
+/** The resumption time in milliseconds: the seconds that the client asks for, up to a limit. */
 function timeFor({ config, resumptionLimits: { longest } }: Kernel, max: string | undefined): number {
   const asked = max !== undefined && /^\d{1,9}$/.test(max) ? Number(max) * 1000 : config.delays.resumptionTimeout;
   return Math.min(asked, longest);
@@ -56,7 +57,7 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   const h = stream.resumeRequest === undefined ? undefined : countIn(stream.resumeRequest);
   if (h === undefined) return refuse(kernel, stream, 'bad-request');
   const resource = kernel.resumable.get(previd);
-  // One that is somebody else's is as unknown as one that never was (XEP-0198 §5).
+  // Another account's session is treated like one that never existed (XEP-0198 §5).
   if (resource?.outbox === undefined || resource.account.jid !== stream.account || resource.isDraining) return explain(kernel, stream, previd);
   if (!isWithin(resource.outbox.state.context, h)) return refuse(kernel, stream, 'item-not-found');
   const { claim } = resource;
@@ -68,7 +69,8 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   proceed(kernel, resource);
 }
 
-/** The session goes over once nothing is at work any more that its old stream has brought: what was handled is told with it. */
+/** Moves a session to the resuming stream once the old stream's stanzas are all handled, since `<resumed/>` reports
+ *  their count. */
 export function proceed(kernel: Kernel, resource: Resource): void {
   const { outbox, claim, stream: old } = resource;
   if (outbox?.isOwed === true) return conclude(kernel, resource);
@@ -91,7 +93,7 @@ export function resumedXml({ outbox }: Resource): string {
   return serialize(new Element('resumed', { xmlns: NS.streamManagement, previd: outbox?.resumption?.id ?? '', h: String(outbox?.state.context.handled ?? 0) }));
 }
 
-/** The stream that has asked for a session has ended before it had it. */
+/** Drops the claim of a stream that ended before it had resumed its session. */
 export function dropClaim(kernel: Kernel, resource: Resource): void {
   const { claim } = resource;
   if (claim === undefined) return;
@@ -101,16 +103,16 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
   limitAway(kernel, resource.account);
 }
 
-/** Of one account only so many clients can come back; the one that has been there for the longest time gives way. Who is about to have its session
- *  back is not away, nor is who was sent away by a home that moves. */
+/** Limits the detached sessions of one account; the oldest is ended. Sessions that are being resumed don't count, and
+ *  there is no limit during a handoff. */
 export function limitAway(kernel: Kernel, { resources }: Account): void {
   if (kernel.home?.isMoving === true) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
   if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions) kernel.dismiss(away[0], { condition: 'resource-constraint', text: 'More clients of the account are away than may' });
 }
 
-/** The session has ended without its client's knowledge. What was handled is known once nothing is at work any more that its stream has brought:
- *  then it is remembered, and told to whoever has asked for the session meanwhile. */
+/** Concludes a session that ended without its client's knowledge. Once its stream's stanzas are all handled, their
+ *  count is stored, and reported to a stream that has asked to resume meanwhile. */
 export function conclude(kernel: Kernel, resource: Resource): void {
   const { outbox, claim, stream: old } = resource;
   if (outbox === undefined) return;

@@ -5,7 +5,7 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** A count that comes to this number is 0 again (XEP-0198 §4). */
+/** The value at which a count wraps to 0 (XEP-0198 §4). */
 export const MODULUS = 4_294_967_296;
 
 /** `<r/>`: the other end is to say what it has handled. */
@@ -22,10 +22,10 @@ export function failedXml(condition: StanzaErrorCondition, h?: number): string {
   return serialize(failed);
 }
 
-/** What the stream error says to who acknowledges more than it was sent (XEP-0198 §6). */
+/** The stream error's detail for a peer that acknowledges more than it was sent (XEP-0198 §6). */
 export const tooHighXml = (h: number, sent: number): string => `<handled-count-too-high xmlns="${NS.streamManagement}" h="${h}" send-count="${sent}"/>`;
 
-/** The count that an element tells; undefined where it is none. */
+/** The `h` attribute of an element; undefined if it is not a valid count. */
 export function countIn({ attrs: { h = '' } }: Element): number | undefined {
   return /^\d{1,10}$/.test(h) && Number(h) < MODULUS ? Number(h) : undefined;
 }

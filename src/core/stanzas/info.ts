@@ -1,4 +1,4 @@
-/** What an entity says of itself in service discovery. Spec: XEP-0030 §3.1. Not here: what each entity says. @module */
+/** Writes disco#info results. Spec: XEP-0030 §3.1. Not here: what each entity says. @module */
 import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 
@@ -9,7 +9,7 @@ export interface Identity {
   readonly name?: string;
 }
 
-/** Writes what an entity is and what it can do.
+/** Writes the identities and features of an entity.
  *  @param node the part of the entity that was asked about */
 export function infoElement(identities: readonly Identity[], features: readonly string[], node?: string): Element {
   const query = new Element('query', { xmlns: NS.discoInfo, ...(node !== undefined && { node }) });

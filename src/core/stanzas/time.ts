@@ -8,7 +8,7 @@ export function timeOf(text: string | undefined): number | undefined {
   return Number.isNaN(time) ? undefined : time;
 }
 
-/** Writes one, with milliseconds. */
+/** Writes a DateTime, with milliseconds. */
 export function stampOf(at: number): string {
   return new Date(at).toISOString();
 }

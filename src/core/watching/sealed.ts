@@ -1,7 +1,7 @@
-/** What homes ask each other and leave in their notes has bodies, tokens and the secrets of sessions, in shapes that each release adds to. So nothing of it is
- *  shown but the fields that are named here, whether or not bodies are wanted. @module */
+/** Redacts shard requests and notes. They contain bodies, tokens and session secrets, in shapes that each release
+ *  extends, so only the fields listed here are shown, whether or not bodies are wanted. @module */
 
-/** What stands for a secret. */
+/** The placeholder for a secret. */
 export const REDACTED = 'redacted';
 
 const harmless: ReadonlySet<string> = new Set(['type', 'op', 'shard', 'errand', 'stream', 'to', 'account', 'owner']);
@@ -10,7 +10,7 @@ const harmless: ReadonlySet<string> = new Set(['type', 'op', 'shard', 'errand', 
 export const isSealed = (value: object): boolean =>
   ('type' in value && value.type === 'errand.arrived') || ('owner' in value && 'key' in value && 'text' in value) || ('op' in value && /^(home|note)\./.test(String(value.op)));
 
-/** Its kind, and whom it is about. */
+/** A copy that keeps only the kind of a value and the addresses that it concerns. */
 export function sealed(value: object): object {
   return Object.fromEntries((Object.entries(value) as [string, unknown][]).map(([name, field]) => {
     if (typeof field === 'object' && field !== null) return [name, name === 'errand' ? sealed(field) : REDACTED];

@@ -6,7 +6,7 @@ export type Packed = readonly [string, Element['attrs'], readonly (Packed | stri
 
 export const pack = ({ name, attrs, children }: Element): Packed => [name, { ...attrs }, children.map((child) => (typeof child === 'string' ? child : pack(child)))];
 
-/** An element of its own: what is done to it leaves the data as it is. */
+/** Makes a new element of packed data; changes to the element don't affect the data. */
 export function unpack([name, attrs, children]: Packed, parent: Element | null = null): Element {
   const element = new Element(name);
   element.attrs = { ...attrs };

@@ -22,7 +22,7 @@ function reading(condition: string, ...order: readonly string[]): string {
     IF r ? 'countTo' THEN SELECT count(*) INTO _count FROM (SELECT ${range} ORDER BY ${order.join()} LIMIT (r->'countTo')::bigint + 1) AS counted; END IF;`;
 }
 
-/** What only has to be done where others write too. */
+/** SQL that is needed only where other nodes write to the database too. */
 const ifShared = (use: Use, sql: string): string => (use === 'shared' ? sql : '');
 
 /** Keeps others from removing a row that this transaction is about to refer to. */
@@ -60,7 +60,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       DELETE ${unusedPeers};
       RETURN cardinality(_ids);
     END`),
-  // Removes messages of those who are gone.
+  // Removes the archived messages of deleted accounts and rooms.
   define('clear_archives(_limit bigint) RETURNS bigint', `
     DECLARE _owner bigint; _count bigint := 0;
     BEGIN

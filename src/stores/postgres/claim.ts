@@ -1,6 +1,6 @@
-/** Whose the database is. A lock of the connection keeps a second process out while the first is there. It ends with the connection, so there is an epoch
- *  too: each new owner raises it, and each transaction begins at the fence, which lets only that epoch pass.
- *  Not here: the transactions (fence.ts), a database that nodes share (cluster/). @module */
+/** The exclusive ownership of a database. A connection-level lock keeps a second process out. The lock ends with the
+ *  connection, so there is an epoch too: each new owner raises it, and each transaction checks it first. Not here: the
+ *  transactions (fence.ts), a database that nodes share (cluster/). @module */
 import { randomUUID } from 'node:crypto';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, stateOf } from './failure.ts';

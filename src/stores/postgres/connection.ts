@@ -56,7 +56,7 @@ export class Connection {
     return (await this.#client.query<Row>(text, values)).rows;
   }
 
-  /** The same for a statement that always gives one row. */
+  /** Carries out a statement that always gives one row. */
   async row<Row extends object>(text: string, ...values: unknown[]): Promise<Row> {
     return (await this.rows<Row>(text, ...values))[0] as Row;
   }

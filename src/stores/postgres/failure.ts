@@ -1,7 +1,7 @@
 /** Why a database can't be used, in one sentence. An error of the driver is never passed on: its details may quote what people have written. @module */
 import { databaseName } from './url.ts';
 
-/** What an operator has to look at.
+/** The kind of problem, which tells an operator what to check.
  *  @internal */
 export type Matter = 'address' | 'password' | 'owner' | 'content';
 

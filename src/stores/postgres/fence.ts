@@ -27,7 +27,7 @@ export type Attempt =
   | { readonly type: 'refused' | 'contended'; readonly failure: DatabaseFailure }
   | { readonly type: 'lost'; readonly failure: DatabaseFailure; readonly answers?: readonly unknown[] };
 
-/** What that function is called in the database, and its first argument. */
+/** The name of the fence function in the database, and its first argument. */
 interface Gate {
   readonly name: string;
   readonly key: number | string;
@@ -36,7 +36,7 @@ interface Gate {
 /** @internal */
 export abstract class Fence {
   readonly #options: PostgresStoreOptions;
-  /** Of all its connections, and of nobody else's. */
+  /** The `application_name` of this writer's connections, which nobody else uses. */
   readonly #name: string;
   readonly #gate: Gate;
   #connection: Connection;
@@ -53,7 +53,7 @@ export abstract class Fence {
     return this.#connection;
   }
 
-  /** How many are known to have been made. */
+  /** How many commits are known to have succeeded. */
   protected get commits(): number {
     return this.#commits;
   }

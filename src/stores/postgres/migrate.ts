@@ -15,7 +15,8 @@ const look = `
   SELECT current_setting('server_encoding') AS encoding, to_regnamespace('waystate') IS NOT NULL AS "hasSchema",
     EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('waystate')) AS "hasTables", to_regclass('waystate.waystate_version') IS NOT NULL AS "isOurs"`;
 
-/** Does so within the transaction of whoever has the database, so that a process that dies half-way leaves the old schema whole.
+/** Migrates the schema, inside the owner's transaction, so that a process that dies half-way leaves the old schema
+ *  whole.
  *  @param mustExist a database without a store is a mistake
  *  @throws (rejects) DatabaseFailure when the database is not in UTF-8, of a newer schema or of another program
  *  @internal */

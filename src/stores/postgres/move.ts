@@ -9,7 +9,7 @@ import { copyTables } from '../tables.ts';
 import type { PostgresStoreOptions } from './options.ts';
 import { postgresTables } from './tables.ts';
 
-/** Moves them.
+/** Moves a domain in a PostgreSQL database.
  *  @param isTrial says how much it would be, and changes nothing
  *  @throws (rejects) when somebody has the database, or an account or a room is there already
  *  @internal */

@@ -17,7 +17,7 @@ const trim = "DELETE FROM item WHERE node = _node AND number <= (SELECT number F
 
 /** @internal */
 export const nodeFunctions = [
-  // Removes items of those who are gone, and answers how many; with the last one goes the node.
+  // Removes the items of deleted accounts, and answers how many; a node goes with its last item.
   define('clear_nodes(_limit bigint) RETURNS bigint', `
     DECLARE _node bigint; _removed bigint; _count bigint := 0;
     BEGIN

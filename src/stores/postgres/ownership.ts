@@ -13,11 +13,11 @@ export const lockKeys = { database: '6296447290821407845', joining: '62964472908
  *  @internal */
 export const now = '(extract(epoch FROM clock_timestamp()) * 1000)::bigint';
 
-/** Of a row of `life`.
+/** The SQL condition that the lease in a row of `life` has expired.
  *  @internal */
 export const hasLapsed = `renewed + lease < ${now}`;
 
-/** As others are told who has the database.
+/** This process, as it is named to others who find the database in use.
  *  @internal */
 export const thisProcess = (): string => `process ${process.pid} on ${hostname()}, since ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 

@@ -7,13 +7,13 @@ import type { Operation, Reply } from '../operations.ts';
 export interface Procedure<O extends Operation> {
   /** A block of PL/pgSQL that returns `jsonb`. To refuse a request it returns before it has written anything, and `reply` throws. */
   readonly sql: string;
-  /** What `r` has beside the parameters of the request, or in their place. */
+  /** Fields that `r` has in addition to the request's parameters, or instead of them. */
   readonly send?: (request: AllOperations[O]['request']) => object;
   /** Makes the reply of what the block has returned, where they differ. */
   readonly reply?: (answer: never, request: AllOperations[O]['request']) => Reply<O>;
 }
 
-/** Those of the operations that begin with a word.
+/** The procedures of the operations whose names begin with a noun.
  *  @internal */
 export type ProceduresOf<Noun extends string> = { readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O> };
 
@@ -58,14 +58,14 @@ export const paging = (query: string): string => `
     END LOOP;
   END;`;
 
-/** The same, from the end that the request asks for.
+/** A `paging` block that reads from the end that the request asks for.
  *  @internal */
 export const pagingBy = (query: string, ...columns: readonly string[]): string => `
   IF (r->'isLast')::boolean THEN ${paging(`${query} ORDER BY ${columns.map((column) => `${column} DESC`).join()} LIMIT (r->'limit')::bigint + 1`)}
   ELSE ${paging(`${query} ORDER BY ${columns.join()} LIMIT (r->'limit')::bigint + 1`)}
   END IF;`;
 
-/** A record. It is kept and travels as text, since `jsonb` would sort its keys.
+/** Parses a record. Records are stored and sent as text, since `jsonb` would sort their keys.
  *  @internal */
 export const parsed = <T>(text: string | null): T => JSON.parse(text ?? 'null') as T;
 

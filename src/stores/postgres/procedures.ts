@@ -10,7 +10,7 @@ import { all, define, one } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
 import { roomProcedures } from './rooms.ts';
 
-/** The most frequent come first: they are looked for in this order. */
+/** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = { ...archiveProcedures, ...offlineProcedures, ...accountProcedures, ...nodeProcedures, ...roomProcedures };
 
 const inquiries = {
@@ -23,7 +23,7 @@ const inquiries = {
   leftovers: { sql: one("EXISTS (SELECT FROM owner WHERE jid IS NULL) OR EXISTS (SELECT FROM node WHERE owner = '')") },
 };
 
-/** What is asked by others than the core.
+/** An admin query: an operation that the core never asks for.
  *  @internal */
 export type Inquiry = keyof typeof inquiries;
 
@@ -48,7 +48,7 @@ export function textOf<O extends Operation>(request: Request<O>): string {
   return JSON.stringify({ ...request, ...send?.(request) }, representable);
 }
 
-/** JSON has no Infinity, and UTF-8 no half of a surrogate pair.
+/** A JSON replacer that clamps numbers and repairs strings: JSON has no Infinity, and UTF-8 no lone surrogate.
  *  @internal */
 export function representable(_key: string, value: unknown): unknown {
   if (typeof value === 'number') return Math.max(Number.MIN_SAFE_INTEGER, Math.min(value, Number.MAX_SAFE_INTEGER));

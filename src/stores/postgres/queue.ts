@@ -2,10 +2,10 @@
 
 /** @internal */
 export interface Pending {
-  /** As the database is sent it. */
+  /** The request as it is sent to the database. */
   readonly text: string;
   readonly writes: boolean;
-  /** When it was made, by `performance.now()`. */
+  /** When the request was made, by `performance.now()`. */
   readonly at: number;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: Error) => void;
@@ -17,7 +17,7 @@ const groupLength = 4 * 2 ** 20;
 /** The most characters that wait. */
 const queueLength = 64 * 2 ** 20;
 
-/** A short request has promises and closures too. */
+/** The size that a request counts for: its text, and an allowance for its promise and closures. */
 const lengthOf = ({ text }: Pending): number => text.length + 512;
 
 /** @internal */
@@ -41,17 +41,17 @@ export class Queue {
     return this.#waiting.slice(0, groupLimit).filter((pending, index) => (length += lengthOf(pending)) <= groupLength || index === 0);
   }
 
-  /** Answers the oldest. */
+  /** Answers the oldest requests. */
   answer(answers: readonly unknown[]): void {
     this.#take(answers.length).forEach(({ resolve }, index) => resolve(answers[index]));
   }
 
-  /** Refuses the oldest, or all. */
+  /** Refuses the oldest requests, or all. */
   refuse(reason: Error, count = Infinity): void {
     for (const { reject } of this.#take(count)) reject(reason);
   }
 
-  /** Refuses those that were made up to a time. */
+  /** Refuses the requests that were made up to a time. */
   expire(reason: Error, upTo: number): void {
     this.refuse(reason, this.#waiting.findLastIndex(({ at }) => at <= upTo) + 1);
   }

@@ -1,5 +1,6 @@
-/** Carries requests to the database, a group at a time: while one is under way the next one gathers, so that groups grow with the load. Comes back after a
- *  lost connection. Not here: the transaction of a group (fence.ts), what a request does (procedures.ts). @module */
+/** Sends requests to the database in groups: the next group gathers while one is in flight, so groups grow with the
+ *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
+ *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { AllOperations, FullStore } from '../../core/pubsub/operations.ts';
 import type { KeptDomain } from '../domains.ts';
@@ -15,7 +16,7 @@ import type { Inquiry } from './procedures.ts';
 import { Queue } from './queue.ts';
 import type { Pending } from './queue.ts';
 
-/** How often an idle store goes to the fence: a server that nobody asks anything has to learn, too, that it has lost the database. */
+/** How often an idle store checks its fence, so that an idle server also learns that it has lost the database. */
 const pulseMs = 5_000;
 const longestPauseMs = 500;
 
@@ -59,7 +60,7 @@ export class GroupedStore implements FullStore {
     return replyOf<O>(request, answer);
   }
 
-  /** The domains that it has anything of. */
+  /** The domains that have accounts or rooms in the store. */
   domains(): Promise<readonly KeptDomain[]> {
     return this.#inquire('domains') as Promise<readonly KeptDomain[]>;
   }
@@ -70,7 +71,7 @@ export class GroupedStore implements FullStore {
     return this.#ended;
   }
 
-  /** Refuses all that has no answer yet, and all that is asked from now on. A commit that is under way may still be made. */
+  /** Refuses all pending and all future requests. A commit in flight may still succeed. */
   abandon(reason: Error): void {
     this.#fail(reason);
     this.#fence.connection.cut();
@@ -92,7 +93,7 @@ export class GroupedStore implements FullStore {
     return this.#refusal !== undefined && this.#queue.isEmpty;
   }
 
-  /** What was asked up to this time has waited long enough. */
+  /** The time up to which pending requests have timed out. */
   get #overdue(): number {
     return performance.now() - (this.#options.patienceMs ?? 30_000);
   }
@@ -140,7 +141,7 @@ export class GroupedStore implements FullStore {
       if (typeof outcome === 'boolean') {
         if (outcome && doubted === undefined) return this.#fail(new DatabaseFailure(url, 'has a commit that this process has not asked for', 'content'));
         if (outcome) this.#queue.answer(doubted ?? []);
-        // Also now, or a request that breaks each connection would be tried for ever.
+        // Requests expire after a reconnection too, or one that breaks each connection would be tried for ever.
         this.#queue.expire(failure, overdue);
         this.#watch();
         return log?.info({ afterMs: Math.round(performance.now() - since) }, 'the connection to the database is back');
@@ -160,7 +161,8 @@ export class GroupedStore implements FullStore {
     this.#queue.refuse(failure);
   }
 
-  /** A big archive of somebody who is gone, and many items, go little by little. What fails here is done by the next expiry, or after the next start. */
+  /** Clears the archives and items of deleted accounts in batches. What fails here is done by the next expiry, or after
+   *  the next start. */
   #clearSoon(): void {
     this.#clearing ??= setTimeout(() => {
       this.#clearing = undefined;

@@ -5,7 +5,8 @@ import { Claim } from './claim.ts';
 import { failureOf } from './failure.ts';
 import type { PostgresStoreOptions } from './options.ts';
 
-/** Rows have come with their numbers: new ones go on above them. A restart, unlike `setval` alone, is undone with its transaction. */
+/** SQL that sets each sequence above the ids of copied rows. A restart, unlike `setval` alone, is undone with its
+ *  transaction. */
 const countOn = Object.entries({ account: 'id', owner: 'id', peer: 'id', node: 'id', item: 'number' }).map(([table, column]) =>
   `ALTER TABLE ${table} ALTER ${column} RESTART; SELECT setval(pg_get_serial_sequence('${table}', '${column}'), max(${column})) FROM ${table};`).join('');
 

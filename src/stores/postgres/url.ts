@@ -15,14 +15,14 @@ export interface DatabaseUrl {
   readonly host: string;
   readonly port: number;
   readonly database: string;
-  /** Both are empty when they are not given. */
+  /** The user and the password; each is empty when it is not given. */
   readonly user: string;
   readonly password: string;
   readonly sslmode: (typeof modes)[number];
   readonly files: Readonly<Record<'ca' | 'cert' | 'key', string | undefined>>;
 }
 
-/** @returns undefined when it is none
+/** Parses the URL of a database; undefined when it is invalid.
  *  @internal */
 export function readUrl(text: string): DatabaseUrl | undefined {
   const url = /^postgres(ql)?:\/\//.test(text) ? URL.parse(text) : null;

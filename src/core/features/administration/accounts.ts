@@ -19,7 +19,7 @@ import { accountField, accountsField, accountsIn, addressesIn, adminCommand, for
 const password: FormField = { var: 'password', type: 'text-private', label: 'Password', isRequired: true };
 const again: FormField = { var: 'password-verify', type: 'text-private', label: 'Repeat the password' };
 
-/** What is said to a client whose session an administrator ends: it may log in again. */
+/** The stream error for a session that an administrator ends; the client may log in again. */
 const ended: StreamErrorContent = { condition: 'undefined-condition', text: 'An administrator has ended the session.' };
 
 type Outcome = Task<CommandResult | StanzaError>;
@@ -54,7 +54,7 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
   const note = `Changed the password of ${account}. Its sessions have ended.`;
   if (home?.owns(account) === false) return (yield* home.askAt(account, { type: 'account.rekey', account, credentials })) ? { note } : unknown([account]);
   if (!(yield* ask({ op: 'credentials.write', account, credentials }))) return unknown([account]);
-  // Who changes his own password is there with the new one (XEP-0077 §3.3).
+  // An administrator who changes their own password keeps the current session (XEP-0077 §3.3).
   return { note, afterwards: () => endSessions(kernelOf(host), account, outdated, ownClient(call, account)?.stream) };
 }
 
@@ -62,7 +62,7 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
 const ownClient = ({ resource }: CommandCall, account: BareJid): Resource | undefined =>
   (resource?.account.jid === account ? resourceOf(resource) : undefined);
 
-/** Those that are there are removed also when others are not. */
+/** Removes the named accounts that exist, even if others don't. */
 function* remove(host: Host, call: CommandCall): Outcome {
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
@@ -75,7 +75,7 @@ function* remove(host: Host, call: CommandCall): Outcome {
     }
     if (!(yield* removeAccount(kernel, account, ownClient(call, account)))) continue;
     removed.push(account);
-    // The administrator's own account has to hear of it first.
+    // The administrator's own sessions end only after the result is sent.
     if (account !== call.from.bare) host.expel(account);
   }
   if (removed.length === 0) return unknown(accounts);

@@ -7,7 +7,7 @@ import { accountCommands } from './accounts.ts';
 import { announcements } from './announcements.ts';
 import { overviewCommands } from './overview.ts';
 
-/** A core has it when its configuration has `admins`.
+/** The extension for administrators; a core has it when its configuration has `admins`.
  *  @throws Error when one of them can't have an account here */
 export function administration({ admins = [], domain }: Pick<CoreConfig, 'admins' | 'domain'>): Feature {
   const stranger = admins.find((admin) => parseBare(admin) !== admin || !admin.endsWith(`@${domain}`));

@@ -1,5 +1,5 @@
-/** Administrators tell all users something: those who are online, or with a message of the day everybody, once, at the next login. Spec: XEP-0133 §4.23 to §4.26. Not here: what
- *  is kept of a message of the day (message-of-the-day.ts). @module */
+/** Announcements to the users online, and the message of the day, which each user gets once, at the next login. Spec:
+ *  XEP-0133 §4.23 to §4.26. Not here: what is kept of a message of the day (message-of-the-day.ts). @module */
 import { Element } from 'ltx';
 import type { Command, CommandCall, Feature, Host } from '../../feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
@@ -14,14 +14,14 @@ const motd: FormField = { var: 'motd', type: 'text-multi', label: 'Message of th
 
 const textIn = ({ values }: CommandCall, { var: name }: FormField): string => (values.get(name) ?? []).join('\n');
 
-/** To every session of an account, whether or not it has shown itself. */
+/** Sends a headline to every session of an account, available or not. */
 function tell({ host, account, text }: { readonly host: Host; readonly account: Account; readonly text: string }): void {
   for (const { jid, isDraining } of [...account.resources.values()]) {
     if (!isDraining) host.submit(new Element('message', { to: jid, type: 'headline' }).c('body').t(text).root());
   }
 }
 
-/** To all users of this core. */
+/** Sends a headline to all users of this core. */
 export function tellAll(kernel: Kernel, text: string): void {
   for (const account of [...kernel.accounts.values()]) tell({ host: kernel, account, text });
 }
@@ -45,7 +45,7 @@ function greetEverybody(kernel: Kernel): void {
   kernel.home?.sendToOthers({ type: 'motd.tell' });
 }
 
-/** The commands, and whoever tells those that log in. */
+/** The commands for announcements, and the hook that sends the message of the day at login. */
 export function announcements(): Pick<Feature, 'passed'> & { readonly commands: readonly Command[] } {
   return {
     passed(host, { resource, stanza }) {

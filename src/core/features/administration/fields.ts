@@ -36,6 +36,6 @@ export function accountsIn(host: Host, call: CommandCall): readonly [BareJid, ..
   return first === undefined ? new StanzaError('bad-request', 'Name an account.') : [first, ...others];
 }
 
-/** What is answered where there are no such accounts. */
+/** The error for accounts that don't exist. */
 export const unknown = (accounts: readonly string[]): StanzaError => new StanzaError('item-not-found', noSuch(accounts));
 export const noSuch = (accounts: readonly string[]): string => `There is no account ${accounts.join(', ')}.`;

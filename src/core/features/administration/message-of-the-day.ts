@@ -1,5 +1,6 @@
-/** The message of the day: what it says, and who has had it. Every administrator's account keeps a copy, so that it outlives each of them; the account of everybody else keeps
- *  the number of the last one that it has had. Spec: XEP-0133 §4.24. Not here: the commands (announcements.ts). @module */
+/** The message of the day and who has received it. Every administrator's account stores a copy, so that it survives the
+ *  removal of one. Each user's account stores the number of the last message that it received. Spec: XEP-0133 §4.24.
+ *  Not here: the commands (announcements.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Host } from '../../feature.ts';
@@ -14,12 +15,12 @@ import type { Motd } from '../../shard-request.ts';
 
 const none: Motd = { number: 0, at: 0, text: '' };
 
-/** One for a core. */
+/** The message of the day of one core. */
 export class MessageOfTheDay {
   readonly #tell: (host: Host, account: Account, text: string) => void;
-  /** Undefined until somebody needs it. */
+  /** The current message; undefined until it is first read from the store. */
   #message: Motd | undefined;
-  /** Sessions that have been looked at, and accounts that are being told. */
+  /** The sessions that have been checked, and the accounts to which the message is being sent. */
   readonly #seen = new WeakSet<Resource>();
   readonly #greeting = new Set<BareJid>();
 
@@ -28,38 +29,38 @@ export class MessageOfTheDay {
     this.#tell = tell;
   }
 
-  /** What it says; undefined when there is none. */
+  /** The text of the message; undefined when there is none. */
   *read(host: Host): Task<string | undefined> {
     const { text } = yield* this.#load(host);
     return text === '' ? undefined : text;
   }
 
-  /** Sets another one, which nobody has had. */
+  /** Sets a new message, which every user will get. */
   *set(host: Kernel, by: BareJid, text: string): Task {
     const { number } = yield* this.#load(host);
     yield* this.#write(host, by, { number: Math.max(number + 1, host.at), at: host.at, text });
   }
 
-  /** Changes what it says. */
+  /** Changes the text; users who have received the message don't get it again. */
   *edit(host: Kernel, by: BareJid, text: string): Task {
     const { number, text: former } = yield* this.#load(host);
     if (former === '') return yield* this.set(host, by, text);
     yield* this.#write(host, by, { number, at: host.at, text });
   }
 
-  /** Takes what was written at another home. */
+  /** Adopts a message that was set at another home, unless the current one is newer. */
   *adopt(kernel: Kernel, message: Motd): Task {
     if (message.at >= (yield* this.#load(kernel)).at) yield* this.#copy(kernel, message);
   }
 
-  /** Tells a user who has just come and has not had it. */
+  /** Sends the message to a user who has just logged in and has not received it. */
   greet(kernel: Kernel, resource: Resource): void {
     if (this.#seen.has(resource) || this.#message?.text === '') return;
     this.#seen.add(resource);
     kernel.run(this.#greet(kernel, resource.account));
   }
 
-  /** Tells everybody who is here. */
+  /** Sends the message to all connected users who have not received it. */
   greetAll(kernel: Kernel): void {
     for (const account of [...kernel.accounts.values()]) if (account.resources.size > 0) kernel.run(this.#greet(kernel, account));
   }
@@ -71,7 +72,7 @@ export class MessageOfTheDay {
     try {
       const { number, text } = yield* this.#load(host);
       if (text === '') return;
-      // Of somebody without an account nothing is kept (XEP-0175).
+      // Nothing is stored for an anonymous user (XEP-0175).
       if (exists === true) {
         const had = yield* ask({ op: 'document.read', account: jid, space: NS.admin, key: 'had' });
         if (had !== null && Number(parse(had).attrs.number) >= number) return;
@@ -103,7 +104,7 @@ export class MessageOfTheDay {
     if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'motd.keep', message });
   }
 
-  /** For the administrators of this core, but for one who has it. */
+  /** Stores the message for the administrators of this core, except `by`, who has it already. */
   *#copy(kernel: Kernel, message: Motd, by?: BareJid): Task {
     this.#message = message;
     for (const other of adminsOf(kernel)) if (other !== by && kernel.home?.owns(other) !== false) yield* unlessAbsent(keep(other, message));
@@ -115,7 +116,7 @@ function keep(account: BareJid, { number, at, text }: Motd): Task<null> {
   return ask({ op: 'document.write', account, space: NS.admin, key: 'motd', xml });
 }
 
-/** Not every administrator needs to have an account yet. */
+/** Ignores a failed write, since an administrator may have no account yet. */
 function* unlessAbsent(task: Task<null>): Task {
   try {
     yield* task;

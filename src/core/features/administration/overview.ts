@@ -1,4 +1,5 @@
-/** What administrators can find out about accounts. What the server doesn't know is left out, and said to be. Spec: XEP-0133 §4.8, §4.9, §4.10, §4.13, §4.15, §4.18, §4.20. @module */
+/** Commands that report on accounts. A result says so when the server lacks some of the data. Spec:
+ *  XEP-0133 §4.8, §4.9, §4.10, §4.13, §4.15, §4.18, §4.20. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
@@ -16,7 +17,7 @@ import { accountField, accountsField, accountsIn, adminCommand, formOf, unknown 
 import type { Profile } from '../../shard-request.ts';
 import { pack, unpack } from '../../xml/packed.ts';
 
-/** Accounts that are listed; of more the number is told. */
+/** The most accounts in a list; beyond it, a note gives the total. */
 const mostListed = 1_000;
 
 type Outcome = Task<CommandResult | StanzaError>;
@@ -49,7 +50,7 @@ function listOf(name: string, label: string, accounts: readonly BareJid[]): Comm
 
 const registered = ({ config: { domain } }: Host): Task<readonly BareJid[]> => ask({ op: 'account.list', domain });
 
-/** Who has a session at this core, whether or not it has shown itself (§4.15). */
+/** The accounts with a session at this core, available or not (§4.15). */
 export const onlineAt = (host: Host): readonly BareJid[] => [...kernelOf(host).accounts.values()].filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining)).map(({ jid }) => jid);
 
 function* online(host: Host): Task<readonly BareJid[]> {
@@ -57,7 +58,7 @@ function* online(host: Host): Task<readonly BareJid[]> {
   return [onlineAt(host), ...(home === undefined ? [] : yield* home.askOthers({ type: 'admin.online' }))].flat();
 }
 
-/** What its home knows of an account; null when there is none. */
+/** The profile of an account, from its home; null when there is no such account. */
 export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean): Task<Profile | null> {
   if (kernel.home?.owns(jid) === false) return yield* kernel.home.askAt(jid, { type: 'admin.profile', account: jid, withContacts });
   const account = yield* acquire(kernel, jid);
@@ -71,7 +72,7 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
   }
 }
 
-/** Does something with each of the accounts that were named, if all are there. */
+/** Calls `work` with the profile of each named account; stops with an error at one that doesn't exist. */
 function* withAccounts(host: Host, call: CommandCall, { withContacts }: { readonly withContacts: boolean }, work: (jid: BareJid, profile: Profile) => void): Task<StanzaError | undefined> {
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
@@ -83,7 +84,7 @@ function* withAccounts(host: Host, call: CommandCall, { withContacts }: { readon
   return undefined;
 }
 
-/** The times are in the order of the accounts. */
+/** Reports the last logins, in the order of the accounts. */
 function* lastLogins(host: Host, call: CommandCall): Outcome {
   const known: [BareJid, string][] = [];
   const others: BareJid[] = [];
@@ -98,7 +99,7 @@ function* lastLogins(host: Host, call: CommandCall): Outcome {
   };
 }
 
-/** As a roster for each account, in their order, and in lines that every client can show. */
+/** Reports the rosters: one element for each account, and lines of text that every client can show. */
 function* rosters(host: Host, call: CommandCall): Outcome {
   const accounts: BareJid[] = [];
   const elements: Element[] = [];

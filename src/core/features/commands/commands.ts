@@ -1,4 +1,4 @@
-/** Commands that people run from the menus of their clients: who sees which, the form that comes first, and what has come of it. Spec: XEP-0050. Not here: the commands
+/** Ad-hoc commands: who may list and run each, its form, and its result. Spec: XEP-0050. Not here: the commands
  *  themselves, which are other extensions' (`Feature.commands`). @module */
 import { Element } from 'ltx';
 import { defaultRoomLimits } from '../../config.ts';
@@ -18,7 +18,7 @@ export const isAdmin = ({ config: { admins = [] } }: Host, { bare }: Jid): boole
 
 const mayRun = (host: Host, command: Command, from: Jid): boolean => command.mayRun?.(host, from) ?? isAdmin(host, from);
 
-/** What is wrong with a request, in the words of §4.4. */
+/** A `bad-request` with one of the specific conditions of §4.4. */
 const refusal = (specific: 'malformed-action' | 'bad-action' | 'bad-payload' | 'bad-sessionid', text: string): StanzaError => new StanzaError('bad-request', text, { name: specific, xmlns: NS.commands });
 
 /** Makes the commands of all extensions available.
@@ -45,7 +45,7 @@ export function commands(all: readonly Command[]): Feature {
     return about === 'info' ? infoOf(command) : new Element('query', { xmlns: NS.discoItems, node });
   }
 
-  /** slixmpp waits for ever where an error does not say which session it belongs to (§3.7 shows how). */
+  /** Runs a command. An error names its session (§3.7), because slixmpp otherwise waits for ever. */
   function* answer(host: Host, request: IqRequest): Task<IqAnswer> {
     const given = yield* perform(host, request);
     if (!(given instanceof StanzaError)) return given;
@@ -94,7 +94,7 @@ export function commands(all: readonly Command[]): Feature {
   };
 }
 
-/** What is filled in, or what is missing. */
+/** The submitted values, or an error that names a missing required field. */
 function valuesOf(payload: Element, { fields }: CommandForm): Submitted | StanzaError {
   const form = formIn(payload);
   if (form === undefined) return refusal('bad-payload', 'Fill in the form.');
@@ -107,7 +107,7 @@ function valuesOf(payload: Element, { fields }: CommandForm): Submitted | Stanza
 const commandElement = ({ node }: Command, sessionid: string, status: 'executing' | 'completed' | 'canceled'): Element =>
   new Element('command', { xmlns: NS.commands, node, sessionid, status, 'xml:lang': 'en' });
 
-/** The form; there is but one, so it is the last (§3.4). */
+/** The response with the command's form. There is only one form, so the next action is `complete` (§3.4). */
 function asking(command: Command, sessionid: string, { title = command.name, instructions, fields }: CommandForm): Element {
   const element = commandElement(command, sessionid, 'executing');
   element.c('actions', { execute: 'complete' }).c('complete');

@@ -1,10 +1,10 @@
 /** Commands whose forms people are filling in: each belongs to one client, and ends after some minutes. Spec: XEP-0050 §3.3. @module */
 import type { Jid } from '../../stanzas/jid.ts';
 
-/** Forms that are open at a time, of one user and of all. One more, and the oldest is closed. */
+/** The most open forms of one user, and of all. Beyond that the oldest is closed. */
 const mostOfOne = 10;
 const most = 1_000;
-/** Milliseconds for which one stays open. */
+/** Milliseconds for which a form stays open. */
 const longest = 900_000;
 
 interface CommandSession {
@@ -18,7 +18,7 @@ const clientOf = ({ full, bare }: Jid): string => full ?? bare;
 
 /** The forms that are open. */
 export class CommandSessions {
-  /** In the order in which they were opened. */
+  /** The sessions by id, the oldest first. */
   readonly #open = new Map<string, CommandSession>();
   #last = 0;
 
@@ -33,7 +33,7 @@ export class CommandSessions {
     return id;
   }
 
-  /** A name that comes once only. It is no secret: others can do nothing with it. */
+  /** A unique session id. It need not be secret, because a session is tied to its client. */
   nextId(at: number): string {
     this.#last += 1;
     return `${at.toString(36)}-${this.#last.toString(36)}`;
@@ -52,7 +52,7 @@ export class CommandSessions {
 
   #closeOld(at: number): void {
     for (const [id, session] of this.#open) {
-      // One that is far ahead is of before the clock was set.
+      // A session far in the future was opened before the clock was set back.
       if (Math.abs(at - session.at) < longest) return;
       this.#open.delete(id);
     }

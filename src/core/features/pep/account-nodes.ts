@@ -1,5 +1,5 @@
-/** The nodes of all accounts of a core: brought to hand, and those told who want to hear of them. Spec: XEP-0163 §4. Not here: what is asked of nodes (pubsub/requests.ts), what clients find
- *  (pep.ts). @module */
+/** The PEP nodes of a core's accounts: loading them, and notifying those who are interested. Spec: XEP-0163 §4. Not
+ *  here: what is asked of nodes (pubsub/requests.ts), what clients find (pep.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
@@ -30,16 +30,16 @@ import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../xml/packed.ts';
 import { greetFromHomes, hearersAmong, tellHomes } from './neighbours.ts';
 
-/** Somebody who is being told what there is already. */
+/** A reader to whom the last published items are being sent. */
 interface Greeting {
   readonly reader: Jid;
-  /** The nodes of which he has heard meanwhile: what was asked for before is not newer. */
+  /** The nodes of which the reader was notified meanwhile; an item that was read earlier is not newer. */
   readonly told: Set<string>;
-  /** How many ask for him. */
+  /** How many tasks are sending last items to this reader. */
   count: number;
 }
 
-/** An account that is at hand, and its nodes. */
+/** A loaded account and its nodes. */
 export interface Owned {
   readonly account: Account;
   readonly collection: Collection;
@@ -50,7 +50,7 @@ export class AccountNodes {
   readonly #limits: PubsubLimits;
   readonly #audience: Audience;
   #stored: { readonly record: NodeRecord; readonly node: Node } | undefined;
-  /** By address. */
+  /** The readers to whom last items are being sent, by address. */
   readonly #greetings = new Map<string, Greeting>();
 
   constructor(kernel: Kernel, limits: PubsubLimits) {
@@ -73,7 +73,7 @@ export class AccountNodes {
     }
   }
 
-  /** Tells those who want to hear of a node that something has happened there.
+  /** Sends an event to those who are interested in a node and may read it.
    *  @param only the one address to tell */
   tell(account: Account, node: Node, event: Element, only?: string): void {
     const wanting = only === undefined ? this.#hearersOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
@@ -100,7 +100,7 @@ export class AccountNodes {
     this.#kernel.wiring.presence(resource, { type: 'presence.available', priority: resource.priority }, presence);
   }
 
-  /** Takes note of presence: who comes hears what there is already of what he asks for (§4.3.2). */
+  /** Handles presence: a client that becomes available gets the last items of the nodes that it asks for (§4.3.2). */
   see(presence: PassedPresence): void {
     const { account, from } = presence;
     const resource = presence.resource && resourceOf(presence.resource);
@@ -108,7 +108,7 @@ export class AccountNodes {
     else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.comeFromElsewhere(presence, account, (nodes) => this.#kernel.run(this.greet(from, [account], nodes)));
   }
 
-  /** Somebody who is there already sees an account from now on: to him it is as if he came (§4.3.4). */
+  /** Handles a new presence subscription: the subscriber's available clients get the last items (§4.3.4). */
   meet({ seer, seen }: Meeting): void {
     if (!this.#isHere(seen)) return;
     const { home } = this.#kernel;
@@ -120,8 +120,8 @@ export class AccountNodes {
     return account.endsWith(`@${this.#kernel.config.domain}`);
   }
 
-  /** Own clients, the one that has published included; contacts that see the owner, where they ask for the node; and who has subscribed: his clients that ask for
-   *  it, or his bare JID where none does (§4.3). */
+  /** The recipients of a node's events: the clients of the owner and of presence subscribers that ask for the node; and
+   *  for each explicit subscriber, its clients that ask for the node, or else its bare JID (§4.3). */
   #hearersOf({ jid: owner, roster }: Account, { name, subscriptions }: Node): readonly Jid[] {
     const hearers: Jid[] = [];
     const addClients = (of: BareJid): void => {
@@ -140,7 +140,7 @@ export class AccountNodes {
     return [...new Map(hearers.map((jid) => [jid.full ?? jid.bare, jid])).values()];
   }
 
-  /** What the account of a client and its contacts have, whether they are there or not. */
+  /** Sends a client the last items of its own account and of its contacts, online or not. */
   *#greetByAll({ account }: Resource, reader: Jid, nodes: Interests): Task {
     account.users += 1;
     try {
@@ -151,7 +151,8 @@ export class AccountNodes {
     }
   }
 
-  /** Tells somebody the newest items of some owners, in the step in which the store says what they are: later they might be others. */
+  /** Sends a reader the last items of some owners, in the step in which the store returns them, before they can
+   *  change. */
   *greet(reader: Jid, accounts: readonly BareJid[], nodes: Interests): Task {
     const address = reader.full ?? reader.bare;
     const { home } = this.#kernel;
@@ -170,7 +171,7 @@ export class AccountNodes {
     }
   }
 
-  /** The same for an owner of whom the store has not said enough: once the account is at hand, it is asked anew. */
+  /** Sends the last items of an owner whose access rules need the account: loads it, and reads the items again. */
   *#greetAtHand(greeting: Greeting, owner: BareJid, nodes: Interests): Task {
     const account = yield* acquire(this.#kernel, owner);
     try {
@@ -181,7 +182,7 @@ export class AccountNodes {
     }
   }
 
-  /** @returns false when it takes the account to know whether he may hear of it */
+  /** Sends one last item, if the reader may read it; false when that can't be decided without loading the account. */
   #tellLast({ reader, told }: Greeting, { owner, node: name, record, item, standing }: LastItem): boolean {
     const account = this.#kernel.accounts.get(owner);
     const node = account?.nodes === undefined ? this.#asStored(record) : account.nodes.nodes.get(name);
@@ -197,14 +198,15 @@ export class AccountNodes {
     return true;
   }
 
-  /** How somebody stands to an owner whom nobody needs at the moment: by what the store has of him, and the groups of the server (accounts/shared.ts). */
+  /** The relation of a reader to an owner who is not loaded, from the stored roster item and the shared groups
+   *  (accounts/shared.ts). */
   #relationTo(owner: BareJid, contact: ReaderStanding['contact'], { bare }: Jid): Relation {
     const isOwner = bare === owner;
     const shared = this.#kernel.groups.between(owner, bare);
     return { isOwner, isSubscriber: isOwner || shared !== undefined || (contact !== undefined && hearsOfPresence(contact)), groups: [...contact?.groups ?? [], ...shared?.groups ?? []] };
   }
 
-  /** What a record says of a node, whatever its name is: the next one is mostly the same. */
+  /** The node of a record, without its name. The last one is cached, since consecutive records are mostly the same. */
   #asStored(record: NodeRecord): Node {
     if (this.#stored?.record !== record) this.#stored = { record, node: restored('', record) };
     return this.#stored.node;
@@ -222,11 +224,11 @@ export function nodesOf(host: Host): AccountNodes {
 
 const keyOf = (owner: BareJid, node: string): string => `${owner} ${node}`;
 
-/** How somebody stands to an account that is at hand. */
+/** The relation of an address to a loaded account. */
 export function relationIn({ jid, roster }: Account, { bare }: Jid): Relation {
   return { isOwner: bare === jid, isSubscriber: bare === jid || isSubscriber(roster, bare), groups: roster?.records.get(bare)?.groups ?? [] };
 }
 
-/** Whether somebody hears of a node: he may read it, and the owner has not blocked him (§4.3.3). */
+/** Whether a reader gets a node's events: it may read the node, and the owner has not blocked it (§4.3.3). */
 const mayHear = (kernel: Kernel, account: Account, node: Node, reader: Jid): boolean =>
   readingRefusal(node, relationIn(account, reader), reader) === undefined && isAllowed(kernel, account, 'presence-out', reader);

@@ -1,5 +1,6 @@
-/** Pictures of users for clients of all ages: newer ones publish them at nodes, older ones read them in the vCard and learn of them by presence. The node is the truth; the vCard shows it to who may
- *  read the node. Spec: XEP-0398, XEP-0084, XEP-0153. Not here: the vCard itself (features/vcard.ts). @module */
+/** Avatars for new and old clients: new ones publish them at nodes, old ones read the vCard and the hash in presence.
+ *  The node is authoritative; the vCard shows the avatar to those who may read the node. Spec: XEP-0398, XEP-0084,
+ *  XEP-0153. Not here: the vCard itself (features/vcard.ts). @module */
 import { Element, parse } from 'ltx';
 import { readingRefusal } from '../../pubsub/access.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
@@ -19,7 +20,7 @@ import { serialize } from '../../xml/writer.ts';
 import { relationIn } from './account-nodes.ts';
 import type { AccountNodes, Owned } from './account-nodes.ts';
 
-/** What the metadata of a picture say that this server has (XEP-0398 §4.1): not one at an address elsewhere. */
+/** The metadata of an avatar that is stored here, not at a URL (XEP-0398 §4.1). */
 interface Picture {
   readonly id: string;
   readonly type: string;
@@ -107,7 +108,7 @@ export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Elemen
   yield* changePhoto(nodes, account);
 }
 
-/** What everybody could read in the vCard, everybody can read at the node. */
+/** Publishes an avatar item. A new node is open, because the vCard was readable by everybody. */
 function* put(nodes: AccountNodes, { account, collection }: Owned, name: string, item: ItemRecord): Task {
   const node = collection.nodes.get(name) ?? newNode(collection, name, { access_model: ['open'] });
   if (!collection.nodes.has(name) && (yield* add(collection, node)) !== undefined) return;
@@ -115,7 +116,7 @@ function* put(nodes: AccountNodes, { account, collection }: Owned, name: string,
   nodes.tell(account, node, itemsEvent(node, item));
 }
 
-/** The picture may be another one now: contacts learn it from each client's presence, which is sent once more. */
+/** Reloads the avatar hash, and sends each client's presence again if the hash in it changes. */
 export function* changePhoto(nodes: AccountNodes, account: Account): Task {
   account.photo = undefined;
   const photo = photoFor(account, yield* photoOf(account));

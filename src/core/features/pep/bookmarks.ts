@@ -30,7 +30,8 @@ function* itemsOf({ account: { jid }, collection }: Owned): Task<readonly ItemRe
   return page?.items ?? [];
 }
 
-/** Moves the rooms of an older client's list to the items, before anybody reads either. A room that is among the items already stays as it is there. */
+/** Converts the rooms in an older client's private storage to items, before either is read. An existing item is
+ *  kept. */
 export function* mergeBookmarks(nodes: AccountNodes, owned: Owned, at: number): Task {
   const { account: { jid }, collection } = owned;
   if (collection.isMerged === true) return;
@@ -67,7 +68,7 @@ function* publishAll(nodes: AccountNodes, owned: Owned, published: readonly Pick
   }
 }
 
-/** Makes the items say what a list says. */
+/** Changes the items to match a list of bookmarks. */
 function* apply(nodes: AccountNodes, owned: Owned, storage: Element, at: number): Task {
   const { published, retracted } = changesIn(storage, yield* itemsOf(owned));
   yield* publishAll(nodes, owned, published, at);
@@ -90,13 +91,14 @@ function* listIn(owned: Owned): Task<Element> {
   return listOf(yield* itemsOf(owned), kept === null ? [] : othersIn(parse(kept)));
 }
 
-/** Older clients that listen hear the whole list. */
+/** Sends the whole list to older clients that want notifications. */
 export function* tellList(nodes: AccountNodes, owned: Owned): Task {
   const node = newNode(owned.collection, NS.bookmarkStorage);
   nodes.tell(owned.account, node, itemsEvent(node, { id: 'current', xml: serialize(yield* listIn(owned)) }));
 }
 
-/** Answers for the node that has the list. It is there once there are bookmarks: a client that finds none makes it. */
+/** Answers a request to the legacy node with the list. The node exists once there are bookmarks; a client that finds
+ *  none creates it. */
 export function* answerAsList(nodes: AccountNodes, owned: Owned, { element, payload, at }: Pick<Asked, 'element' | 'payload' | 'at'>): Task<IqAnswer> {
   const { name } = element;
   const node = NS.bookmarkStorage;
@@ -118,11 +120,11 @@ export function* answerAsList(nodes: AccountNodes, owned: Owned, { element, payl
     answer.c('configure', { node }).cnode(optionsForm(newNode(owned.collection, node).options));
     return answer;
   }
-  // Its options are what they are; and nobody removes all bookmarks by taking the list away.
+  // The node's options are fixed, and deleting it must not remove all bookmarks.
   return name === 'configure' || name === 'create' ? null : new StanzaError('not-allowed');
 }
 
-/** What newer clients read where there are no bookmarks: an empty node. Dino 0.4 adds none to a node that isn't there. */
+/** The result for an account without bookmarks: an empty node. Dino 0.4 adds no bookmark to a missing node. */
 export function emptyNode(): Element {
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   answer.c('items', { node: NS.bookmarks });

@@ -45,7 +45,7 @@ export function hearersAmong(clients: readonly Interested[], account: BareJid, {
   return [...new Set([...asking, ...others])].filter((address) => verdicts[address] ?? verdicts[account] === true).flatMap((address) => parseJid(address) ?? []);
 }
 
-/** Has the other homes tell a client the newest items of their accounts.
+/** Asks the other homes to send a client the last items of their accounts.
  *  @returns the accounts of this home */
 export function greetFromHomes(home: Home, reader: string, accounts: readonly BareJid[], nodes: readonly string[]): readonly BareJid[] {
   for (const [shard, owners] of home.byShard(accounts.flatMap((account) => parseJid(account) ?? []))) home.send(shard, { type: 'node.greet', reader, owners: owners as readonly BareJid[], nodes });

@@ -1,5 +1,6 @@
-/** What users publish for devices of their own and for contacts. Spec: XEP-0163, XEP-0222, XEP-0223. Not here: what can be asked of nodes (pubsub/requests.ts), who hears of
- *  them (account-nodes.ts). @module */
+/** Personal eventing: the nodes at which users publish for their own devices and for contacts. Spec: XEP-0163,
+ *  XEP-0222, XEP-0223. Not here: what can be asked of nodes (pubsub/requests.ts), who hears of them
+ *  (account-nodes.ts). @module */
 import { Element } from 'ltx';
 import type { PubsubConfig } from '../../config.ts';
 import { defaultPubsubLimits } from '../../config.ts';
@@ -22,7 +23,7 @@ import { answerAsList, answerDocument, emptyNode, hasBookmarks, mergeBookmarks, 
 
 const feature = (name: string): string => `${NS.pubsub}#${name}`;
 
-/** What clients look for before they use it (§6.1, XEP-0060 §10, XEP-0402 §6). */
+/** The features that clients check before they use PEP (§6.1, XEP-0060 §10, XEP-0402 §6). */
 const nodeFeatures = [
   NS.pubsub,
   ...['access-open', 'access-presence', 'access-roster', 'access-whitelist', 'auto-create', 'auto-subscribe', 'config-node', 'config-node-max', 'create-and-configure', 'create-nodes', 'delete-items', 'delete-nodes',
@@ -32,12 +33,12 @@ const nodeFeatures = [
 const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
 const avatarFeatures = ['urn:xmpp:pep-vcard-conversion:0'];
 const identity = { category: 'pubsub', type: 'pep' } as const;
-/** The same where there is no presence. */
+/** The features of the public service, which has none that depend on presence. */
 const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter((name) => !/presence|roster|filtered|auto-subscribe/.test(name));
 
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 
-/** A core has it when its configuration has `pubsub`. */
+/** The PEP extension; a core has it when its configuration has `pubsub`. */
 export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars = true }: PubsubConfig): Feature {
   const accountFeatures = [...nodeFeatures, ...(convertsBookmarks ? bookmarkFeatures : []), ...(convertsAvatars ? avatarFeatures : [])];
 
@@ -61,7 +62,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     });
   }
 
-  /** To publish at a node that is at hand, and from which nothing else follows. */
+  /** Whether a request only publishes at a loaded node, with no conversion to follow. */
   function isWrite(host: Host, { payload, from }: IqRequest): boolean {
     const [publish] = childElements(payload);
     const account = kernelOf(host).accounts.get(from.bare);
@@ -75,7 +76,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
       const given = yield* answered;
       if (owned === undefined) return given;
       if (type === 'get') {
-        // Who has published a picture, and has never saved a vCard, has one with the picture alone.
+        // A user with a published avatar and no stored vCard gets a vCard with the avatar alone.
         const kept = given instanceof Element ? given : new Element('vCard', { xmlns: NS.vcardTemp });
         const shown = yield* withPicture(owned, kept, from);
         return given instanceof Element || shown.getChild('PHOTO') !== undefined ? shown : given;
@@ -91,7 +92,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
       const relation = owned?.collection.relationOf(from) ?? nobody;
       if (node !== undefined) {
         const answered = about === 'info' ? aboutNode(owned?.collection, node, relation, from) : yield* itemsOfNode(owned?.collection, node, relation, from);
-        // To a stranger a node that he may not read is what any other is of which nobody knows (XEP-0030 §8).
+        // To a stranger, a node that it may not read looks like one that doesn't exist (XEP-0030 §8).
         if (relation.isSubscriber || !(answered instanceof StanzaError)) return answered;
         return about === 'info' ? new StanzaError('service-unavailable') : new Element('query', { xmlns: NS.discoItems, node });
       }
@@ -132,5 +133,5 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   };
 }
 
-/** What a contact is told of an account whose presence it sees (§6.1). */
+/** The disco#info result for a contact who is subscribed to the account's presence (§6.1). */
 const aboutAccount = (accountFeatures: readonly string[]): Element => infoElement([{ category: 'account', type: 'registered' }, identity], [NS.discoInfo, NS.discoItems, ...accountFeatures]);

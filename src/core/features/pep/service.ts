@@ -56,7 +56,8 @@ export class PubsubService implements Service {
     else reply(decision);
   }
 
-  /** Whoever takes the name of an account that is gone is a stranger here. A node that nobody owns any more goes with its last owner. */
+  /** Removes a deleted account from all nodes, so that a new account of that name inherits nothing. A node goes with
+   *  its last owner. */
   *forget(account: BareJid): Task {
     const collection = yield* this.#load();
     for (const node of [...collection.nodes.values()]) {
@@ -99,7 +100,7 @@ export class PubsubService implements Service {
     this.#kernel.submit(message);
   }
 
-  /** Those who have subscribed, and may still read it. */
+  /** Sends an event to the subscribers who may still read the node. */
   #tell(node: Node, event: Element, only?: string): void {
     const hearers = [...(only === undefined ? node.subscriptions : [only])].flatMap((address) => {
       const jid = parseJid(address);
