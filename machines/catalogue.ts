@@ -17,6 +17,7 @@ import { stepRoute } from './route.ts';
 import { stepSession } from './session.ts';
 import { stepStream } from './stream.ts';
 import { stepSubscription } from './subscription.ts';
+import { stepTransport } from './transport.ts';
 import type { Stepper, TimerEvent } from './step.ts';
 
 /** One machine of the house. */
@@ -142,6 +143,20 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'header.received' }, { type: 'handshake.received', permitted: true }, { type: 'handshake.received', permitted: false }, { type: 'stanza.refused' },
       { type: 'stream.failed', condition: 'not-well-formed' }, { type: 'stream.ended' }, { type: 'stream.lost' },
       { type: 'xstate.after.unauthenticatedTimeout.component.negotiating' }, { type: 'xstate.after.closeTimeout.component.closing' },
+    ],
+  }),
+  entry({
+    name: 'transport', about: 'The connection under a stream, until the peer has read all and the socket is gone.',
+    spec: 'RFC 6120 §4.4, §4.6', step: stepTransport,
+    alphabet: [
+      { type: 'peer.closed' }, { type: 'peer.hungUp' }, { type: 'peer.failed', condition: 'not-well-formed' },
+      { type: 'peer.silent' }, { type: 'close.requested' }, { type: 'disconnect.requested' },
+      { type: 'output.progressed' }, { type: 'output.flushed' }, { type: 'socket.closed' }, { type: 'input.finished' },
+      { type: 'xstate.after.lingerTimeout.transport.ending' },
+      { type: 'xstate.after.stallTimeout.transport.ending.closing' },
+      { type: 'xstate.after.closeTimeout.transport.ending.closed' },
+      { type: 'xstate.after.stallTimeout.transport.ending.leaving' },
+      { type: 'xstate.after.closeTimeout.transport.ending.lingering' },
     ],
   }),
   entry({

@@ -44,6 +44,8 @@ export { stepStream, streamMachine } from './stream.ts';
 export type { StreamContext, StreamEvent } from './stream.ts';
 export { stepSubscription, subscriptionMachine } from './subscription.ts';
 export type { SubscriptionContext, SubscriptionEvent } from './subscription.ts';
+export { stepTransport, transportMachine } from './transport.ts';
+export type { TransportContext, TransportEvent } from './transport.ts';
 
 export { whetherToBare, whetherToFull } from './whether.ts';
 export type { Eligibility, Reach } from './whether.ts';

@@ -24,7 +24,7 @@ export const hues = {
 /** Each machine's hue, which is that of what it is about, since eyes tell seven apart and not fourteen: streams,
  *  the session, presence, subscriptions, the route, rooms, requests. The name says the rest. */
 export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
-  stream: 'blue', link: 'blue', peer: 'blue', component: 'blue', acknowledged: 'blue',
+  stream: 'blue', link: 'blue', peer: 'blue', component: 'blue', acknowledged: 'blue', transport: 'blue',
   session: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',

@@ -19,6 +19,7 @@ import { cleanUp } from './cleanup.ts';
 import { storageOf } from './files.ts';
 import { keptSecret, makeSecret } from './secret.ts';
 import type { RunningServer } from './serve.ts';
+import { stopTimeoutOf } from './start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from './store.ts';
 import type { PrimaryCalls, WorkerAddresses, WorkerCalls } from './worker.ts';
 
@@ -82,7 +83,8 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     rmSync(directory, { recursive: true, force: true });
   };
   process.on('exit', leaveNothing);
-  const stop = (): Promise<void> => cleanUp(() => supervisor.stop(2 * config.drainTimeoutMs + stopGraceMs), leaveNothing);
+  const stop = (): Promise<void> =>
+    cleanUp(() => supervisor.stop(2 * stopTimeoutOf(config) + stopGraceMs), leaveNothing);
   await supervisor.start().catch(async (error: unknown) => {
     await stop();
     throw error;

@@ -1,6 +1,7 @@
 /** What a configuration says of the runtime around the core: ports, limits and SASL. @module */
 import { isIPv6 } from 'node:net';
 import type { Store } from '../core/store.ts';
+import { lingerOf } from '../runtime/limits.ts';
 import type { ListenerAddress, ListenerKind } from '../runtime/listener.ts';
 import { saslAuthenticator } from '../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../runtime/sasl/authenticator.ts';
@@ -11,11 +12,12 @@ import { authoritiesOf } from './certificates.ts';
 import type { Config } from './config.ts';
 import type { Addresses } from './serve.ts';
 
-/** What is left of a stop after the drain: closing tags, and the store's last answers. */
+/** What is left of a stop after the drain and the time that clients have to read: the store's last answers. */
 const stopGraceMs = 5_000;
 
 /** How long clients may take to leave. */
-export const stopTimeoutOf = ({ drainTimeoutMs }: Config): number => drainTimeoutMs + stopGraceMs;
+export const stopTimeoutOf = ({ drainTimeoutMs, limits }: Config): number =>
+  drainTimeoutMs + lingerOf(limits) + stopGraceMs;
 
 export async function runtimeOptionsOf(config: Config, store: Store, secret: string | undefined): Promise<Omit<ServerOptions, 'core' | 'log'>> {
   const { auth, domain, limits, insecurePlain, webSocket } = config;

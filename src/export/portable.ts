@@ -163,6 +163,12 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     params: { sendStreamError: fault },
     events: [failed],
   },
+  transport: {
+    guards: { isListening: context('isListening') },
+    updates: { noteDeaf: { isListening: false } },
+    params: { reportFault: fault },
+    events: [{ ...failed, type: 'peer.failed' }],
+  },
   room: {
     guards: {
       isPersistent: all(on('configuration.submitted'), event('persistent')),

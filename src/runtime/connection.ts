@@ -1,5 +1,6 @@
 /** One connection of a peer, whatever carries it: what goes out, what may still come in, and how
- *  it ends. Spec: RFC 6120 §4.4 (closing), §13.12 (limits). Not here: bytes and handshakes (tcp.ts,
+ *  it ends. Spec: RFC 6120 §4.4 (closing), §13.12 (limits). Not here: the rules of its end
+ *  (machines/transport.ts), bytes and handshakes (tcp.ts,
  *  websocket.ts), how much may wait for a slow peer (pressure.ts), what any of it means (src/core).
  *
  *  Sent is what `flush` writes, once a turn. What is read waits for its share of a turn (intake.ts), comes through `receive`, in order, and `spent`
@@ -16,6 +17,9 @@ import type { Driver } from './driver.ts';
 import type { Framing } from './framing.ts';
 import { Intake } from './intake.ts';
 import type { Taker } from './intake.ts';
+import { Lifecycle } from './lifecycle.ts';
+import type { Governed, TransportEffect } from './lifecycle.ts';
+import { lingerOf } from './limits.ts';
 import type { Limits, Regime } from './limits.ts';
 import type { Liveness, Pulse } from './liveness.ts';
 import type { Log } from './log.ts';
@@ -40,38 +44,26 @@ export interface Surroundings {
   readonly log: Log;
 }
 
-/** How far a connection has come: `open`; `closed`, when the closing tag is sent and the peer's is
- *  awaited; `leaving`, when all is said and the peer is to hang up; `lost`. Nothing is sent after `open`. */
-type Phase = 'open' | 'closed' | 'leaving' | 'lost';
-
-export abstract class Connection implements Transport, Flushable, Taker {
+export abstract class Connection implements Transport, Flushable, Taker, Governed {
   protected readonly surroundings: Surroundings;
   protected readonly framing: Framing;
   protected security: Security;
   protected regime: Regime;
   readonly #clock: Clock;
   #stream: StreamId = '';
-  #phase: Phase = 'open';
-  /** The peer has sent its closing tag. */
-  #peerClosed = false;
-  #peerHungUp = false;
-  /** The stream is broken: whatever still comes in is not looked at. */
-  #deaf = false;
+  readonly #lifecycle: Lifecycle;
   #elements = 0;
   readonly #output = new Output();
-  readonly #written = (error?: Error | null): void => void (error ?? this.#output.written());
+  readonly #written = (error?: Error | null): void => this.#wasWritten(error);
   readonly #pressure: Pressure;
   #flushAsked = false;
   readonly #intake: Intake;
-  /** The transport is gone; the core is told when all that came before has been worked on. */
-  #isGone = false;
   #pausedByCore = false;
   #throttle: Timeout | undefined;
   #stanzasPaidUntil = 0;
   #bytesPaidUntil = 0;
-  #deadline: Timeout | undefined;
-  /** Who waits for what was sent to leave the process. */
-  #unsettled: Set<(sent: boolean) => void> | undefined;
+  /** Until when the peer may close its stream and hang up, the two together. */
+  #closeBy: number | undefined;
   #pulse: Pulse | undefined;
   /** An `<r/>` has been sent and no `<a/>` has come since. The core doesn't ask twice (XEP-0198 §4). */
   #owesAck = false;
@@ -82,6 +74,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
     this.security = security;
     this.regime = surroundings.regimes.stranger;
     this.#clock = surroundings.driver.turn.clock;
+    this.#lifecycle = new Lifecycle(this, this.#clock);
     this.#intake = new Intake(this, surroundings.driver.turn.shares);
     this.#pressure = new Pressure(this.#pressed(), surroundings.limits.maxQueuedBytes, this.#clock);
   }
@@ -90,8 +83,7 @@ export abstract class Connection implements Transport, Flushable, Taker {
    *  @param written told when the kernel has all of it, or why it won't */
   protected abstract write(frames: readonly string[], written: (error?: Error | null) => void): void;
   abstract readonly origin: string;
-  /** Calls back when the kernel has all that was written before. */
-  protected abstract whenWritten(done: () => void): void;
+  protected abstract readonly isDestroyed: boolean;
   /** What was written and hasn't reached the kernel yet. */
   protected abstract readonly unsent: number;
   protected abstract suspendReading(): void;
@@ -126,25 +118,77 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   open(header: ServerHeader): void {
-    this.#push(this.framing.open(header));
+    if (this.#isSending) this.#push(this.framing.open(header));
   }
 
   send(xml: string, isProbe = false): void {
     if (xml === requestXml) this.#owesAck = true;
     if (isProbe) this.#pulse?.asked();
-    this.#push(this.framing.element(xml), xml);
+    // What comes when the socket is gone is queued all the same, to be given back.
+    if (this.#isSending || this.#isGone) this.#push(this.framing.element(xml), xml);
   }
 
   close(): void {
-    if (this.#phase !== 'open') return;
-    this.#push(this.framing.close);
-    this.#phase = 'closed';
-    if (this.#peerClosed) this.#leave();
-    else this.#awaitPeer();
+    this.#lifecycle.advance({ type: 'close.requested' });
   }
 
   disconnect(): void {
-    if (this.#phase === 'open' || this.#phase === 'closed') this.#leave();
+    this.#lifecycle.advance({ type: 'disconnect.requested' });
+  }
+
+  get #isSending(): boolean {
+    const { state } = this.#lifecycle;
+    return state === 'open' || state === 'halfClosed';
+  }
+
+  get #isDiscarding(): boolean {
+    const { state } = this.#lifecycle;
+    return state === 'leaving' || state === 'lingering';
+  }
+
+  get #isGone(): boolean {
+    const { state } = this.#lifecycle;
+    return state === 'gone' || state === 'lost';
+  }
+
+  perform(effect: TransportEffect): void {
+    const { driver, liveness } = this.surroundings;
+    const stream = this.#stream;
+    switch (effect.type) {
+      case 'sendClosingTag': return this.#push(this.framing.close);
+      case 'reportEnd': return driver.feed({ type: 'stream.ended', stream });
+      case 'reportFault': return driver.feed({ type: 'stream.broken', stream, ...effect.params });
+      case 'hangUp': return this.hangUp();
+      case 'destroy': return this.destroy();
+      case 'discardInput':
+        this.#clock.clearTimeout(this.#throttle);
+        this.#intake.clear();
+        this.resumeReading();
+        return this.#askFlush();
+      case 'finishInput':
+        this.#clock.clearTimeout(this.#throttle);
+        return this.#intake.finish(() => this.#lifecycle.advance({ type: 'input.finished' }));
+      case 'returnUnsent': {
+        const stanzas = this.#output.takeBack();
+        if (stanzas.length > 0 && this.peer === 'client') driver.feed({ type: 'stream.unsent', stream, stanzas });
+        return;
+      }
+      case 'reportLoss':
+        this.#pressure.end();
+        if (this.#pulse !== undefined) liveness.forget(this.#pulse);
+        return driver.feed({ type: 'stream.lost', stream });
+    }
+  }
+
+  delayOf(delay: string): number {
+    const { limits } = this.surroundings;
+    if (delay === 'lingerTimeout') return lingerOf(limits);
+    // Linux reports room when a third of its buffer is free: a peer that takes longer for that would not finish.
+    if (delay === 'stallTimeout') return lingerOf(limits) / 3;
+    // The peer's time to close begins when it can have read the closing tag.
+    const now = this.#clock.now();
+    this.#closeBy ??= Math.max(now, this.#output.readBy) + limits.closeTimeoutMs;
+    return Math.max(0, this.#closeBy - now);
   }
 
   trust(): void {
@@ -161,9 +205,9 @@ export abstract class Connection implements Transport, Flushable, Taker {
   /** Asks the peer for a sign of life; what that can be over TCP is known by the core.
    *  @returns whether a question is outstanding */
   protected ask(): boolean {
-    const { count } = this.#output;
+    const { length } = this.#output;
     this.surroundings.driver.feed({ type: 'stream.silent', stream: this.#stream });
-    return this.#owesAck || this.#output.count > count;
+    return this.#owesAck || this.#output.length > length;
   }
 
   /** Sends something that means nothing, where the transport has it. */
@@ -175,18 +219,13 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   #giveUp(): void {
+    if (!this.#lifecycle.advance({ type: 'peer.silent' })) return;
     this.surroundings.log.info({ stream: this.#stream }, 'closed a connection because its peer did not answer');
-    this.destroy();
   }
 
   whenSent(done: (sent: boolean) => void): void {
-    if (this.#phase === 'lost') return done(false);
-    const unsettled = (this.#unsettled ??= new Set());
-    unsettled.add(done);
-    // Behind the write at the end of this turn.
-    this.#clock.afterReading(() => this.whenWritten(() => {
-      if (unsettled.delete(done)) done(true);
-    }));
+    if (this.#lifecycle.state === 'lost') done(false);
+    else this.#output.whenWritten(done);
   }
 
   pause(): void {
@@ -205,12 +244,16 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   get #mayGoOn(): boolean {
-    // Of a peer that is to leave only the end is awaited, and that is seen by reading.
-    return this.#phase === 'leaving' || (!this.#pausedByCore && this.#throttle === undefined && !this.#pressure.isWaiting);
+    return !this.#mayHold || (!this.#pausedByCore && this.#throttle === undefined && !this.#pressure.isWaiting);
+  }
+
+  /** Whether reading may be held back: not while input is discarded, nor once the socket is gone. */
+  get #mayHold(): boolean {
+    return !this.#isDiscarding && !this.#isGone;
   }
 
   #holdIntake(): void {
-    if (this.#isGone) return;
+    if (!this.#mayHold) return;
     this.#intake.hold();
     this.suspendReading();
   }
@@ -220,36 +263,61 @@ export abstract class Connection implements Transport, Flushable, Taker {
   /** Works on what was read, as far as the turn has time for it; nothing more is read before all of it is done.
    *  @param isWhole it is parsed at once */
   protected arrived(bytes: Buffer, isWhole: boolean): void {
+    if (this.#isDiscarding) return;
     this.#intake.push(bytes, isWhole);
     if (this.#intake.isBusy) this.suspendReading();
   }
 
   idle(): void {
-    if (this.#isGone) this.#end();
-    else if (this.#peerHungUp) this.hungUp();
-    else if (this.#mayGoOn) this.resumeReading();
+    if (this.#mayGoOn) this.resumeReading();
   }
 
   flush(): void {
     this.#flushAsked = false;
-    if (this.#phase === 'lost' || this.#isGone) return;
-    if (this.#output.count > 0) {
-      this.write(this.#output.take(), this.#written);
+    if (this.#isGone) return;
+    if (this.#output.isWriting && this.unsent > 0) {
+      this.#output.isBlocked = true;
+      if (this.peer === 'client') this.#pressure.blocked();
+    } else this.#writeBatches(0);
+    if (this.#output.isFlushed && !this.#isSending) this.#lifecycle.advance({ type: 'output.flushed' });
+  }
+
+  /** Hands the socket all that waits, whether or not it has room. */
+  protected writeAll(): void {
+    while (this.#output.waiting > 0) this.write(this.#output.take(), this.#written);
+  }
+
+  /** Writes for as long as the socket accepts each batch at once.
+   *  @param kept how many of the newest batches are left for the end of the turn */
+  #writeBatches(kept: number): void {
+    const output = this.#output;
+    while (output.waiting > kept && !output.hasFailed && (!output.isWriting || this.unsent === 0)) {
+      this.write(output.take(), this.#written);
       this.#pulse?.spoke();
-      if (this.peer === 'client') this.#pressure.written();
     }
-    if (this.#phase === 'leaving') this.hangUp();
+    // TLS reports every write later, so only the next turn shows whether the socket is full.
+    if (!output.hasFailed && (output.waiting > 0 || (output.isWriting && this.unsent > 0))) this.#askFlush();
+  }
+
+  #wasWritten(error: Error | null | undefined): void {
+    const output = this.#output;
+    // A write that was pending when its socket was destroyed may be reported without an error.
+    if (error || this.isDestroyed) output.hasFailed = true;
+    else if (!output.hasFailed) {
+      // Only a peer that reads makes room in a full socket.
+      if (output.isBlocked) this.heard();
+      output.written(this.#clock.now(), lingerOf(this.surroundings.limits));
+      this.#writeBatches(1);
+    }
+    if (!this.#isSending) this.#lifecycle.advance({ type: output.isFlushed ? 'output.flushed' : 'output.progressed' });
   }
 
   #pressed(): Pressed {
     const feed = (type: 'stream.congested' | 'stream.relieved'): void => this.surroundings.driver.feed({ type, stream: this.#stream });
-    const unsent = (): number => this.unsent;
     const waiting = (): number => this.#output.length + this.unsent;
     return {
-      get unsent() { return unsent(); },
       get waiting() { return waiting(); },
-      // To write behind the end of the connection would tear it down.
-      whenWritten: (done) => void (this.#phase !== 'leaving' && this.whenWritten(done)),
+      whenWritten: (done) => this.#output.whenWritten((isSent) => void (isSent && done())),
       hold: () => this.#holdIntake(),
       goOn: () => this.#goOn(),
       congested: (is) => feed(is ? 'stream.congested' : 'stream.relieved'),
@@ -259,9 +327,8 @@ export abstract class Connection implements Transport, Flushable, Taker {
 
   /** Takes what the reader found. */
   receive(event: ReaderEvent): void {
-    if (this.#phase === 'leaving' || this.#phase === 'lost') return;
-    if (event.type === 'end') return this.#closedByPeer();
-    if (this.#deaf) return;
+    if (event.type === 'end') return void this.#lifecycle.advance({ type: 'peer.closed' });
+    if (!this.#lifecycle.isListening) return;
     const { driver } = this.surroundings;
     switch (event.type) {
       case 'header':
@@ -276,49 +343,19 @@ export abstract class Connection implements Transport, Flushable, Taker {
     }
   }
 
-  #closedByPeer(): void {
-    this.#peerClosed = true;
-    if (!this.#deaf) this.surroundings.driver.feed({ type: 'stream.ended', stream: this.#stream });
-    if (this.#phase === 'closed') this.#leave();
-  }
-
   /** Ends the stream for a fault of the peer, or of the line to it. */
   protected break(condition: StreamErrorCondition, text?: string): void {
-    if (this.#deaf || this.#phase === 'lost') return;
-    this.#deaf = true;
-    this.surroundings.driver.feed({ type: 'stream.broken', stream: this.#stream, condition, ...(text !== undefined && { text }) });
+    this.#lifecycle.advance({ type: 'peer.failed', condition, ...(text !== undefined && { text }) });
   }
 
-  /** The peer sends no more. With its stream still open that is a dead line; after its closing tag
-   *  answers may yet be on their way to it (DESIGN D5). That tag may be among what still waits for its turn. */
+  /** The peer sends no more. Its closing tag may be among what still waits for its turn. */
   protected hungUp(): void {
-    this.#peerHungUp = true;
-    if (this.#phase === 'closed') this.#leave();
-    else if (this.#phase === 'open' && !this.#peerClosed && !this.#intake.isBusy) this.destroy();
+    this.#intake.whenDone(() => this.#lifecycle.advance({ type: 'peer.hungUp' }));
   }
 
-  /** The transport is gone; told to the core once. */
+  /** The socket has closed. */
   protected lost(): void {
-    if (this.#isGone) return;
-    this.#isGone = true;
-    this.#clock.clearTimeout(this.#throttle);
-    this.#intake.finish();
-  }
-
-  #end(): void {
-    if (this.#phase === 'lost') return;
-    this.#phase = 'lost';
-    const unsent = this.#output.takeBack();
-    const unsettled = [...(this.#unsettled ?? [])];
-    this.#unsettled?.clear();
-    for (const done of unsettled) done(false);
-    this.#clock.clearTimeout(this.#deadline);
-    this.#clock.clearTimeout(this.#throttle);
-    this.#pressure.end();
-    if (this.#pulse !== undefined) this.surroundings.liveness.forget(this.#pulse);
-    const { driver } = this.surroundings;
-    if (unsent.length > 0 && this.peer === 'client') driver.feed({ type: 'stream.unsent', stream: this.#stream, stanzas: unsent });
-    driver.feed({ type: 'stream.lost', stream: this.#stream });
+    this.#lifecycle.advance({ type: 'socket.closed' });
   }
 
   /** Counts what one read brought. A peer that is ahead of its rate is read from again when the rate
@@ -330,11 +367,10 @@ export abstract class Connection implements Transport, Flushable, Taker {
     this.#stanzasPaidUntil = spend(this.#stanzasPaidUntil, now, stanzas, regime.stanzas);
     this.#bytesPaidUntil = spend(this.#bytesPaidUntil, now, bytes, regime.bytes);
     const wait = Math.max(waitFor(this.#stanzasPaidUntil, now, regime.stanzas), waitFor(this.#bytesPaidUntil, now, regime.bytes));
-    if (wait > 0 && this.#phase !== 'leaving' && this.#phase !== 'lost') this.#holdBack(wait);
+    if (wait > 0 && this.#mayHold) this.#holdBack(wait);
   }
 
   #holdBack(waitMs: number): void {
-    if (this.#isGone) return;
     this.#clock.clearTimeout(this.#throttle);
     this.#holdIntake();
     this.#throttle = this.#clock.setTimeout(() => {
@@ -344,8 +380,8 @@ export abstract class Connection implements Transport, Flushable, Taker {
   }
 
   #push(frame: string, stanza?: string): void {
-    if (this.#phase !== 'open' || this.#isGone) return;
     this.#output.push(frame, stanza);
+    if (this.#isGone) return;
     this.#askFlush();
     this.checkQueue();
   }
@@ -359,23 +395,5 @@ export abstract class Connection implements Transport, Flushable, Taker {
     if (this.#flushAsked) return;
     this.#flushAsked = true;
     this.surroundings.driver.turn.flushAtEnd(this);
-  }
-
-  #leave(): void {
-    this.#phase = 'leaving';
-    this.#deaf = true;
-    this.#clock.clearTimeout(this.#throttle);
-    this.#intake.clear();
-    // The end of what the peer sends, which ends the connection, is only seen by reading.
-    this.resumeReading();
-    this.#askFlush();
-    this.#awaitPeer();
-  }
-
-  #awaitPeer(): void {
-    this.#clock.clearTimeout(this.#deadline);
-    // In a process that was held up, the time can be over before the end of the turn, at which the last words are written.
-    const destroy = (): void => this.#clock.afterReading(() => this.destroy());
-    this.#deadline = this.#clock.setTimeout(destroy, this.surroundings.limits.closeTimeoutMs);
   }
 }

@@ -33,6 +33,8 @@ export interface WebSocketOptions {
 export interface HttpDoorOptions {
   readonly webSocket: WebSocketOptions;
   readonly maxStanzaBytes: number;
+  /** How long a peer may take to read up to the closing frame; half a minute unless given. */
+  readonly lingerMs?: number;
   readonly domain: string;
   readonly files?: FileHandler;
   /** Whether nobody else can reach this socket: it may be served without TLS. */
@@ -59,6 +61,7 @@ export class HttpDoor {
     this.#webSockets = new WebSocketServer({
       noServer: true, clientTracking: false, perMessageDeflate: false,
       maxPayload: options.maxStanzaBytes,
+      ...(options.lingerMs !== undefined && { closeTimeout: options.lingerMs }),
       handleProtocols: () => 'xmpp',
     });
   }

@@ -12,7 +12,7 @@ export interface Taker {
   receive(event: ReaderEvent): void;
   /** Told after each piece, so that reading can be held back. */
   spent(bytes: number, stanzas: number): void;
-  /** Nothing waits any more: more may be read, or the end be told. */
+  /** Nothing waits any more: more may be read. */
   idle(): void;
 }
 
@@ -25,6 +25,8 @@ export class Intake implements Sharer {
   #next = 0;
   #isHeld = false;
   #isWorking = false;
+  /** Stands for the end of the input, behind all that waits. */
+  #atEnd: (() => void) | undefined;
 
   constructor(taker: Taker, shares: Sharing) {
     this.#taker = taker;
@@ -57,8 +59,15 @@ export class Intake implements Sharer {
     if (!this.#isWorking) this.#shares.take(this);
   }
 
-  /** Does what is left; nobody waits for an answer to it any more. */
-  finish(): void {
+  /** Nothing more will be read: calls back once nothing waits. */
+  whenDone(done: () => void): void {
+    if (this.isBusy) this.#atEnd = done;
+    else done();
+  }
+
+  /** Does what is left, then calls back; nobody waits for an answer to it any more. */
+  finish(done: () => void): void {
+    this.#atEnd = done;
     this.paidUntil = Infinity;
     this.go();
   }
@@ -90,7 +99,10 @@ export class Intake implements Sharer {
       else {
         // Or the last elements would stay in memory until the peer sends more.
         this.clear();
-        this.#taker.idle();
+        const atEnd = this.#atEnd;
+        this.#atEnd = undefined;
+        if (atEnd === undefined) this.#taker.idle();
+        else atEnd();
         return false;
       }
       if (this.isBusy && this.#shares.now() >= until) return !this.#isHeld;

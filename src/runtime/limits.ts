@@ -54,9 +54,14 @@ export interface Limits {
   /** How long all its addresses may take together, the DNS and TLS from the start included. */
   readonly connectTotalTimeoutMs: number;
   /** How long a closed stream waits for the peer's closing tag, or for the peer to hang up
-   *  (RFC 6120 §4.4 rule 3). */
+   *  (RFC 6120 §4.4 rule 3), from when the peer can have read the server's. */
   readonly closeTimeoutMs: number;
+  /** How long a peer has at most to read what was sent before its stream ended; a minute unless given. One that takes
+   *  nothing from a full socket for a third of this time is let go then. */
+  readonly lingerMs?: number;
 }
+
+const defaultLingerMs = 60_000;
 
 /** The limits that hold where nothing else is configured.
  *  @public
@@ -87,7 +92,12 @@ export const defaultLimits: Limits = {
   connectTimeoutMs: 5_000,
   connectTotalTimeoutMs: 20_000,
   closeTimeoutMs: 2_000,
+  lingerMs: defaultLingerMs,
 };
+
+/** The most milliseconds from the server's closing tag to the end of the connection. */
+export const lingerOf = ({ lingerMs = defaultLingerMs, closeTimeoutMs }: Limits): number =>
+  Math.max(lingerMs, closeTimeoutMs);
 
 /** The limits of one connection at one time. */
 export interface Regime {

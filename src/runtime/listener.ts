@@ -23,7 +23,7 @@ import { tcpFraming } from './framing.ts';
 import { createHttpServer } from './http.ts';
 import { HttpDoor } from './http-door.ts';
 import type { HttpDoorOptions, WebSocketOptions } from './http-door.ts';
-import { regimesOf } from './limits.ts';
+import { lingerOf, regimesOf } from './limits.ts';
 import type { Limits } from './limits.ts';
 import { Liveness } from './liveness.ts';
 import type { Log } from './log.ts';
@@ -242,7 +242,8 @@ class Ports implements Listeners {
 
   #door(means: Pick<HttpDoorOptions, 'isLoopback' | 'surroundingsOf' | 'enter'>): HttpDoor {
     const { webSocket = {}, limits: { maxStanzaBytes }, domain, fileDoor } = this.#config;
-    return new HttpDoor({ webSocket, maxStanzaBytes, domain, ...(fileDoor && { files: fileDoor }), ...means });
+    const lingerMs = lingerOf(this.#config.limits);
+    return new HttpDoor({ webSocket, maxStanzaBytes, lingerMs, domain, ...(fileDoor && { files: fileDoor }), ...means });
   }
 
   #surroundings(peer: PeerKind, loopback: boolean): Surroundings {

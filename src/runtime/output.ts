@@ -1,52 +1,107 @@
-/** What a connection has to say: what waits for the end of the turn, and what was written and has not left the process yet. If the connection breaks, the
- *  core is given that back. Spec: RFC 6120 §4.6. Not here: when it is written (connection.ts), how much may wait (pressure.ts). @module */
+/** The output of one connection that has not left the process, in batches of one write each. A socket reports only
+ *  whole writes, so the batches are small and wait here: if the connection breaks, the core is given back just the
+ *  stanzas that the peer can't have read. Spec: RFC 6120 §4.6. Not here: when a batch is written (connection.ts), how
+ *  much may wait (pressure.ts). @module */
+
+/** The most characters of a batch, unless one frame has more. Such a write is one TLS record (RFC 8446 §5.1), which a
+ *  peer can read whole or not at all. */
+const batchLength = 16_384;
+/** Room for the header that a WebSocket puts before a frame of such a batch (RFC 6455 §5.2). */
+const headerLength = 4;
+/** The slowest reading that is allowed for, in characters a millisecond, while the socket gives no sign of its own. */
+const slowestRate = 16;
+
+interface Batch {
+  readonly frames: string[];
+  /** The stanzas among the frames, as the core has given them. */
+  readonly stanzas: string[];
+  length: number;
+  waiters: ((isSent: boolean) => void)[] | undefined;
+}
 
 export class Output {
-  #frames: string[] = [];
-  /** The stanzas among them, as the core has given them. */
-  #stanzas: string[] = [];
+  /** Oldest first; the first `#writing` of them have been handed to the socket. */
+  #batches: Batch[] = [];
+  #writing = 0;
   #length = 0;
-  /** Of each write that is under way, oldest first. */
-  readonly #underWay: (readonly string[])[] = [];
+  #readBy = 0;
+  /** The socket was found full with the oldest write pending. */
+  isBlocked = false;
+  /** A write has failed, so that the socket takes nothing more. */
+  hasFailed = false;
 
-  /** Characters that wait to be written. */
+  /** Characters that have not been handed to the socket. */
   get length(): number {
     return this.#length;
   }
 
-  /** How many frames wait to be written. */
-  get count(): number {
-    return this.#frames.length;
+  /** How many batches have not been handed to the socket. */
+  get waiting(): number {
+    return this.#batches.length - this.#writing;
+  }
+
+  /** Whether the socket has yet to report a write. */
+  get isWriting(): boolean {
+    return this.#writing > 0;
+  }
+
+  /** Whether the socket has accepted all that it ever will. */
+  get isFlushed(): boolean {
+    return this.#batches.length === 0 || this.hasFailed;
+  }
+
+  /** When even a slow peer will have read what the socket has accepted, on the clock of `written`. Node shows
+   *  nothing of the kernel's buffer, so this is an estimate. */
+  get readBy(): number {
+    return this.#readBy;
   }
 
   push(frame: string, stanza?: string): void {
-    this.#frames.push(frame);
+    let batch = this.waiting > 0 ? this.#batches.at(-1) : undefined;
+    if (batch === undefined || batch.length + frame.length + (batch.frames.length + 1) * headerLength > batchLength) {
+      this.#batches.push((batch = { frames: [], stanzas: [], length: 0, waiters: undefined }));
+    }
+    batch.frames.push(frame);
+    if (stanza !== undefined) batch.stanzas.push(stanza);
+    batch.length += frame.length;
     this.#length += frame.length;
-    if (stanza !== undefined) this.#stanzas.push(stanza);
   }
 
-  /** Hands over what waits, to be written in one go. */
+  /** Hands over the oldest batch that waits, to be written in one go. */
   take(): readonly string[] {
-    const frames = this.#frames;
-    this.#underWay.push(this.#stanzas);
-    this.#frames = [];
-    this.#stanzas = [];
-    this.#length = 0;
-    return frames;
+    const batch = this.#batches[this.#writing];
+    if (batch === undefined) return [];
+    this.#writing += 1;
+    this.#length -= batch.length;
+    return batch.frames;
   }
 
-  /** The oldest write is with the kernel. */
-  written(): void {
-    this.#underWay.shift();
+  /** The socket has accepted the oldest write.
+   *  @param longestMs the most time that a peer is given to read what the kernel has */
+  written(now: number, longestMs: number): void {
+    const batch = this.#batches.shift();
+    if (batch === undefined) return;
+    this.#writing -= 1;
+    // A full socket shows a peer that is slower than the server, by an unknown amount.
+    const estimate = this.isBlocked ? Infinity : Math.max(this.#readBy, now) + batch.length / slowestRate;
+    this.#readBy = Math.min(estimate, now + longestMs);
+    this.isBlocked = false;
+    for (const done of batch.waiters ?? []) done(true);
   }
 
-  /** Gives back the stanzas of which not all has left, in their order. */
+  /** Tells once the socket has accepted all that was pushed so far, or false if it is taken back first. */
+  whenWritten(done: (isSent: boolean) => void): void {
+    const last = this.#batches.at(-1);
+    if (last === undefined) done(true);
+    else (last.waiters ??= []).push(done);
+  }
+
+  /** Gives back the stanzas of all batches that the socket has not accepted whole, in their order. */
   takeBack(): readonly string[] {
-    const stanzas = [...this.#underWay, this.#stanzas].flat();
-    this.#underWay.length = 0;
-    this.#frames = [];
-    this.#stanzas = [];
-    this.#length = 0;
-    return stanzas;
+    const batches = this.#batches;
+    this.#batches = [];
+    this.#writing = this.#length = 0;
+    for (const done of batches.flatMap(({ waiters = [] }) => waiters)) done(false);
+    return batches.flatMap(({ stanzas }) => stanzas);
   }
 }

@@ -13,7 +13,6 @@ const mostUnsent = 65_536;
 export interface Pressed {
   /** What waits to be written, and what was written and hasn't reached the kernel yet. */
   readonly waiting: number;
-  readonly unsent: number;
   /** Calls back when the kernel has all that was written before; not at all if the connection ends. */
   whenWritten(done: () => void): void;
   /** Nothing more of what the peer sends is worked on, until `goOn`. */
@@ -53,9 +52,9 @@ export class Pressure {
     else if (waiting > this.#limit && this.#patience === undefined) this.#wait();
   }
 
-  /** Looks at what has not reached the kernel after a write. */
-  written(): void {
-    if (this.#isCongested || this.#peer.unsent <= mostUnsent) return;
+  /** Looks at the queue when the socket is found full. */
+  blocked(): void {
+    if (this.#isCongested || this.#peer.waiting <= mostUnsent) return;
     this.#isCongested = true;
     this.#peer.congested(true);
     this.#peer.whenWritten(() => {

@@ -15,7 +15,7 @@ import { createDriver } from './driver.ts';
 import type { Driver, DriverOptions } from './driver.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
-import { defaultLimits } from './limits.ts';
+import { defaultLimits, lingerOf } from './limits.ts';
 import type { Limits } from './limits.ts';
 import { startListeners } from './listener.ts';
 import type { ListenerAddress, ListenerConfig } from './listener.ts';
@@ -33,7 +33,7 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   readonly s2s?: S2sOptions;
   /** Files that people send each other (XEP-0363); the core has them in its configuration, too. */
   readonly files?: FilesOptions;
-  /** How long a stop waits for streams to end in order. */
+  /** How long a stop waits for streams to end in order; `limits.lingerMs` and ten seconds unless given. */
   readonly stopTimeoutMs?: number;
   /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
   readonly onDriver?: (driver: { readonly streams: number; feed(input: Input | Order): void }) => void;
@@ -108,8 +108,8 @@ export interface RunningServer {
   stop(): Promise<void>;
 }
 
-/** The drain (DESIGN D5), the peer's closing tag, and a little for the store. */
-const defaultStopTimeoutMs = 10_000;
+/** What a stop takes beside the time that peers have to read: the drain (DESIGN D5), and a little for the store. */
+const stopGraceMs = 10_000;
 
 /** Starts a server.
  *  @throws (rejects) when a port can't be opened, or a certificate is missing or unusable; nothing is left open.
@@ -146,7 +146,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     listeners.refuse();
-    await driver.stop(options.stopTimeoutMs ?? defaultStopTimeoutMs);
+    await driver.stop(options.stopTimeoutMs ?? stopGraceMs + lingerOf(limits));
     removals.stop();
     outgoing.close();
     await stopFiles();

@@ -70,7 +70,7 @@ export class TcpConnection extends Connection {
     const plain = this.#socket;
     plain.removeAllListeners('data').pause();
     // The proceed goes out in the clear, before the handshake takes over the socket.
-    this.flush();
+    this.writeAll();
     this.#securing = true;
     secure(plain).then(
       (secured) => this.#secured(secured),
@@ -140,21 +140,19 @@ export class TcpConnection extends Connection {
     // Amid a handshake there is no way to say anything (RFC 6120 §5.4.3.1 rule 1).
     if (this.#securing) return this.destroy();
     this.#socket.write(frames.join(''), written);
-    // The first answer may be held back for a moment (securing.ts), and the last one has no time for that.
-    if (frames.at(-1) === this.framing.close) this.#socket.uncork();
   }
 
   override get origin(): string {
     return networkOf(this.#socket.remoteAddress ?? '');
   }
 
-  protected override whenWritten(done: () => void): void {
-    // A write that fails is followed by the end of the connection.
-    this.#socket.write('', (error) => void (error ?? done()));
+  protected override get isDestroyed(): boolean {
+    return this.#socket.destroyed;
   }
 
   protected override get unsent(): number {
-    return this.#socket.writableLength;
+    // The first answer may be held back for a moment (securing.ts), which is no sign of a slow peer.
+    return this.#socket.writableCorked > 0 ? 0 : this.#socket.writableLength;
   }
 
   protected override suspendReading(): void {

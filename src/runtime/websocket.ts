@@ -133,9 +133,8 @@ export class WebSocketConnection extends Connection {
     return networkOf(this.#socket.remoteAddress ?? '');
   }
 
-  protected override whenWritten(done: () => void): void {
-    // A write that fails is followed by the end of the connection.
-    this.#socket.write('', (error) => void (error ?? done()));
+  protected override get isDestroyed(): boolean {
+    return this.#socket.destroyed;
   }
 
   protected override get unsent(): number {

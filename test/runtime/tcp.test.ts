@@ -171,7 +171,7 @@ describe('tcp: limits', () => {
       if (input.type === 'timer.fired') return [...upTo(50).map(() => send('c1', chunk)), { type: 'startTimer', timer: 'more', delayMs: 0 }];
       if (input.type === 'stream.broken') return [{ type: 'close', stream: 'c1' }, { type: 'cancelTimer', timer: 'more' }];
       return undefined;
-    }, { limits: { maxQueuedBytes: 1_000_000, closeTimeoutMs: 20 } });
+    }, { limits: { maxQueuedBytes: 1_000_000, closeTimeoutMs: 20, lingerMs: 300 } });
     const peer = await Peer.connect(port('c2s'));
     peer.socket.pause();
     peer.send(header);

@@ -33,6 +33,8 @@ export interface Seen<F extends string> {
   readonly after: Memory<F>;
   /** What was ordered, timers apart: each effect's type and the values of its parameters. */
   readonly orders: readonly string[];
+  /** The delays whose timers were started, anew or for the first time. */
+  readonly started: readonly string[];
   /** What the core reads of the machine's state afterwards. */
   readonly reads: string;
 }
@@ -161,7 +163,7 @@ export class Alone<F extends string, S extends string> implements System {
   #begin(before: Memory<F>): Move {
     const after: Record<F, number> = { ...before };
     this.#keepTimers(after, this.#initialEffects);
-    const seen: Seen<F> = { occurrence: { label: 'the machine begins', event: { type: '' } }, before, after, orders: [], reads: this.#readsOf(0) };
+    const seen: Seen<F> = { occurrence: { label: 'the machine begins', event: { type: '' } }, before, after, orders: [], started: startedBy(this.#initialEffects), reads: this.#readsOf(0) };
     return { label: seen.occurrence.label, state: this.#encode(0, after), shown: this.#shown(seen, this.#initialEffects), broken: this.#brokenAlways(seen) };
   }
 
@@ -181,7 +183,8 @@ export class Alone<F extends string, S extends string> implements System {
     if (occurrence.event.type.startsWith('xstate.after.')) after[ended] = 0;
     this.#keepTimers(after, effects as readonly Effect[]);
     this.#setting.remember(after, occurrence, orders);
-    const seen: Seen<F> = { occurrence, before, after, orders, reads: this.#readsOf(next) };
+    const started = startedBy(effects as readonly Effect[]);
+    const seen: Seen<F> = { occurrence, before, after, orders, started, reads: this.#readsOf(next) };
     return { label: occurrence.label, state: this.#encode(next, after), shown: this.#shown(seen, effects as readonly Effect[]), broken: this.#broken(seen) };
   }
 
@@ -218,6 +221,9 @@ export class Alone<F extends string, S extends string> implements System {
 }
 
 const numberIn = (state: Uint8Array): number => (state[0] ?? 0) * 256 + (state[1] ?? 0);
+
+const startedBy = (effects: readonly Effect[]): readonly string[] =>
+  effects.flatMap(({ type, params }) => (type === 'startTimer' ? [delayOf(String(params?.timer))] : []));
 
 function nameOf({ type, params }: Effect): string {
   return params === undefined ? type : [type, ...Object.values(params)].join(' ');

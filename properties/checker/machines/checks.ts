@@ -15,10 +15,11 @@ import { rosterCheck } from './roster.ts';
 import { routeCheck } from './route.ts';
 import { sessionCheck } from './session.ts';
 import { streamCheck } from './stream.ts';
+import { transportCheck } from './transport.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, roomCheck, occupantCheck, homeCheck];
+export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];
