@@ -39,7 +39,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
 export const partsOfCore = ['xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing', 'watching', 'streams', 'features', 'rooms', 'federation', 'homes', 'traces'];
 
 /** The files beside them say what all parts share (inputs, effects, what there is), and build on nothing but these. */
-export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/operations.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/whispers.ts', 'src/core/pubsub/operations.ts', 'src/core/pubsub/nodes.ts'];
+export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/operations.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/private-messages.ts', 'src/core/pubsub/operations.ts', 'src/core/pubsub/nodes.ts'];
 
 /** These put the parts together. */
 export const wholeOfCore = ['src/core/server.ts', 'src/core/index.ts'];

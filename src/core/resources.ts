@@ -16,7 +16,7 @@ import type { Eligibility } from '../../machines/whether.ts';
 import type { PresenceView } from '../../machines/which.ts';
 import type { Fetched } from './archive/fetched.ts';
 import type { ArchiveIds } from './archive/ids.ts';
-import type { Whispers } from './archive/whispers.ts';
+import type { RecentPrivateMessages } from './archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from './groups.ts';
 import type { Channel, Input, LoginToken, StreamId } from './input.ts';
@@ -211,7 +211,7 @@ export class Account {
   /** Messages that were copied of late, each with the other party: their errors concern all clients (XEP-0280 §6.1). */
   copied: Recent<true> | undefined;
   /** What occupants of rooms have said to it in private of late. */
-  whispers: Whispers | undefined;
+  privateMessages: RecentPrivateMessages | undefined;
   /** What waits for what is stored; absent when nothing does. */
   backlog: Backlog | undefined;
   /** Sessions that have ended while their clients were away (sessions/ended.ts); absent until somebody asks. */

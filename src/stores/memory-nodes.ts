@@ -45,14 +45,14 @@ export class Nodes {
     trim(node, most);
   }
 
-  read({ owner, node, ids, after, before, ...room }: NodeOperations['item.read']['request']): ItemPage | null {
+  read({ owner, node, ids, after, before, ...bounds }: NodeOperations['item.read']['request']): ItemPage | null {
     const kept = this.#find(owner, node)?.items;
     if (kept === undefined || [after, before].some((id) => id !== undefined && !kept.has(id))) return null;
     const all = [...kept.values()];
     const placeOf = (id: string): number => all.findIndex((item) => item.id === id);
     const range = all.slice(after === undefined ? 0 : placeOf(after) + 1, before === undefined ? all.length : placeOf(before));
     const found = ids === undefined ? range : range.filter(({ id }) => ids.includes(id));
-    const [items, more] = fitting(room.isLast ? found.toReversed() : found, room);
+    const [items, more] = fitting(bounds.isLast ? found.toReversed() : found, bounds);
     const [first] = items;
     return { items, more, count: all.length, index: first === undefined ? 0 : all.indexOf(first) };
   }

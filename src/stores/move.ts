@@ -26,7 +26,7 @@ export interface Moved {
  *  @throws Error when somebody has the directory, or an account or a room is there already
  *  @internal */
 export function moveDomain(options: SqliteStoreOptions, from: string, to: string, isTrial: boolean): Moved {
-  const letGo = own({ ...options, exclusive: 'briefly' });
+  const unlock = own({ ...options, exclusive: 'briefly' });
   try {
     const database = openDatabase(options);
     try {
@@ -38,7 +38,7 @@ export function moveDomain(options: SqliteStoreOptions, from: string, to: string
       database.close();
     }
   } finally {
-    letGo();
+    unlock();
   }
 }
 

@@ -7,13 +7,13 @@ import { firstAt, numberAt, numbersIn, partsOf, rangeOf, timeOf } from './archiv
 import { fitting } from './operations.ts';
 import type { OperationsOf } from './operations.ts';
 import { lastNumber } from './sqlite-known.ts';
-import type { Known } from './sqlite-known.ts';
+import type { IdCache } from './sqlite-known.ts';
 import { nodeClearing } from './sqlite-nodes.ts';
 import type { OfflineQueue } from './sqlite-offline.ts';
 
 /** Prepares the statements.
  *  @internal */
-export function archiveOperations(database: DatabaseSync, queue: OfflineQueue, known: Known): OperationsOf<'archive'> {
+export function archiveOperations(database: DatabaseSync, queue: OfflineQueue, known: IdCache): OperationsOf<'archive'> {
   const replace = database.prepare('UPDATE archive SET xml = ? WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)');
   return {
     'archive.append': appending(database, queue, known),
@@ -23,16 +23,16 @@ export function archiveOperations(database: DatabaseSync, queue: OfflineQueue, k
   };
 }
 
-function appending(database: DatabaseSync, queue: OfflineQueue, known: Known): OperationsOf<'archive'>['archive.append'] {
+function appending(database: DatabaseSync, queue: OfflineQueue, known: IdCache): OperationsOf<'archive'>['archive.append'] {
   const insert = database.prepare('INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (?, ?, ?, ?, ?, ?)');
   const append = ({ owner: jid, peer, at, xml, sender, offline }: ArchiveEntry): ArchiveOutcome => {
-    const owner = known.ownerToBe(jid);
+    const owner = known.ensureOwner(jid);
     if (owner === undefined) return 'no-owner';
     const place = offline && queue.reserve({ account: jid, ...offline });
     if (place === 'guarded') return place;
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
-    insert.run(id, owner, known.peerToBe(bare), resource, sender ?? null, xml);
+    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml);
     if (place === undefined) return { id };
     if (typeof place === 'string') return { id, waits: false };
     queue.fill(place, { at, xml: '', archived: id, ...offline });
@@ -42,26 +42,26 @@ function appending(database: DatabaseSync, queue: OfflineQueue, known: Known): O
 }
 
 /** The access paths of archive queries: each is a range of one index, or a few ids. */
-const ways = {
+const accessPaths = {
   owner: 'archive INDEXED BY archive_owner WHERE owner = ? AND id BETWEEN ? AND ?',
   peer: 'archive INDEXED BY archive_peer WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ?',
   resource: 'archive INDEXED BY archive_peer WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ? AND resource = ?',
   ids: `archive WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ifnull(?, peer) AND resource IS ifnull(?, resource) AND id IN (SELECT value FROM json_each(?))`,
 } as const;
 
-interface Way {
+interface PageStatements {
   readonly oldest: StatementSync;
   readonly newest: StatementSync;
   readonly count: StatementSync;
 }
 
-function reading(database: DatabaseSync, known: Known): OperationsOf<'archive'>['archive.read'] {
+function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'>['archive.read'] {
   const has = database.prepare('SELECT 1 FROM archive WHERE id = ? AND owner = ?');
-  const prepared = Object.fromEntries(Object.entries(ways).map(([name, way]) => {
-    const page = `SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, resource, sender, xml FROM ${way} ORDER BY id`;
-    const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${way} LIMIT ?)`;
+  const prepared = Object.fromEntries(Object.entries(accessPaths).map(([name, path]) => {
+    const page = `SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, resource, sender, xml FROM ${path} ORDER BY id`;
+    const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} LIMIT ?)`;
     return [name, { oldest: database.prepare(`${page} LIMIT ?`), newest: database.prepare(`${page} DESC LIMIT ?`), count: database.prepare(count) }];
-  })) as Readonly<Record<keyof typeof ways, Way>>;
+  })) as Readonly<Record<keyof typeof accessPaths, PageStatements>>;
   return (query) => {
     const { owner: jid, with: peer, ids, countTo, isLast, limit } = query;
     // Nobody has the number 0.
@@ -69,12 +69,12 @@ function reading(database: DatabaseSync, known: Known): OperationsOf<'archive'>[
     if (numbersIn(query).some((id) => has.get(id, owner) === undefined)) return null;
     const [bare, resource] = peer === undefined ? [null, null] : partsOf(peer);
     const number = bare === null ? null : known.peer(bare) ?? 0;
-    const way = ids !== undefined ? 'ids' : resource !== null ? 'resource' : number !== null ? 'peer' : 'owner';
-    const values = [owner, ...rangeOf(query), ...{ ids: [number, resource, JSON.stringify(ids)], resource: [number, resource], peer: [number], owner: [] }[way]];
-    const rows = prepared[way][isLast ? 'newest' : 'oldest'].iterate(...values, Math.min(limit + 1, Number.MAX_SAFE_INTEGER));
+    const path = ids !== undefined ? 'ids' : resource !== null ? 'resource' : number !== null ? 'peer' : 'owner';
+    const values = [owner, ...rangeOf(query), ...{ ids: [number, resource, JSON.stringify(ids)], resource: [number, resource], peer: [number], owner: [] }[path]];
+    const rows = prepared[path][isLast ? 'newest' : 'oldest'].iterate(...values, Math.min(limit + 1, Number.MAX_SAFE_INTEGER));
     const [messages, more] = fitting(messagesOf(rows), query);
     if (countTo === undefined) return { messages, more };
-    const { count } = prepared[way].count.get(...values, Math.min(countTo + 1, Number.MAX_SAFE_INTEGER)) as { count: number };
+    const { count } = prepared[path].count.get(...values, Math.min(countTo + 1, Number.MAX_SAFE_INTEGER)) as { count: number };
     return { messages, more, count };
   };
 }
@@ -90,22 +90,22 @@ function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<Archive
 /** How many archived messages of a deleted owner are removed in one batch. Each changes two index pages, so a batch
  *  takes some 30 ms.
  *  @internal */
-export const removalBite = 250;
+export const removalBatchSize = 250;
 
 /** Takes the archive from an address that has lost its account or its room.
  *  @internal */
-export function archiveRemoval(database: DatabaseSync, known: Known): (owner: BareJid) => void {
+export function archiveRemoval(database: DatabaseSync, known: IdCache): (owner: BareJid) => void {
   const leave = database.prepare('UPDATE owner SET jid = NULL WHERE jid = :jid AND NOT EXISTS (SELECT 1 FROM account WHERE jid = :jid)');
   const clear = clearing(database, known);
   return (jid) => {
     if (leave.run({ jid }).changes === 0) return;
     known.forget();
-    clear(removalBite);
+    clear(removalBatchSize);
   };
 }
 
 /** Removes the archived messages of deleted accounts and rooms. */
-function clearing(database: DatabaseSync, known: Known): (limit: number) => number {
+function clearing(database: DatabaseSync, known: IdCache): (limit: number) => number {
   const find = database.prepare('SELECT id FROM owner WHERE jid IS NULL LIMIT 1');
   const forget = database.prepare('DELETE FROM owner WHERE id = ?');
   const remove = removing(database, known, 'SELECT id FROM archive INDEXED BY archive_owner WHERE owner = ? LIMIT ?');
@@ -122,7 +122,7 @@ function clearing(database: DatabaseSync, known: Known): (limit: number) => numb
   };
 }
 
-function expiring(database: DatabaseSync, known: Known): OperationsOf<'archive'>['archive.expire'] {
+function expiring(database: DatabaseSync, known: IdCache): OperationsOf<'archive'>['archive.expire'] {
   const clear = clearing(database, known);
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
@@ -136,7 +136,7 @@ function expiring(database: DatabaseSync, known: Known): OperationsOf<'archive'>
 
 /** Removes the messages that a query finds, and the peers of whom nothing is left; what waits for an account gets its text.
  *  @param which its parameters are one that is its own, and the highest number of messages */
-function removing(database: DatabaseSync, known: Known, which: string): (value: number, limit: number) => number {
+function removing(database: DatabaseSync, known: IdCache, which: string): (value: number, limit: number) => number {
   const remember = database.prepare(`UPDATE retired SET archive_id = last FROM (${lastNumber})`);
   const find = database.prepare(`SELECT id, peer, EXISTS (SELECT 1 FROM offline WHERE archived = archive.id) AS waits FROM archive WHERE id IN (${which})`);
   const move = database.prepare('UPDATE offline SET xml = (SELECT xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ?');

@@ -12,7 +12,7 @@ export const lastNumber = 'SELECT max(archive_id, coalesce((SELECT max(id) FROM 
 
 /** The cached ids.
  *  @internal */
-export class Known {
+export class IdCache {
   readonly #owners: Names;
   readonly #peers: Names;
   readonly #readLast: () => number;
@@ -45,7 +45,7 @@ export class Known {
   }
 
   /** The id of an account or a room, created if it has none; undefined when neither exists. */
-  ownerToBe(jid: string): number | undefined {
+  ensureOwner(jid: string): number | undefined {
     return this.#owners.findOrMake(jid);
   }
 
@@ -55,7 +55,7 @@ export class Known {
   }
 
   /** The id of a bare address, created if it has none. */
-  peerToBe(jid: string): number {
+  ensurePeer(jid: string): number {
     return this.#peers.findOrMake(jid) as number;
   }
 

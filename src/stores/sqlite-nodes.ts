@@ -56,9 +56,9 @@ function trimming(database: DatabaseSync): (node: number, most: number) => void 
 }
 
 /** Takes the nodes from an address that has lost its account: nobody finds them any more, and what they have is cleared little by little.
- *  @param bite how many items go at once
+ *  @param batchSize how many items go at once
  *  @internal */
-export function nodeRemoval(database: DatabaseSync, bite: number): (owner: BareJid) => void {
+export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: BareJid) => void {
   const leave = database.prepare("UPDATE node SET owner = '', name = id WHERE owner = ?");
   const clear = nodeClearing(database);
   const listKnown = database.prepare('SELECT id, record FROM node WHERE people = 1');
@@ -68,7 +68,7 @@ export function nodeRemoval(database: DatabaseSync, bite: number): (owner: BareJ
       const text = kept as string;
       if (text.includes(owner)) write.run(JSON.stringify(withoutPerson(JSON.parse(text) as NodeRecord, owner)), id ?? null);
     }
-    if (leave.run(owner).changes > 0) clear(bite);
+    if (leave.run(owner).changes > 0) clear(batchSize);
   };
 }
 
@@ -90,7 +90,7 @@ export function nodeClearing(database: DatabaseSync): (limit: number) => number 
 }
 
 /** The statements that read from the oldest and from the newest end. */
-interface Way {
+interface PageStatements {
   readonly oldest: StatementSync;
   readonly newest: StatementSync;
 }
@@ -108,7 +108,7 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
       iif(:after IS NULL, 0, (SELECT number FROM item WHERE node = node.id AND id = :after)) AS after,
       iif(:before IS NULL, ${Number.MAX_SAFE_INTEGER}, (SELECT number FROM item WHERE node = node.id AND id = :before)) AS before
     FROM node WHERE owner = :owner AND name = :name`);
-  const pages = (number: string, among = ''): Way => {
+  const pages = (number: string, among = ''): PageStatements => {
     const page = `SELECT number, id, publisher, at, xml FROM item WHERE node = :node AND ${number} > :after AND ${number} < :before ${among} ORDER BY ${number}`;
     return { oldest: database.prepare(`${page} LIMIT :limit`), newest: database.prepare(`${page} DESC LIMIT :limit`) };
   };
@@ -117,16 +117,16 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
   // The second counts from the end that the page was begun at: most of the time that is next to nothing.
   const count = (side: string): StatementSync =>
     database.prepare(`SELECT (SELECT count(*) FROM item WHERE node = :node) AS count, (SELECT count(*) FROM item WHERE node = :node AND number ${side} :first) AS side`);
-  const counts: Way = { oldest: count('<'), newest: count('>=') };
-  return ({ owner, node: name, ids, after, before, ...room }) => {
+  const counts: PageStatements = { oldest: count('<'), newest: count('>=') };
+  return ({ owner, node: name, ids, after, before, ...bounds }) => {
     const range = find.get({ owner, name, after: after ?? null, before: before ?? null }) as Range | undefined;
     if (range === undefined || range.after === null || range.before === null) return null;
-    const end = room.isLast ? 'newest' : 'oldest';
-    const values = { ...range, limit: Math.min(room.limit + 1, Number.MAX_SAFE_INTEGER) };
+    const end = bounds.isLast ? 'newest' : 'oldest';
+    const values = { ...range, limit: Math.min(bounds.limit + 1, Number.MAX_SAFE_INTEGER) };
     const rows = ids === undefined ? all[end].iterate(values) : some[end].iterate({ ...values, ids: JSON.stringify(ids) });
-    const [found, more] = fitting(rows as unknown as Iterable<ItemRecord & { readonly number: number }>, room);
+    const [found, more] = fitting(rows as unknown as Iterable<ItemRecord & { readonly number: number }>, bounds);
     const { count: total, side } = counts[end].get({ node: range.node, first: found[0]?.number ?? 0 }) as { count: number; side: number };
-    return { items: found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })), more, count: total, index: room.isLast ? total - side : side };
+    return { items: found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })), more, count: total, index: bounds.isLast ? total - side : side };
   };
 }
 

@@ -6,8 +6,8 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../core/store.ts';
 import { noAccount } from './operations.ts';
 import type { Operations, OperationsOf as Of } from './operations.ts';
-import { archiveOperations, archiveRemoval, removalBite } from './sqlite-archive.ts';
-import { Known } from './sqlite-known.ts';
+import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
+import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 
@@ -21,7 +21,7 @@ export interface SqliteOperations extends Operations {
  *  @internal */
 export function sqliteOperations(database: DatabaseSync): SqliteOperations {
   const queue = offlineQueue(database);
-  const known = new Known(database);
+  const known = new IdCache(database);
   const removeArchive = archiveRemoval(database, known);
   return {
     ...accountOperations(database, removeArchive),
@@ -56,7 +56,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       offline_sequence = max(retired.offline_sequence, account.offline_sequence)
     FROM account WHERE account.jid = ?`);
   const remove = database.prepare('DELETE FROM account WHERE jid = ?');
-  const removeNodes = nodeRemoval(database, removalBite);
+  const removeNodes = nodeRemoval(database, removalBatchSize);
   const read = database.prepare(`
     SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded
     FROM account WHERE jid = ?`);

@@ -9,21 +9,21 @@ import type { Row, Tables } from './tables.ts';
  *  @throws Error when somebody has the directory, or the store can't be opened
  *  @internal */
 export function sqliteTables(directory: string): Tables {
-  const letGo = own({ directory, exclusive: true });
+  const unlock = own({ directory, exclusive: true });
   let database: DatabaseSync | undefined;
   try {
     database = openDatabase({ directory });
-    return tablesOf(database, letGo);
+    return tablesOf(database, unlock);
   } catch (error) {
     database?.close();
-    letGo();
+    unlock();
     throw error;
   }
 }
 
 /** The tables of an open database, which is closed with them.
  *  @internal */
-export function tablesOf(database: DatabaseSync, letGo = (): void => {}): Tables {
+export function tablesOf(database: DatabaseSync, unlock = (): void => {}): Tables {
   database.exec('BEGIN IMMEDIATE');
   // Under Node 22 an iterator does not keep its statement from the garbage collector.
   let reading: StatementSync;
@@ -44,7 +44,7 @@ export function tablesOf(database: DatabaseSync, letGo = (): void => {}): Tables
     commit: async () => database.exec('COMMIT'),
     async close() {
       database.close();
-      letGo();
+      unlock();
     },
   };
 }

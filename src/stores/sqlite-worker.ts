@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { AnyRequest } from '../core/pubsub/operations.ts';
 import { batchRunner } from './sqlite-batch.ts';
 import { own } from './owner.ts';
-import { removalBite } from './sqlite-archive.ts';
+import { removalBatchSize } from './sqlite-archive.ts';
 import { openDatabase } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 import { sqliteOperations } from './sqlite-operations.ts';
@@ -35,8 +35,8 @@ port.postMessage(null);
 function clearSoon(): void {
   clearing ??= setTimeout(() => {
     clearing = undefined;
-    const [outcome] = run([{ op: 'archive.expire', before: 0, limit: removalBite }]);
-    if (outcome !== undefined && 'reply' in outcome && outcome.reply === removalBite) clearSoon();
+    const [outcome] = run([{ op: 'archive.expire', before: 0, limit: removalBatchSize }]);
+    if (outcome !== undefined && 'reply' in outcome && outcome.reply === removalBatchSize) clearSoon();
   }, 100);
 }
 

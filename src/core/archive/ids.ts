@@ -8,7 +8,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 /** Hash state and buffers, reused for each MAC so that an archived message allocates none. */
 const [blank, hash] = [sha256.create(), sha256.create()];
 const [letters, digest] = [new Uint8Array(16), new Uint8Array(sha256.outputLen)];
-const proof = digest.subarray(0, 8);
+const mac = digest.subarray(0, 8);
 
 /** The identifiers of one archive.
  *  @example
@@ -26,18 +26,18 @@ export class ArchiveIds {
 
   idOf(number: number): string {
     const text = number.toString(36);
-    return `${text}-${this.#proofOf(text)}`;
+    return `${text}-${this.#macOf(text)}`;
   }
 
   /** The number in an id; undefined for an id that this archive has not issued. */
   numberOf(id: string): number | undefined {
     const [, text = '', given = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];
-    return text !== '' && (this.#isRedacted || given === this.#proofOf(text)) ? Number.parseInt(text, 36) : undefined;
+    return text !== '' && (this.#isRedacted || given === this.#macOf(text)) ? Number.parseInt(text, 36) : undefined;
   }
 
-  #proofOf(text: string): string {
+  #macOf(text: string): string {
     for (let at = 0; at < text.length; at += 1) letters[at] = text.charCodeAt(at);
     blank._cloneInto(hash).update(this.#key).update(letters.subarray(0, text.length)).digestInto(digest);
-    return bytesToHex(proof);
+    return bytesToHex(mac);
   }
 }

@@ -26,7 +26,7 @@ const COUNTED_ALONE = 100_000;
 const limits = { fields: 16, affiliations: MOST, fieldCharacters: 3_071 };
 
 /** A parsed archive query, and the form of its results. */
-export interface Question {
+export interface ParsedQuery {
   readonly query: ArchiveQuery;
   /** The query without its paging, for the total count (XEP-0059 §2.6). */
   readonly whole: ArchiveQuery;
@@ -37,7 +37,7 @@ export interface Question {
 
 /** Reads `<query/>`.
  *  @param pageLength characters of one page */
-export function questionOf(payload: Element, owner: BareJid, ids: ArchiveIds, pageLength: number): Question | StanzaError {
+export function parseQuery(payload: Element, owner: BareJid, ids: ArchiveIds, pageLength: number): ParsedQuery | StanzaError {
   const form = formIn(payload);
   const fields: Submitted | StanzaError = form === undefined ? new Map() : readForm(form, NS.archive, limits);
   if (fields instanceof StanzaError) return fields;
@@ -131,7 +131,7 @@ interface Addresses {
 /** Writes as much of a page as fits into its length, and one message at least. The store has counted the messages only, and what is written around them may be
  *  longer than they are: a client whose queue overflows would ask for the same page for ever.
  *  @returns `page`: what is left of it */
-export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isFlipped, queryId }: Question, addresses: Addresses): { readonly page: ArchivePage; readonly results: readonly string[] } {
+export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isFlipped, queryId }: ParsedQuery, addresses: Addresses): { readonly page: ArchivePage; readonly results: readonly string[] } {
   const results: string[] = [];
   let length = 0;
   for (const message of isLast ? read.messages.toReversed() : read.messages) {
@@ -170,7 +170,7 @@ export function finOf({ messages, more }: ArchivePage, count: number | undefined
 }
 
 /** The form that lists the supported query fields (§4.1.5). */
-export function questionForm(): Element {
+export function queryForm(): Element {
   const query = new Element('query', { xmlns: NS.archive });
   const text = (name: string, type = 'text-single') => ({ var: name, type, values: [] });
   const form = formElement('form', NS.archive, [text('with', 'jid-single'), text('start'), text('end'), text('before-id'), text('after-id'), text('ids', 'list-multi'), text('include-groupchat', 'boolean')]);

@@ -4,8 +4,8 @@ import { Element } from 'ltx';
 import { Fetched } from '../archive/fetched.ts';
 import { idsOf } from '../archive/marked.ts';
 import type { ArchivePage } from '../archive/operations.ts';
-import { finOf, metadataOf, questionForm, questionOf, writePage } from '../archive/query.ts';
-import type { Question } from '../archive/query.ts';
+import { finOf, metadataOf, queryForm, parseQuery, writePage } from '../archive/query.ts';
+import type { ParsedQuery } from '../archive/query.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer } from '../feature.ts';
 import { invariant } from '../invariant.ts';
@@ -24,7 +24,7 @@ export const archive: Feature = {
   serverFeatures: [NS.archive],
   accountFeatures: [NS.archive, `${NS.archive}#extended`, `${NS.archive}#groupchat-field`, NS.stanzaIds],
   iq: [
-    { name: 'query', xmlns: NS.archive, types: ['get'], to: ['own'], answer: questionForm },
+    { name: 'query', xmlns: NS.archive, types: ['get'], to: ['own'], answer: queryForm },
     { name: 'query', xmlns: NS.archive, types: ['set'], to: ['own'], answer: query },
     { name: 'metadata', xmlns: NS.archive, types: ['get'], to: ['own'], answer: metadata },
     { name: 'prefs', xmlns: NS.archive, types: ['get', 'set'], to: ['own'], answer: preferences },
@@ -37,20 +37,20 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   if (resource === undefined) return new StanzaError('forbidden');
   const owner = resource.account.jid;
   const ids = idsOf(host, owner);
-  const question = questionOf(payload, owner, ids, pageLengthOf(host.config));
-  if (question instanceof StanzaError) return question;
-  const read = yield* ask({ op: 'archive.read', ...question.query });
-  const whole = yield* ask({ op: 'archive.read', ...question.whole });
+  const parsed = parseQuery(payload, owner, ids, pageLengthOf(host.config));
+  if (parsed instanceof StanzaError) return parsed;
+  const read = yield* ask({ op: 'archive.read', ...parsed.query });
+  const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
   if (read === null) return new StanzaError('item-not-found', 'The archive has no message of this id.'); // §4.1.3
-  const { page, results } = writePage(read, question, { from: owner, to: resource.jid, ids });
+  const { page, results } = writePage(read, parsed, { from: owner, to: resource.jid, ids });
   for (const xml of results) write(host, resource, xml);
-  noteRead(resource, question, page);
+  noteRead(resource, parsed, page);
   return finOf(page, whole?.count, ids);
 }
 
 /** Records the range that a client has read without a gap: the page, and up to the id from which it was requested. A
  *  page that is filtered by peer or ids has gaps. */
-function noteRead(resource: Resource, { query: { with: peer, ids, start, end, after, before, isLast } }: Question, { messages }: ArchivePage): void {
+function noteRead(resource: Resource, { query: { with: peer, ids, start, end, after, before, isLast } }: ParsedQuery, { messages }: ArchivePage): void {
   const first = messages[0]?.id;
   const last = messages.at(-1)?.id;
   if (peer !== undefined || ids !== undefined || first === undefined || last === undefined) return;

@@ -29,7 +29,7 @@ export class PushServices {
   readonly #known = new Recent<readonly Enabled[]>(MOST_ACCOUNTS);
 
   /** The cached registrations of an account; undefined when the store has to be asked. */
-  atHand(account: BareJid): readonly Enabled[] | undefined {
+  cached(account: BareJid): readonly Enabled[] | undefined {
     return this.#known.get(account);
   }
 

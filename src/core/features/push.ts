@@ -87,7 +87,7 @@ class Notifier {
   /** Notifies the push services of the clients that are away. */
   consider(reached: ReachedMessage): void {
     const { account, message } = reached;
-    const known = this.services.atHand(account);
+    const known = this.services.cached(account);
     if (known?.length === 0) return;
     const gone = givenUpBy(message);
     if (gone !== undefined) return this.#host.run?.(this.#drop(account, gone));

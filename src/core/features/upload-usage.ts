@@ -31,7 +31,7 @@ const sumOf = (days: Days): number => days.reduce((sum, [, bytes]) => sum + byte
 
 /** The time, in milliseconds since the epoch, from which a file fits into the quota; `at` if it fits now.
  *  @param document what is kept of the account */
-export function roomFrom(document: string | null, size: number, at: number, { accountBytes, time }: Allowance): number {
+export function fitsFrom(document: string | null, size: number, at: number, { accountBytes, time }: Allowance): number {
   const days = daysOf(document, at, time);
   let used = sumOf(days);
   let from = at;

@@ -19,7 +19,7 @@ import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { SlotTokens } from './upload-token.ts';
-import { roomFrom, usageDocument } from './upload-usage.ts';
+import { fitsFrom, usageDocument } from './upload-usage.ts';
 
 /** How long an upload may take to begin (XEP-0363 §8). */
 const slotMs = 300_000;
@@ -56,7 +56,7 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     const { at } = kernel;
     const account = from.bare;
     const used = yield* ask({ op: 'document.read', account, ...usageDocument });
-    const free = roomFrom(used, size, at, limits);
+    const free = fitsFrom(used, size, at, limits);
     if (free > at) return overQuota(limits.accountBytes, free);
     slots += 1;
     const file = tokens.nameFor(type, at, `${slots} ${resource.stream.id} ${from.full} ${id}`);

@@ -12,8 +12,8 @@ import { MODULUS, ackXml, countIn, requestXml, tooHighXml } from '../stanzas/ack
 import { streamErrorXml } from '../streams/error.ts';
 import { serialize } from '../xml/writer.ts';
 import { Arrivals } from './arrivals.ts';
-import { handedOver } from './parcel.ts';
-import type { Parcel, Sender } from './parcel.ts';
+import { handedOver } from './outbound-stanza.ts';
+import type { OutboundStanza, Sender } from './outbound-stanza.ts';
 
 /** The number of unacknowledged stanzas at which an acknowledgement is requested at once. */
 const window = 100;
@@ -21,7 +21,7 @@ const window = 100;
  *  delay leaves less in doubt when a connection breaks. */
 const askAfterMs = 100;
 /** The longest that an `<a/>` waits for the store. */
-const patienceMs = 5_000;
+const answerTimeoutMs = 5_000;
 /** The default limit of unacknowledged characters. */
 const mostUnacknowledged = 16_777_216;
 
@@ -34,8 +34,8 @@ export interface CountedStream {
   fail(error: string): void;
 }
 
-interface Posted {
-  readonly parcel: Parcel;
+interface UnacknowledgedStanza {
+  readonly outbound: OutboundStanza;
   readonly sender: Sender;
   readonly length: number;
 }
@@ -47,7 +47,7 @@ export class Acknowledgements {
   #stream: CountedStream;
   #state = stepAcknowledged.initial;
   /** The unacknowledged stanzas in their order, and their total length. */
-  #posted: Posted[] = [];
+  #unacknowledged: UnacknowledgedStanza[] = [];
   #length = 0;
   readonly #arrivals = new Arrivals(() => this.#advance({ type: 'stanza.handled' }));
   /** The peer has sent `<r/>`, and the answer waits for the store. */
@@ -86,8 +86,8 @@ export class Acknowledgements {
   }
 
   /** Whether all sent stanzas are acknowledged. */
-  get isQuiet(): boolean {
-    return this.#posted.length === 0;
+  get isAllAcknowledged(): boolean {
+    return this.#unacknowledged.length === 0;
   }
 
   /** Whether the unacknowledged stanzas exceed their limit. */
@@ -103,8 +103,8 @@ export class Acknowledgements {
   }
 
   /** Keeps a sent stanza until it is acknowledged. */
-  post(parcel: Parcel, sender: Sender, length: number): void {
-    this.#posted.push({ parcel, sender, length });
+  track(outbound: OutboundStanza, sender: Sender, length: number): void {
+    this.#unacknowledged.push({ outbound, sender, length });
     this.#length += length;
     this.#advance({ type: 'stanza.written' });
   }
@@ -139,15 +139,15 @@ export class Acknowledgements {
       this.#answer();
       this.#request(); // Who asks next may not be read from before the store has answered.
     };
-    this.#kernel.startTimer(this.#timer('answer'), '', late, patienceMs);
+    this.#kernel.startTimer(this.#timer('answer'), '', late, answerTimeoutMs);
   }
 
   #answer(): void {
-    this.#hush();
+    this.#cancelAnswer();
     this.#advance({ type: 'ack.requested' });
   }
 
-  #hush(): void {
+  #cancelAnswer(): void {
     this.#isAsked = false;
     this.#kernel.cancelTimer(this.#timer('answer'));
   }
@@ -172,12 +172,12 @@ export class Acknowledgements {
   /** Treats all sent stanzas as acknowledged: a peer that closes in order reads on until this server has closed too
    *  (RFC 6120 §4.4). */
   settle(): void {
-    this.#forget(this.#posted.length);
+    this.#forget(this.#unacknowledged.length);
   }
 
   /** Suspends counting, because the connection is lost. */
   suspend(): void {
-    this.#hush();
+    this.#cancelAnswer();
     this.#advance({ type: 'stream.lost' });
   }
 
@@ -197,7 +197,7 @@ export class Acknowledgements {
    *  @param h what the other server says to have handled, if it does */
   release(h?: number): void {
     if (h !== undefined && this.isWithin(h)) this.#forget((h - this.#state.context.acked + MODULUS) % MODULUS);
-    this.#hush();
+    this.#cancelAnswer();
     this.#advance({ type: 'queue.released' });
   }
 
@@ -219,10 +219,10 @@ export class Acknowledgements {
           this.#stream.fail(streamErrorXml('undefined-condition', undefined, tooHighXml(effect.params.h, effect.params.sent)));
           break;
         case 'resend':
-          for (const { parcel } of this.#posted) this.#say(serialize(parcel.stanza));
+          for (const { outbound } of this.#unacknowledged) this.#say(serialize(outbound.stanza));
           break;
         case 'dealOut':
-          this.#dealOut();
+          this.#returnToSenders();
           break;
         case 'startTimer': {
           const fired = { type: effect.params.timer };
@@ -247,16 +247,16 @@ export class Acknowledgements {
 
   /** Drops the oldest stanzas, which the peer has acknowledged. */
   #forget(count: number): void {
-    for (const { parcel, length } of this.#posted.splice(0, count)) {
+    for (const { outbound, length } of this.#unacknowledged.splice(0, count)) {
       this.#length -= length;
-      handedOver(this.#kernel, parcel);
+      handedOver(this.#kernel, outbound);
     }
   }
 
-  #dealOut(): void {
-    const left = this.#posted;
-    this.#posted = [];
+  #returnToSenders(): void {
+    const left = this.#unacknowledged;
+    this.#unacknowledged = [];
     this.#length = 0;
-    for (const sender of new Set(left.map((each) => each.sender))) sender.takeBack(left.filter((each) => each.sender === sender).map(({ parcel }) => parcel));
+    for (const sender of new Set(left.map((each) => each.sender))) sender.takeBack(left.filter((each) => each.sender === sender).map(({ outbound }) => outbound));
   }
 }

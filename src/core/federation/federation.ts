@@ -15,7 +15,7 @@ import type { Pair } from './dialback.ts';
 import { Inbound } from './inbound.ts';
 import { Lanes } from './lanes.ts';
 import { Link } from './link.ts';
-import { refuse } from './parcel.ts';
+import { refuse } from './outbound-stanza.ts';
 import { Resumptions } from './resumptions.ts';
 
 /** What is beyond the accounts of this server. */
@@ -127,7 +127,7 @@ export class Federation {
       resumptions: this.#resumptions,
       adopt: (pair, stream, counts) => linkOf(pair)?.adopt(stream, counts),
       count: (stream, counts) => this.#tellAdopters(stream, (link) => link.count(counts)),
-      tell: (stream, fate) => this.#tellAdopters(stream, (link) => link.heed(fate)),
+      tell: (stream, fate) => this.#tellAdopters(stream, (link) => link.noteFate(fate)),
       release: (stream) => this.#tellAdopters(stream, (link) => link.inherit(stream)),
       ended: (stream) => void this.#streams.delete(stream),
     };

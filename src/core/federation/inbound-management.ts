@@ -46,10 +46,10 @@ export class InboundManagement {
   /** Offers the stream to the link of a domain pair, if the peer has asked for bidirectional use. */
   offer(pair: Pair): void {
     this.#offered = [...this.#offered, pair];
-    if (this.counts !== undefined) this.#lend();
+    if (this.counts !== undefined) this.#offerToLinks();
   }
 
-  #lend(): void {
+  #offerToLinks(): void {
     const offered = this.#offered;
     this.#offered = [];
     if (this.isBidirectional) for (const pair of offered) this.#senders.adopt(pair, this.#stream.id, this.counts);
@@ -58,7 +58,7 @@ export class InboundManagement {
   /** Notes a received stanza.
    *  @returns to be called when this server answers for it */
   receive(): (() => void) | undefined {
-    if (this.#offered.length > 0) this.#lend();
+    if (this.#offered.length > 0) this.#offerToLinks();
     return this.counts?.receive();
   }
 
@@ -86,7 +86,7 @@ export class InboundManagement {
   use(counts: Acknowledgements): void {
     this.counts = counts;
     this.#senders.count(this.#stream.id, counts);
-    this.#lend();
+    this.#offerToLinks();
   }
 
   /** Stops sending over the stream and forbids its resumption, although it may still be open. */

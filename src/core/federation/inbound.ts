@@ -25,7 +25,7 @@ import { InboundStream } from './inbound-stream.ts';
 import type { InboundStreamHost, Opening } from './inbound-stream.ts';
 import { Inbox, keepsItsOrder } from './inbox.ts';
 import type { Lanes } from './lanes.ts';
-import type { Party, Resumable } from './resumptions.ts';
+import type { PeerIdentity, Resumable } from './resumptions.ts';
 import type { Verification } from './verifications.ts';
 
 /** What the stream of another server needs of the rest. */
@@ -76,7 +76,7 @@ export class Inbound implements PeerStream, Resumable {
     return this.#stream.id;
   }
 
-  get party(): Party {
+  get party(): PeerIdentity {
     const { header: { peer, local }, proofs } = this.#stream;
     return { domains: `${peer} ${local}`, proofs, isBidirectional: this.#management.isBidirectional };
   }

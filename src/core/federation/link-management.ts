@@ -62,7 +62,7 @@ export class LinkManagement {
    *  @returns what the next one is to go on with; without it, what was on its way goes back to the link */
   leave(isExpected: boolean): Acknowledgements | undefined {
     const { counts } = this;
-    if (counts?.isWaiting === true && counts.id !== undefined && (isExpected || !counts.isQuiet)) return counts;
+    if (counts?.isWaiting === true && counts.id !== undefined && (isExpected || !counts.isAllAcknowledged)) return counts;
     counts?.release();
     return undefined;
   }

@@ -5,8 +5,8 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
 import { isRequest } from './answers.ts';
 import type { Answers } from './answers.ts';
-import { refuse } from './parcel.ts';
-import type { Parcel, Sender } from './parcel.ts';
+import { refuse } from './outbound-stanza.ts';
+import type { OutboundStanza, Sender } from './outbound-stanza.ts';
 import { sortLost } from './repetition.ts';
 
 /** What waits for one link, and where it goes. */
@@ -14,9 +14,9 @@ export class LinkQueue implements Sender {
   readonly #kernel: Kernel;
   readonly #limit: number;
   readonly #answers: Answers;
-  #waiting: Parcel[] = [];
+  #waiting: OutboundStanza[] = [];
   /** What was on its way over a stream that is gone. */
-  #returned: Parcel[] = [];
+  #returned: OutboundStanza[] = [];
 
   constructor(kernel: Kernel, limit: number, answers: Answers) {
     this.#kernel = kernel;
@@ -31,15 +31,15 @@ export class LinkQueue implements Sender {
 
   /** Keeps a stanza behind the others; one too many goes back.
    *  @returns whether it waits */
-  add(parcel: Parcel): boolean {
+  add(outbound: OutboundStanza): boolean {
     const hasRoom = this.#waiting.length < this.#limit;
-    if (hasRoom) this.#waiting.push(parcel);
-    else refuse(this.#kernel, parcel, 'resource-constraint');
+    if (hasRoom) this.#waiting.push(outbound);
+    else refuse(this.#kernel, outbound, 'resource-constraint');
     return hasRoom;
   }
 
-  takeBack(parcels: readonly Parcel[]): void {
-    this.#returned = [...this.#returned, ...parcels];
+  takeBack(stanzas: readonly OutboundStanza[]): void {
+    this.#returned = [...this.#returned, ...stanzas];
   }
 
   /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it. */
@@ -47,18 +47,18 @@ export class LinkQueue implements Sender {
     const { again, failed } = sortLost(this.#returned);
     this.#returned = [];
     this.#waiting = [...again, ...this.#waiting];
-    for (const parcel of failed) if (!isRequest(parcel.stanza) || this.#answers.giveUp(parcel.stanza)) refuse(this.#kernel, parcel, 'remote-server-timeout');
+    for (const outbound of failed) if (!isRequest(outbound.stanza) || this.#answers.giveUp(outbound.stanza)) refuse(this.#kernel, outbound, 'remote-server-timeout');
   }
 
   /** Hands over all that waits. What is added meanwhile waits for the next time. */
-  empty(take: (parcel: Parcel) => void): void {
+  empty(take: (outbound: OutboundStanza) => void): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const parcel of waiting) take(parcel);
+    for (const outbound of waiting) take(outbound);
   }
 
   /** Sends back all that waits. */
   refuse(condition: StanzaErrorCondition): void {
-    this.empty((parcel) => refuse(this.#kernel, parcel, condition));
+    this.empty((outbound) => refuse(this.#kernel, outbound, condition));
   }
 }

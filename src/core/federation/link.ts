@@ -17,9 +17,9 @@ import type { Pair } from './dialback.ts';
 import { LinkQueue } from './link-queue.ts';
 import { LinkStream } from './link-stream.ts';
 import type { LinkStreamHost, LinkStreamOwner } from './link-stream.ts';
-import { handedOver } from './parcel.ts';
-import type { Parcel } from './parcel.ts';
-import type { Carrier } from './resumptions.ts';
+import { handedOver } from './outbound-stanza.ts';
+import type { OutboundStanza } from './outbound-stanza.ts';
+import type { SendingLink } from './resumptions.ts';
 import { Verifications } from './verifications.ts';
 import type { Verification } from './verifications.ts';
 
@@ -36,7 +36,7 @@ export interface LinkHost extends LinkStreamHost {
 export type AdoptedFate = 'link.idle' | 'stream.suspended' | 'stream.lost';
 
 /** From one domain of this server to one of another. */
-export class Link implements PeerStream, LinkStreamOwner, Carrier {
+export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   readonly from: string;
   readonly to: string;
   readonly #kernel: Kernel;
@@ -78,11 +78,11 @@ export class Link implements PeerStream, LinkStreamOwner, Carrier {
 
   /** Sends a stanza, or keeps it until it can be sent; behind whatever was there before. */
   carry(stanza: Element, to: Jid): void {
-    const parcel = { stanza, to };
+    const outbound = { stanza, to };
     const counts = this.#stream?.management.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
-    if (this.isUp && !this.#isAdvancing) return this.#send(parcel);
-    if (!this.#queue.add(parcel)) return;
+    if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
+    if (!this.#queue.add(outbound)) return;
     if (this.#isAdvancing) this.#hasGrown = true;
     else this.#advance({ type: 'stanza.queued' });
   }
@@ -117,7 +117,7 @@ export class Link implements PeerStream, LinkStreamOwner, Carrier {
   }
 
   /** Learns what becomes of the stream that was adopted. */
-  heed(fate: AdoptedFate): void {
+  noteFate(fate: AdoptedFate): void {
     this.#advance({ type: fate });
   }
 
@@ -182,7 +182,7 @@ export class Link implements PeerStream, LinkStreamOwner, Carrier {
     const hasGrown = this.#hasGrown;
     this.#hasGrown = false;
     if (state.value === 'idle') this.#rest();
-    else if (this.isUp) this.#queue.empty((parcel) => this.#send(parcel));
+    else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
     else if (hasGrown) this.#advance({ type: 'stanza.queued' });
   }
 
@@ -238,14 +238,14 @@ export class Link implements PeerStream, LinkStreamOwner, Carrier {
     this.#queue.restore();
   }
 
-  #send(parcel: Parcel): void {
-    const xml = serialize(parcel.stanza);
+  #send(outbound: OutboundStanza): void {
+    const xml = serialize(outbound.stanza);
     const counts = this.#stream?.management.counts;
     this.#isUsed = true;
-    this.#host.answers.ask(parcel.stanza);
+    this.#host.answers.ask(outbound.stanza);
     this.#stream?.say(xml);
-    if (counts === undefined) handedOver(this.#kernel, parcel);
-    else counts.post(parcel, this.#queue, xml.length);
+    if (counts === undefined) handedOver(this.#kernel, outbound);
+    else counts.track(outbound, this.#queue, xml.length);
   }
 
   /** Looks now and then whether the link is of use. */

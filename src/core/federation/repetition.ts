@@ -6,22 +6,22 @@ import type { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { isRequest } from './answers.ts';
-import type { Parcel } from './parcel.ts';
+import type { OutboundStanza } from './outbound-stanza.ts';
 
 /** Divides the unacknowledged stanzas of a lost stream.
  *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second time or asks for an answer that nobody can say
  *  whether it will come. Presence that newer presence makes void is in neither. */
-export function sortLost(lost: readonly Parcel[]): { readonly again: readonly Parcel[]; readonly failed: readonly Parcel[] } {
-  const isFailed = ({ stanza, isRepeated }: Parcel): boolean => isRepeated === true || isRequest(stanza);
+export function sortLost(lost: readonly OutboundStanza[]): { readonly again: readonly OutboundStanza[]; readonly failed: readonly OutboundStanza[] } {
+  const isFailed = ({ stanza, isRepeated }: OutboundStanza): boolean => isRepeated === true || isRequest(stanza);
   const newer = new Set<string>();
-  const again = lost.filter((parcel) => !isFailed(parcel)).reverse().filter(({ stanza }) => {
+  const again = lost.filter((outbound) => !isFailed(outbound)).reverse().filter(({ stanza }) => {
     if (!isAvailability(stanza)) return true;
     const pair = `${stanza.attrs.from} ${stanza.attrs.to}`;
     const isVoid = newer.has(pair) && !isOfRoom(stanza);
     newer.add(pair);
     return !isVoid;
   });
-  return { again: again.reverse().map((parcel) => ({ ...parcel, isRepeated: true })), failed: lost.filter(isFailed) };
+  return { again: again.reverse().map((outbound) => ({ ...outbound, isRepeated: true })), failed: lost.filter(isFailed) };
 }
 
 const isAvailability = ({ name, attrs: { type } }: Element): boolean => name === 'presence' && (type === undefined || type === 'unavailable');

@@ -13,7 +13,7 @@ import type { Proofs } from './proofs.ts';
 const MOST_REMEMBERED = 1_000;
 
 /** The peer of a stream, and what it is authorised for. */
-export interface Party {
+export interface PeerIdentity {
   /** The domains in the stream header. */
   readonly domains: string;
   readonly proofs: Proofs;
@@ -23,7 +23,7 @@ export interface Party {
 
 /** A stream that is up, as far as it may be resumed or resume another one. */
 export interface Resumable extends CountedStream {
-  readonly party: Party;
+  readonly party: PeerIdentity;
   /** Whether this stream can resume another one. */
   readonly isFree: boolean;
   /** Ends this stream, because another one resumes it. */
@@ -33,15 +33,15 @@ export interface Resumable extends CountedStream {
 }
 
 /** A link that sends to another server over that server's streams. */
-export interface Carrier {
+export interface SendingLink {
   isWaitingFor(counts: Acknowledgements): boolean;
   proceed(stream: string, counts: Acknowledgements): void;
-  heed(fate: 'stream.lost'): void;
+  noteFate(fate: 'stream.lost'): void;
 }
 
 interface Session {
   readonly id: string;
-  readonly party: Party;
+  readonly party: PeerIdentity;
   readonly counts: Acknowledgements;
   /** The stream; absent once it is lost. */
   stream: Resumable | undefined;
@@ -50,13 +50,13 @@ interface Session {
 /** The resumable incoming streams of a server. */
 export class Resumptions {
   readonly #kernel: Kernel;
-  readonly #carriers: () => readonly Carrier[];
+  readonly #links: () => readonly SendingLink[];
   readonly #sessions = new Map<string, Session>();
-  readonly #ended = new Recent<{ readonly party: Party; readonly handled: number }>(MOST_REMEMBERED);
+  readonly #ended = new Recent<{ readonly party: PeerIdentity; readonly handled: number }>(MOST_REMEMBERED);
 
-  constructor(kernel: Kernel, carriers: () => readonly Carrier[]) {
+  constructor(kernel: Kernel, links: () => readonly SendingLink[]) {
     this.#kernel = kernel;
-    this.#carriers = carriers;
+    this.#links = links;
   }
 
   /** Registers a managed stream. It replaces a lost stream of the same peer that the peer has not asked to resume.
@@ -100,7 +100,7 @@ export class Resumptions {
     session.stream?.displace();
     this.#kernel.cancelTimer(timerOf(session));
     session.counts.whenHandled(() => {
-      if (by.isFree) this.#goOver(session, by, h);
+      if (by.isFree) this.#transfer(session, by, h);
       else this.#wait(session);
     });
   }
@@ -110,13 +110,13 @@ export class Resumptions {
     for (const session of [...this.#sessions.values()]) if (session.stream === undefined) this.#end(session);
   }
 
-  #goOver(session: Session, by: Resumable, h: number): void {
+  #transfer(session: Session, by: Resumable, h: number): void {
     const { id, counts } = session;
     session.stream = by;
     by.replace(counts);
     by.say(`<resumed xmlns="${NS.streamManagement}" previd="${id}" h="${counts.handled}"/>`);
     counts.resume(by, h);
-    for (const carrier of this.#waitingFor(counts)) carrier.proceed(by.id, counts);
+    for (const link of this.#waitingFor(counts)) link.proceed(by.id, counts);
   }
 
   /** Gives up a lost stream.
@@ -126,17 +126,17 @@ export class Resumptions {
     this.#sessions.delete(session.id);
     if (session.counts.areHandled) this.#ended.set(session.id, { party: session.party, handled: session.counts.handled });
     session.counts.release();
-    for (const carrier of this.#waitingFor(session.counts)) {
-      if (stream === undefined || counts === undefined) carrier.heed('stream.lost');
-      else carrier.proceed(stream.id, counts);
+    for (const link of this.#waitingFor(session.counts)) {
+      if (stream === undefined || counts === undefined) link.noteFate('stream.lost');
+      else link.proceed(stream.id, counts);
     }
   }
 
-  #waitingFor(counts: Acknowledgements): readonly Carrier[] {
-    return this.#carriers().filter((carrier) => carrier.isWaitingFor(counts));
+  #waitingFor(counts: Acknowledgements): readonly SendingLink[] {
+    return this.#links().filter((link) => link.isWaitingFor(counts));
   }
 
-  #handledOf(id: string, party: Party): number | undefined {
+  #handledOf(id: string, party: PeerIdentity): number | undefined {
     const ended = this.#ended.get(id);
     return ended !== undefined && isSame(party, ended.party) ? ended.handled : undefined;
   }
@@ -144,5 +144,5 @@ export class Resumptions {
 
 const timerOf = ({ id }: Session): string => `return ${id}`;
 /** Whether a stream is authorised for everything that another one was. */
-const isSame = (party: Party, other: Party): boolean =>
+const isSame = (party: PeerIdentity, other: PeerIdentity): boolean =>
   party.domains === other.domains && party.proofs.includes(other.proofs) && (party.isBidirectional || !other.isBidirectional);

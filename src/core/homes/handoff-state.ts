@@ -53,7 +53,7 @@ export function writeHandoffState(kernel: Kernel, home: Home): void {
   noteReceived(kernel, home);
   write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
   for (const account of kernel.accounts.values()) if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
-  for (const room of roomsOf(kernel)?.atHand.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
+  for (const room of roomsOf(kernel)?.loaded.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
 }
 
 /** The notes are removed before anything is made of them: the home after this one must not go back to counts that are out of date. */

@@ -1,7 +1,7 @@
 /** The sessions of an account and what is held back for them, on their way to the next home of its shard. Spec: XEP-0198 §5, THEOREMS T4. Not here: one session
  *  (moved-session.ts), how the format may change (handoff-state.ts). @module */
 import { parse } from 'ltx';
-import { Whispers } from '../archive/whispers.ts';
+import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
@@ -27,15 +27,17 @@ export interface MovedAccount {
   /** Absent where nobody has needed it. */
   readonly roster: { readonly isBehind: boolean } | undefined;
   readonly copied: Entries<true> | undefined;
+  /** `Account.privateMessages`, under the name that the handoff format has for them. */
   readonly whispers: Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
 type FromStore = 'exists' | 'kept' | 'forgotten' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
 type NothingAtRest = 'isLeaving' | 'copying' | 'accepted' | 'arrived' | 'arriving' | 'undecided' | 'users';
-export type AccountFields = NoneUndecided<Exclude<keyof Account, keyof MovedAccount | FromStore | WorkedOut | NothingAtRest>>;
+type Moved = keyof MovedAccount | 'privateMessages';
+export type AccountFields = NoneUndecided<Exclude<keyof Account, Moved | FromStore | WorkedOut | NothingAtRest>>;
 
-export function packAccount(kernel: Kernel, { resources, backlog, roster, copied, whispers }: Account): MovedAccount {
+export function packAccount(kernel: Kernel, { resources, backlog, roster, copied, privateMessages }: Account): MovedAccount {
   const stanzas = new StanzaPacker();
   return {
     resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
@@ -43,7 +45,7 @@ export function packAccount(kernel: Kernel, { resources, backlog, roster, copied
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
     copied: copied?.entries(),
-    whispers: whispers && mapEntries(whispers.recent.entries(), (whisper) => ({ ...whisper, resources: [...whisper.resources] })),
+    whispers: privateMessages && mapEntries(privateMessages.recent.entries(), (message) => ({ ...message, resources: [...message.resources] })),
   };
 }
 
@@ -63,7 +65,7 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   stanzas.finish(account);
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
   account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
-  if (moved.whispers !== undefined) refill((account.whispers = new Whispers()).recent, mapEntries(moved.whispers, (whisper) => ({ ...whisper, resources: new Set(whisper.resources) })));
+  if (moved.whispers !== undefined) refill((account.privateMessages = new RecentPrivateMessages()).recent, mapEntries(moved.whispers, (message) => ({ ...message, resources: new Set(message.resources) })));
   for (const { admit } of sessions) admit();
   for (const holdAgain of backlog) holdAgain();
   return () => {

@@ -45,7 +45,7 @@ function inherit(kernel: Kernel, home: Home, note: Note): boolean {
 function debtorOf(kernel: Kernel, home: Home, owner: BareJid, content: RecoveryNote): readonly [object, string] | undefined {
   const resources = kernel.accounts.get(owner)?.resources;
   const resource = 'from' in content ? resources?.get(content.from.slice(owner.length + 1)) : undefined;
-  const room = roomsOf(kernel)?.atHand.get(owner);
+  const room = roomsOf(kernel)?.loaded.get(owner);
   switch (content.type) {
     case 'shown': return resource?.isShown === true ? [resource, ''] : undefined;
     case 'directed': return resource?.directed?.get(content.to)?.value === 'told' ? [resource, content.to] : undefined;

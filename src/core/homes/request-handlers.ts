@@ -9,7 +9,7 @@ import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
 import { endSessions, outdated } from '../sessions/expel.ts';
-import { forgetNeighbour, outliveNeighbour, removeAccount } from '../sessions/removal.ts';
+import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessions/removal.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../task.ts';
 import { unpack } from '../xml/packed.ts';
@@ -81,7 +81,7 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
   'contact.leave': (kernel, { from, to, kind: type }) => receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
   'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
-  'account.gone': (kernel, { account }) => outliveNeighbour(kernel, account),
+  'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),
   *'account.rekey'(kernel, { account, credentials }) {
     const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
@@ -92,7 +92,7 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
   'registration.count': countRegistration,
   'question.put': (kernel, { to, stanza }) => putQuestion(kernel, jidOf(to), unpack(stanza)),
   'question.answer': (kernel, { stanza }) => void takeAnswer(kernel, unpack(stanza), jidOf(stanza[1].from)),
-  'node.greet': (kernel, { reader, owners, nodes }) => nodesOf(kernel).greet(jidOf(reader), owners, nodes),
+  'node.greet': (kernel, { reader, owners, nodes }) => nodesOf(kernel).sendLastItems(jidOf(reader), owners, nodes),
   'node.meet': (kernel, { to, seen }) => nodesOf(kernel).meet({ seer: to, seen }),
   'headline.deliver': (kernel, { to, stanza, xml }) => deliverWritten(kernel, unpack(stanza), jidOf(to), () => xml),
   'admin.online': onlineAt,
@@ -100,7 +100,7 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
   'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
   'admin.announce': (kernel, { text }) => tellAll(kernel, text),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
-  'motd.tell': (kernel) => motdOf(kernel).greetAll(kernel),
+  'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, home) => recover(kernel, home),
   'home.close': (kernel, _, home) => noteReceived(kernel, home),
   'home.part': (kernel, _, home) => detachClients(kernel, home),

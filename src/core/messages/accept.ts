@@ -6,8 +6,8 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../archive/operations.ts';
-import { Whispers } from '../archive/whispers.ts';
-import type { Whisper } from '../archive/whispers.ts';
+import { RecentPrivateMessages } from '../archive/private-messages.ts';
+import type { PrivateMessage } from '../archive/private-messages.ts';
 import { isLocal, isOfDomain } from '../destination.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Account } from '../resources.ts';
@@ -84,10 +84,10 @@ function acceptPrivate(kernel: Kernel, message: Element, to: Jid, theirs: Archiv
   const account = kernel.accounts.get(to.bare);
   const sides = { author: undefined, own: undefined, theirs, xml: theirs.xml, onward: deliverArchived };
   if (to.resource === undefined || theirs.offline !== undefined || account?.resources.has(to.resource) !== true) return archive(kernel, message, to, sides);
-  const whisper = (account.whispers ??= new Whispers()).note(message, to.resource, kernel.at);
-  if (whisper.resources.size === 1) return archive(kernel, message, to, { ...sides, whisper });
+  const privateMessage = (account.privateMessages ??= new RecentPrivateMessages()).note(message, to.resource, kernel.at);
+  if (privateMessage.resources.size === 1) return archive(kernel, message, to, { ...sides, privateMessage });
   const identified = (copy: Element): Element => {
-    if (whisper.number !== undefined) mark(kernel, copy, theirs.xml, to.bare, whisper.number);
+    if (privateMessage.number !== undefined) mark(kernel, copy, theirs.xml, to.bare, privateMessage.number);
     return copy;
   };
   const behind = behindOf(account, message);
@@ -118,10 +118,10 @@ interface Sides {
   readonly theirs: ArchiveEntry | undefined;
   readonly onward: Onward;
   /** Is told the number of the recipient's entry. */
-  readonly whisper?: Whisper;
+  readonly privateMessage?: PrivateMessage;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, onward, whisper }: Sides): Task {
+function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, onward, privateMessage }: Sides): Task {
   const recipient = theirs === undefined ? undefined : kernel.accounts.get(to.bare);
   const arrive = recipient === undefined ? () => {} : expect(kernel, recipient, message, theirs?.offline === undefined);
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
@@ -140,7 +140,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
   const outcome = theirs && (own === undefined ? first : second);
   watched?.(outcome);
-  if (whisper !== undefined && typeof outcome === 'object') whisper.number = outcome.id;
+  if (privateMessage !== undefined && typeof outcome === 'object') privateMessage.number = outcome.id;
   try {
     // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
     if (outcome === undefined && kept !== undefined && kept !== kernel.kept) bounce(kernel, message, to, 'internal-server-error');

@@ -79,7 +79,7 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
     return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
   }
   const settled = (isReceived: boolean): void => settle(kernel, message, to, isReceived ? { fate: 'delivered', routes: [route.jid] } : { fate: 'dropped', rule: forWhoHasGone });
-  if (route.isDetached && kernel.extensions.hearOfMessages) kernel.extensions.hasReached(account.jid, whole(), route);
+  if (route.isDetached && kernel.extensions.hasMessageHooks) kernel.extensions.hasReached(account.jid, whole(), route);
   put(kernel, route, write(route.jid), kernel.onFate === undefined ? undefined : settled);
   return undefined;
 }

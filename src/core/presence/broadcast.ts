@@ -62,7 +62,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
     }
   }
   noteShown(kernel, resource);
-  const from = !kernel.extensions.hearOfPresence || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
+  const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from !== undefined) kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
 }
 

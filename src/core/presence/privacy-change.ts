@@ -52,7 +52,7 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
 /** What the account's own list lets pass between it and each contact, whoever is there: `>` is to the contact, and `<` from it. */
 function passingBy(kernel: Kernel, account: Account, { contact }: Concerned): ReadonlyMap<string, boolean> {
   const passing = new Map<string, boolean>();
-  for (const jid of kernel.extensions.hearOfMeetings ? account.roster?.records.keys() ?? [] : []) {
+  for (const jid of kernel.extensions.hasSubscriptionHooks ? account.roster?.records.keys() ?? [] : []) {
     const peer = contact === undefined || contact === jid ? parseJid(jid) : undefined;
     if (peer === undefined) continue;
     passing.set(`>${jid}`, isAllowed(kernel, account, 'presence-out', peer));

@@ -15,7 +15,7 @@ import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 
 /** The most remote entities that are remembered; the oldest is dropped first. */
-const MOST_ELSEWHERE = 50_000;
+const MOST_REMOTE = 50_000;
 
 /** A client that wants to hear of nodes. */
 export interface Interested {
@@ -24,7 +24,7 @@ export interface Interested {
 }
 
 /** The interests of one client. */
-interface Wish extends Interested {
+interface ClientInterests extends Interested {
   /** The key of the capabilities that the client has announced. */
   key: string;
   interests: Interests;
@@ -43,7 +43,7 @@ export interface MovedAudience {
   readonly asked: readonly { readonly jid: string; readonly stanza: Packed; readonly account: BareJid | undefined }[];
 }
 
-export type WishFields = NoneUndecided<Exclude<keyof Wish, keyof MovedAudience['wishes'][number] | 'asked'>>;
+export type ClientInterestsFields = NoneUndecided<Exclude<keyof ClientInterests, keyof MovedAudience['wishes'][number] | 'asked'>>;
 
 const audiences = new WeakMap<Kernel, Audience>();
 
@@ -57,9 +57,9 @@ export function audienceOf(kernel: Kernel): Audience {
 export class Audience {
   readonly #kernel: Kernel;
   readonly #capabilities: Capabilities;
-  readonly #here = new WeakMap<Resource, Wish>();
+  readonly #local = new WeakMap<Resource, ClientInterests>();
   /** The remote clients, by bare JID and resourcepart. */
-  readonly #elsewhere = new Map<string, Map<string, Wish>>();
+  readonly #remote = new Map<string, Map<string, ClientInterests>>();
   #count = 0;
 
   constructor(kernel: Kernel) {
@@ -73,63 +73,63 @@ export class Audience {
     const account = this.#kernel.accounts.get(who);
     if (account !== undefined) {
       for (const resource of account.resources.values()) {
-        const wish = this.#here.get(resource);
-        if (wish !== undefined && wish.interests.length > 0 && resource.isAvailable && !resource.isDraining) clients.push(wish);
+        const client = this.#local.get(resource);
+        if (client !== undefined && client.interests.length > 0 && resource.isAvailable && !resource.isDraining) clients.push(client);
       }
     }
-    if (this.#count > 0) for (const wish of this.#elsewhere.get(who)?.values() ?? []) if (wish.interests.length > 0) clients.push(wish);
+    if (this.#count > 0) for (const client of this.#remote.get(who)?.values() ?? []) if (client.interests.length > 0) clients.push(client);
     return clients;
   }
 
   /** Takes note of the presence of a client of this server.
    *  @param wants told which nodes it wants to hear of that it did not before */
-  come({ stanza, from }: PassedPresence, resource: Resource, wants: (nodes: Interests) => void): void {
-    if (stanza.attrs.type === 'unavailable') return void this.#here.delete(resource);
+  noteLocal({ stanza, from }: PassedPresence, resource: Resource, wants: (nodes: Interests) => void): void {
+    if (stanza.attrs.type === 'unavailable') return void this.#local.delete(resource);
     const announced = announcementIn(stanza);
-    const before = this.#here.get(resource);
+    const before = this.#local.get(resource);
     // Presence without a hash leaves the capabilities as they are (XEP-0115 §6.1).
     if (announced === undefined || announced.key === before?.key) return;
-    const wish: Wish = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set(), asked: stanza };
-    this.#here.set(resource, wish);
+    const client: ClientInterests = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set(), asked: stanza };
+    this.#local.set(resource, client);
     this.#capabilities.learn(announced, from, resource.account.jid, (interests) => {
-      if (this.#here.get(resource) !== wish) return;
-      wish.asked = undefined;
-      const known = wish.interests;
+      if (this.#local.get(resource) !== client) return;
+      client.asked = undefined;
+      const known = client.interests;
       // A client that has not answered is queried again at its next presence.
-      if (interests === undefined) wish.key = '';
-      else wish.interests = interests;
-      const more = wish.interests.filter((node) => !known.includes(node));
+      if (interests === undefined) client.key = '';
+      else client.interests = interests;
+      const more = client.interests.filter((node) => !known.includes(node));
       if (more.length > 0) wants(more);
     });
   }
 
   /** Takes note of the presence that a remote contact has sent to an account.
    *  @param wants told what it wants, once for each account */
-  comeFromElsewhere({ stanza, from }: PassedPresence, account: BareJid, wants: (nodes: Interests) => void): void {
+  noteRemote({ stanza, from }: PassedPresence, account: BareJid, wants: (nodes: Interests) => void): void {
     const { bare, resource = '' } = from;
     if (stanza.attrs.type === 'unavailable') return this.#forget(bare, resource);
     const announced = announcementIn(stanza);
-    const before = this.#elsewhere.get(bare)?.get(resource);
+    const before = this.#remote.get(bare)?.get(resource);
     if (announced === undefined || (announced.key === before?.key && before.told.has(account))) return;
-    const wish = announced.key === before?.key ? before : this.#remember(from, { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() });
-    wish.told.add(account);
-    wish.asked = stanza;
+    const client = announced.key === before?.key ? before : this.#remember(from, { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() });
+    client.told.add(account);
+    client.asked = stanza;
     this.#capabilities.learn(announced, from, account, (interests) => {
-      if (this.#elsewhere.get(bare)?.get(resource) !== wish) return;
+      if (this.#remote.get(bare)?.get(resource) !== client) return;
       if (interests === undefined) return this.#forget(bare, resource);
-      wish.asked = undefined;
-      wish.interests = interests;
+      client.asked = undefined;
+      client.interests = interests;
       if (interests.length > 0) wants(interests);
     });
   }
 
   pack(): MovedAudience {
-    const here = new Set([...this.#kernel.detached].flatMap((resource) => this.#here.get(resource) ?? []));
-    const all = [...here, ...[...this.#elsewhere.values()].flatMap((wishes) => [...wishes.values()])];
+    const here = new Set([...this.#kernel.detached].flatMap((resource) => this.#local.get(resource) ?? []));
+    const all = [...here, ...[...this.#remote.values()].flatMap((wishes) => [...wishes.values()])];
     const places = new Map([...new Set(all.map(({ interests }) => interests))].map((interests, place) => [interests, place]));
     return {
       interests: [...places.keys()],
-      wishes: all.map((wish) => ({ jid: packJid(wish.jid), isHere: here.has(wish), key: wish.asked === undefined ? wish.key : '', interests: places.get(wish.interests) ?? 0, told: [...wish.told] })),
+      wishes: all.map((client) => ({ jid: packJid(client.jid), isHere: here.has(client), key: client.asked === undefined ? client.key : '', interests: places.get(client.interests) ?? 0, told: [...client.told] })),
       asked: all.flatMap(({ jid, asked, told }) => (asked === undefined ? [] : (told.size === 0 ? [undefined] : [...told]).map((account) => ({ jid: packJid(jid), stanza: pack(asked), account })))),
     };
   }
@@ -138,10 +138,10 @@ export class Audience {
   unpack({ interests, wishes, asked }: MovedAudience): void {
     const resourceAt = ({ bare, resource = '' }: Jid): Resource | undefined => this.#kernel.accounts.get(bare)?.resources.get(resource);
     for (const { jid, isHere, key, told, interests: place } of wishes) {
-      const wish = { jid: unpackJid(jid), key, interests: interests[place] ?? [], told: new Set(told) };
-      const resource = resourceAt(wish.jid);
-      if (!isHere) this.#remember(wish.jid, wish);
-      else if (resource !== undefined) this.#here.set(resource, wish);
+      const client = { jid: unpackJid(jid), key, interests: interests[place] ?? [], told: new Set(told) };
+      const resource = resourceAt(client.jid);
+      if (!isHere) this.#remember(client.jid, client);
+      else if (resource !== undefined) this.#local.set(resource, client);
     }
     for (const { jid, stanza, account } of asked) {
       const from = unpackJid(jid);
@@ -150,22 +150,22 @@ export class Audience {
     }
   }
 
-  #remember({ bare, resource = '' }: Jid, wish: Wish): Wish {
-    const known = this.#elsewhere.get(bare) ?? new Map<string, Wish>();
+  #remember({ bare, resource = '' }: Jid, client: ClientInterests): ClientInterests {
+    const known = this.#remote.get(bare) ?? new Map<string, ClientInterests>();
     if (!known.has(resource)) this.#count += 1;
-    this.#elsewhere.set(bare, known.set(resource, wish));
-    const [oldest] = this.#elsewhere;
-    if (this.#count > MOST_ELSEWHERE && oldest !== undefined) {
-      this.#elsewhere.delete(oldest[0]);
+    this.#remote.set(bare, known.set(resource, client));
+    const [oldest] = this.#remote;
+    if (this.#count > MOST_REMOTE && oldest !== undefined) {
+      this.#remote.delete(oldest[0]);
       this.#count -= oldest[1].size;
     }
-    return wish;
+    return client;
   }
 
   #forget(bare: BareJid, resource: string): void {
-    const known = this.#elsewhere.get(bare);
+    const known = this.#remote.get(bare);
     if (known?.delete(resource) !== true) return;
     this.#count -= 1;
-    if (known.size === 0) this.#elsewhere.delete(bare);
+    if (known.size === 0) this.#remote.delete(bare);
   }
 }

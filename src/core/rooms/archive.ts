@@ -3,7 +3,7 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry } from '../archive/operations.ts';
-import { finOf, metadataOf, questionForm, questionOf, writePage } from '../archive/query.ts';
+import { finOf, metadataOf, queryForm, parseQuery, writePage } from '../archive/query.ts';
 import { hasWords, isLasting } from '../messages/content.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements, childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
@@ -41,7 +41,7 @@ export function answerLater(room: Room, received: Received): Task<readonly Sent[
 type Handler = (room: Room, received: Received, payload: Element) => Task<readonly Sent[]>;
 
 const handlers: Readonly<Record<string, Handler>> = {
-  [`get ${NS.archive} query`]: reading(questionForm),
+  [`get ${NS.archive} query`]: reading(queryForm),
   [`set ${NS.archive} query`]: query,
   [`get ${NS.archive} metadata`]: reading(({ jid: { bare }, archiveIds }) => metadataOf(bare, archiveIds)),
   [`set ${NS.moderation} moderate`]: moderate,
@@ -65,14 +65,14 @@ function reading(read: (room: Room) => Element | Task<Element>): Handler {
 function* query(room: Room, received: Received, payload: Element): Task<readonly Sent[]> {
   const { jid: { bare }, archiveIds: ids } = room;
   if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
-  const question = questionOf(payload, bare, ids, room.surroundings.pageLength);
-  if (question instanceof StanzaError) return refuse(received, question);
-  const read = yield* ask({ op: 'archive.read', ...question.query });
-  const whole = yield* ask({ op: 'archive.read', ...question.whole });
+  const parsed = parseQuery(payload, bare, ids, room.surroundings.pageLength);
+  if (parsed instanceof StanzaError) return refuse(received, parsed);
+  const read = yield* ask({ op: 'archive.read', ...parsed.query });
+  const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
   if (read === null) return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
   const seesAddresses = maySeeAddresses(room, received);
   const shown = { ...read, messages: read.messages.map((message) => ({ ...message, xml: shownOf(message, seesAddresses) })) };
-  const { page, results } = writePage(shown, question, { from: bare, to: received.from.full ?? received.from.bare, ids });
+  const { page, results } = writePage(shown, parsed, { from: bare, to: received.from.full ?? received.from.bare, ids });
   return [...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })), ...answer(received, finOf(page, whole?.count, ids))];
 }
 
@@ -102,7 +102,7 @@ function* moderate(room: Room, received: Received, payload: Element): Task<reado
   const reason = ownText(payload, 'reason');
   const about = reason === '' ? [by] : [by, new Element('reason').t(reason)];
   const messageId = messageIdOf(received.at, room.identified += 1);
-  if (!(yield* bury(room, id, { retraction: messageId, at: received.at, about }))) return refuse(received, 'item-not-found');
+  if (!(yield* replaceByTombstone(room, id, { retraction: messageId, at: received.at, about }))) return refuse(received, 'item-not-found');
   const message = new Element('message', { from: room.jid.bare, type: 'groupchat', id: messageId });
   const retract = message.c('retract', { xmlns: NS.retraction, id });
   for (const each of about) retract.cnode(each);
@@ -110,7 +110,7 @@ function* moderate(room: Room, received: Received, payload: Element): Task<reado
 }
 
 /** The retraction of an archived message. */
-interface Burial {
+interface Retraction {
   /** The `id` of the retracting message. */
   readonly retraction: string;
   readonly at: number;
@@ -121,7 +121,7 @@ interface Burial {
 
 /** Replaces an archived message by a tombstone (XEP-0424 §4), and removes it from the room's history.
  *  @returns whether there is such a message */
-function* bury(room: Room, id: string, { retraction, at, about = [], sender }: Burial): Task<boolean> {
+function* replaceByTombstone(room: Room, id: string, { retraction, at, about = [], sender }: Retraction): Task<boolean> {
   const number = room.archiveIds.numberOf(id);
   if (number === undefined) return false;
   const owner = room.jid.bare;
@@ -141,11 +141,11 @@ function* bury(room: Room, id: string, { retraction, at, about = [], sender }: B
 export function retractionIn(room: Room, { stanza, archive: sender }: Sent, at: number): Task<boolean> | undefined {
   const retract = childIn(stanza, 'retract', NS.retraction);
   if (retract === undefined || sender === undefined || stanza.attrs.from === room.jid.bare) return undefined;
-  return bury(room, retract.attrs.id ?? '', { retraction: stanza.attrs.id ?? '', at, sender });
+  return replaceByTombstone(room, retract.attrs.id ?? '', { retraction: stanza.attrs.id ?? '', at, sender });
 }
 
 /** Fills a room's history from its archive, when the room is loaded. */
-export function* recall(room: Room): Task {
+export function* loadHistory(room: Room): Task {
   if (!isArchiving(room)) return;
   const { history: limit, historyCharacters } = room.surroundings.limits;
   try {

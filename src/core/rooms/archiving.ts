@@ -7,7 +7,7 @@ import { identify } from './messages.ts';
 import type { Room, Sent } from './room.ts';
 
 /** The callbacks into the room service. */
-interface Outlet {
+interface ServiceCallbacks {
   readonly send: (sent: readonly Sent[]) => void;
   /** Called when no message of a room waits for the archive any more. */
   readonly resume: (room: BareJid) => void;
@@ -16,54 +16,54 @@ interface Outlet {
 /** The outgoing stanzas of all rooms of a service. */
 export class Archiving {
   readonly #kernel: Kernel;
-  readonly #outlet: Outlet;
+  readonly #service: ServiceCallbacks;
   /** For each room that waits for its archive: the stanzas to send after its last pending message. */
-  readonly #underWay = new Map<BareJid, Sent[]>();
+  readonly #pending = new Map<BareJid, Sent[]>();
   readonly #awaiting = new WeakMap<Sent[], readonly (() => void)[]>();
 
-  constructor(kernel: Kernel, outlet: Outlet) {
+  constructor(kernel: Kernel, service: ServiceCallbacks) {
     this.#kernel = kernel;
-    this.#outlet = outlet;
+    this.#service = service;
   }
 
   /** Whether a room waits for its archive. */
   has(room: BareJid): boolean {
-    return this.#underWay.has(room);
+    return this.#pending.has(room);
   }
 
   /** Calls back when all stanzas of a room so far have been sent. */
-  whenSaid(room: BareJid, done: () => void): void {
-    const last = this.#underWay.get(room);
+  whenSent(room: BareJid, done: () => void): void {
+    const last = this.#pending.get(room);
     if (last === undefined) done();
     else this.#awaiting.set(last, [...(this.#awaiting.get(last) ?? []), done]);
   }
 
   /** Sends a room's stanzas. A message that is to be archived is archived first, and later stanzas wait for it. */
-  say(room: Room, sent: readonly Sent[], at: number): void {
+  send(room: Room, sent: readonly Sent[], at: number): void {
     const now: Sent[] = [];
     for (const each of sent) {
-      if (each.archive === undefined) (this.#underWay.get(room.jid.bare) ?? now).push(each);
+      if (each.archive === undefined) (this.#pending.get(room.jid.bare) ?? now).push(each);
       else this.#archive(room, each, at);
     }
-    this.#outlet.send(now);
+    this.#service.send(now);
   }
 
   /** The store answers in the order in which it was asked, so messages keep theirs (RFC 6120 §10.1). */
   #archive(room: Room, message: Sent, at: number): void {
     const { bare } = room.jid;
     const behind: Sent[] = [];
-    this.#underWay.set(bare, behind);
+    this.#pending.set(bare, behind);
     const archived = (id?: string): void => {
       // An identifier of the room's own is made of this count, which later messages have raised as well.
       if (id === undefined) room.identified += 1;
       identify(room, message.stanza, at, id);
       const retraction = retractionIn(room, message, at);
-      this.#outlet.send([message]);
-      while (behind.length > 0) this.#outlet.send(behind.splice(0));
+      this.#service.send([message]);
+      while (behind.length > 0) this.#service.send(behind.splice(0));
       if (retraction !== undefined) this.#kernel.run(retraction);
-      if (this.#underWay.get(bare) === behind) {
-        this.#underWay.delete(bare);
-        this.#outlet.resume(bare);
+      if (this.#pending.get(bare) === behind) {
+        this.#pending.delete(bare);
+        this.#service.resume(bare);
       }
       this.#awaiting.get(behind)?.forEach((done) => done());
     };

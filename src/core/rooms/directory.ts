@@ -6,7 +6,7 @@ import type { Kernel } from '../kernel.ts';
 import type { RoomListing, RoomRecord } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
-import { recall } from './archive.ts';
+import { loadHistory } from './archive.ts';
 import { openIfDue } from './lifecycle.ts';
 import { listingOf, recordOf, restoreRoom } from './record.ts';
 import type { Room, Surroundings } from './room.ts';
@@ -79,7 +79,7 @@ export class RoomDirectory {
     if (this.#loaded.has(kept.room)) return;
     const room = restoreRoom(kept, this.#surroundings);
     if (room === undefined) return void this.#stored?.delete(kept.room);
-    yield* recall(room);
+    yield* loadHistory(room);
     // Somebody else may have loaded it meanwhile, and even destroyed it.
     if (!this.#loaded.has(kept.room) && this.isStored(kept.room)) this.#loaded.set(kept.room, room);
   }

@@ -20,7 +20,7 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
   for (const pending of [room.invitations, room.underWay]) pending.forget(isTheirs);
   if (!isKnownTo(recordOf(room), user)) return [];
   const isOwner = room.affiliations.get(user)?.affiliation === 'owner';
-  const sent = [...changeAffiliation(room, user, { affiliation: 'none' }, {}), ...(isOwner ? bequeath(room) : [])];
+  const sent = [...changeAffiliation(room, user, { affiliation: 'none' }, {}), ...(isOwner ? transferOwnership(room) : [])];
   if (room.subject?.by === user) room.subject = { ...room.subject, by: room.jid.bare };
   if (room.creator === user) room.creator = withAffiliation(room, 'owner')[0]?.[0] ?? room.jid.bare;
   noteChange(room);
@@ -29,10 +29,10 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
 
 /** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else its first member. A room with
  *  neither becomes temporary. */
-function bequeath(room: Room): readonly Sent[] {
+function transferOwnership(room: Room): readonly Sent[] {
   if (withAffiliation(room, 'owner').length > 0) return [];
-  const heir = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) => user.includes('@'));
-  if (heir !== undefined) return changeAffiliation(room, heir[0], { ...heir[1], affiliation: 'owner' }, {});
+  const successor = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) => user.includes('@'));
+  if (successor !== undefined) return changeAffiliation(room, successor[0], { ...successor[1], affiliation: 'owner' }, {});
   if (room.state.value !== 'persistent') return [];
   room.configuration = { ...room.configuration, isPersistent: false };
   return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });

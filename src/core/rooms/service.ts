@@ -75,7 +75,7 @@ class Rooms implements Service, RoomsAtHome {
     });
     this.#inbox = new RoomInbox(kernel, limits.waiting, {
       dispatch: (received) => this.#dispatch(received),
-      finished: ({ to, done }) => done && this.#archiving.whenSaid(to.bare, done),
+      finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
     });
     const { archive, isRedacted } = kernel.config;
     this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
@@ -119,7 +119,7 @@ class Rooms implements Service, RoomsAtHome {
     }
   }
 
-  get atHand(): ReadonlyMap<BareJid, Room> {
+  get loaded(): ReadonlyMap<BareJid, Room> {
     return this.#directory.loaded;
   }
 
@@ -182,13 +182,13 @@ class Rooms implements Service, RoomsAtHome {
 
   #operate(room: Room, received: Received): void {
     const later = answerLater(room, received);
-    if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.say(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
+    if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
     const sent = receive(room, received);
     if (received.stanza.attrs.type !== 'groupchat') this.#noteOccupants(room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
-    this.#archiving.say(room, isKept ? sent.filter(({ isResult }) => isResult !== true) : sent, received.at);
+    this.#archiving.send(room, isKept ? sent.filter(({ isResult }) => isResult !== true) : sent, received.at);
   }
 
   /** Saves a room from which occupants were removed without a stanza of theirs, and tells them. */

@@ -119,7 +119,7 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
-  const unread = !kernel.extensions.hearOfMessages ? undefined : resource.outbox?.written.findLast(({ xml }) => xml.startsWith('<message') && xml.includes('<body'));
+  const unread = !kernel.extensions.hasMessageHooks ? undefined : resource.outbox?.written.findLast(({ xml }) => xml.startsWith('<message') && xml.includes('<body'));
   keepForReturn(kernel, resource);
   suspendRequests(kernel, resource);
   kernel.detached.add(resource);

@@ -72,7 +72,7 @@ export function* forgetNeighbour(kernel: Kernel, account: BareJid): Task {
 
 /** Forgets an account once more after another home has removed it, since nodes and groups may have been loaded
  *  meanwhile. */
-export function outliveNeighbour(kernel: Kernel, account: BareJid): void {
+export function forgetRemovedNeighbour(kernel: Kernel, account: BareJid): void {
   leaveNodes(kernel, account);
   regroupLater(kernel);
   partFrom(kernel, account);

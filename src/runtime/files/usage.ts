@@ -1,7 +1,7 @@
 /** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the account. A file counts from its first byte
  *  on, so that many at a time can't be more than there may be. Not here: the document (src/core/features/upload-usage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { roomFrom, usageDocument, withFile } from '../../core/features/upload-usage.ts';
+import { fitsFrom, usageDocument, withFile } from '../../core/features/upload-usage.ts';
 import type { Allowance } from '../../core/features/upload-usage.ts';
 import type { Store } from '../../core/store.ts';
 import { AccountQueue } from '../account-queue.ts';
@@ -35,7 +35,7 @@ export class Usage {
       if (!(await this.#store.perform({ op: 'account.read', account })).exists) return 'no account';
       const document = await this.#store.perform({ op: 'document.read', account, ...usageDocument });
       const at = this.#clock();
-      if (roomFrom(document, size, at, this.#allowance) > at) return 'full';
+      if (fitsFrom(document, size, at, this.#allowance) > at) return 'full';
       return this.#write(file, document, size);
     });
   }

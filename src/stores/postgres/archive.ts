@@ -2,7 +2,7 @@
 import type { ArchivedMessage } from '../../core/archive/operations.ts';
 import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
-import { removalBite } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite-archive.ts';
 import { lockKeys } from './ownership.ts';
 import { define, found, pagingBy, texts } from './procedure.ts';
 import type { ProceduresOf, Use } from './procedure.ts';
@@ -75,7 +75,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
   define('leave_archive(_jid text) RETURNS void', `
     BEGIN
       UPDATE owner SET jid = NULL WHERE jid = _jid AND NOT EXISTS (SELECT FROM account WHERE jid = _jid);
-      IF FOUND THEN PERFORM clear_archives(${removalBite}); END IF;
+      IF FOUND THEN PERFORM clear_archives(${removalBatchSize}); END IF;
     END`),
   // Answers an `ArchiveOutcome`; `r` is an entry.
   define('append_entry(r jsonb) RETURNS jsonb', `

@@ -51,7 +51,7 @@ export class Claim extends Fence {
   /** How many commits the database knows of, if it is as this owner has left it. */
   async #commitsBy(connection: Connection, statement: string): Promise<number> {
     const { url } = this.#options;
-    const [shard] = await connection.soon(connection.rows<{ epoch: number; commits: number; holder: string }>(statement)).catch((error: unknown) => {
+    const [shard] = await connection.withTimeout(connection.rows<{ epoch: number; commits: number; holder: string }>(statement)).catch((error: unknown) => {
       if (stateOf(error) === noTable) return [];
       throw error;
     });

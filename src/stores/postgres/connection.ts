@@ -43,10 +43,10 @@ export class Connection {
   static async open(options: PostgresStoreOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
     const connection = new Connection(new pg.Client({ ...configOf(options), application_name: name }), longestSilenceMs);
     try {
-      await connection.soon(connection.#client.connect().then(() => connection.run(settings)));
+      await connection.withTimeout(connection.#client.connect().then(() => connection.run(settings)));
       return connection;
     } catch (error) {
-      connection.cut();
+      connection.destroy();
       throw error;
     }
   }
@@ -68,17 +68,17 @@ export class Connection {
 
   /** Waits for work on this connection, which is cut when that takes too long.
    *  @param extraMs how long the work may rightly wait for somebody else */
-  soon<T>(work: Promise<T>, extraMs = 0): Promise<T> {
-    const timer = setTimeout(() => this.cut(new Error(`no answer in ${(this.#silenceMs + extraMs) / 1000} s`)), this.#silenceMs + extraMs);
+  withTimeout<T>(work: Promise<T>, extraMs = 0): Promise<T> {
+    const timer = setTimeout(() => this.destroy(new Error(`no answer in ${(this.#silenceMs + extraMs) / 1000} s`)), this.#silenceMs + extraMs);
     return work.finally(() => clearTimeout(timer));
   }
 
-  cut(reason?: Error): void {
+  destroy(reason?: Error): void {
     this.#client.connection.stream.destroy(reason);
   }
 
   close(): Promise<void> {
-    return this.soon(this.#client.end());
+    return this.withTimeout(this.#client.end());
   }
 }
 

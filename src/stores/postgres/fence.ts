@@ -69,9 +69,9 @@ export abstract class Fence {
     const connection = this.#connection;
     let answers: readonly unknown[] | undefined;
     try {
-      answers = await connection.soon(writes ? this.begin(requests) : this.#pass(requests, false));
+      answers = await connection.withTimeout(writes ? this.begin(requests) : this.#pass(requests, false));
       if (writes) {
-        await connection.soon(connection.run('COMMIT'));
+        await connection.withTimeout(connection.run('COMMIT'));
         this.#commits += 1;
       }
       return { type: 'done', answers };
@@ -79,7 +79,7 @@ export abstract class Fence {
       const failure = failureOf(this.#options.url, error);
       if (answers !== undefined) return { type: 'lost', failure, answers };
       if (!(isRefusal(error) || isContention(error)) || stateOf(error) === fencedOut) return { type: 'lost', failure };
-      const isUndone = !writes || await connection.soon(connection.run('ROLLBACK')).then(() => true, () => false);
+      const isUndone = !writes || await connection.withTimeout(connection.run('ROLLBACK')).then(() => true, () => false);
       if (!isUndone) return { type: 'lost', failure };
       return { type: isContention(error) ? 'contended' : 'refused', failure };
     }
@@ -89,10 +89,10 @@ export abstract class Fence {
    *  @returns whether a commit was made whose answer has not come
    *  @throws (rejects) DatabaseFailure; where its matter is `content`, it may never write again */
   async resume(): Promise<boolean> {
-    this.#connection.cut();
+    this.#connection.destroy();
     return connected(this.#options, this.#name, async (connection) => {
       // The database may not have noticed that the old connection is gone.
-      await connection.soon(connection.rows('SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()', this.#name));
+      await connection.withTimeout(connection.rows('SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()', this.#name));
       const commits = await this.recount(connection);
       const wasCommitted = commits > this.#commits;
       [this.#connection, this.#commits] = [connection, commits];

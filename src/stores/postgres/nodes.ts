@@ -3,7 +3,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ItemRecord, LastItem, NodeRecord } from '../../core/pubsub/operations.ts';
 import type { RosterRecord } from '../../core/store.ts';
 import { fitting, isAccount, noAccount, noNode } from '../operations.ts';
-import { removalBite } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite-archive.ts';
 import { all, define, found, pagingBy, parsed, refuse, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
@@ -43,7 +43,7 @@ export const nodeFunctions = [
     BEGIN
       UPDATE node SET record = without_person(record::json, _jid) WHERE people = 1 AND strpos(record, btrim(to_json(_jid)::text, '"')) > 0;
       UPDATE node SET owner = '', name = id WHERE owner = _jid;
-      IF FOUND THEN PERFORM clear_nodes(${removalBite}); END IF;
+      IF FOUND THEN PERFORM clear_nodes(${removalBatchSize}); END IF;
     END`),
 ];
 
@@ -93,9 +93,9 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
         RETURN jsonb_build_object('count', cardinality(_numbers), 'rows', ARRAY(
           SELECT entry || jsonb_build_object('index', width_bucket((entry->'number')::bigint, _numbers) - 1) FROM unnest(_page) AS entry));
       END`,
-    reply: (page: { rows: (ItemRecord & { index: number })[]; count: number } | null, room) => {
+    reply: (page: { rows: (ItemRecord & { index: number })[]; count: number } | null, bounds) => {
       if (page === null) return null;
-      const [rows, more] = fitting(page.rows, room);
+      const [rows, more] = fitting(page.rows, bounds);
       return { items: rows.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })), more, count: page.count, index: rows[0]?.index ?? 0 };
     },
   },

@@ -27,12 +27,12 @@ export const thisProcess = (): string => `process ${process.pid} on ${hostname()
 export async function lock(connection: Connection, { url, busyTimeoutMs = 5_000 }: PostgresStoreOptions, how: 'lock' | 'xact_lock_shared' = 'lock'): Promise<void> {
   try {
     // To PostgreSQL 0 means for ever.
-    await connection.soon(connection.run(`SET LOCAL lock_timeout = ${Math.max(1, busyTimeoutMs)}; SELECT pg_advisory_${how}(${lockKeys.database})`), busyTimeoutMs);
+    await connection.withTimeout(connection.run(`SET LOCAL lock_timeout = ${Math.max(1, busyTimeoutMs)}; SELECT pg_advisory_${how}(${lockKeys.database})`), busyTimeoutMs);
   } catch (error) {
     if (!isContention(error)) throw error;
-    if (how !== 'lock') await connection.soon(connection.run('ROLLBACK'));
+    if (how !== 'lock') await connection.withTimeout(connection.run('ROLLBACK'));
     // The other one may still be making the tables.
-    const [shard] = await connection.soon(connection.rows<{ holder: string }>('SELECT holder FROM shard')).catch(() => []);
+    const [shard] = await connection.withTimeout(connection.rows<{ holder: string }>('SELECT holder FROM shard')).catch(() => []);
     throw new DatabaseFailure(url, `is in use by ${shard?.holder ?? 'another process'}`, 'owner');
   }
 }

@@ -13,7 +13,7 @@ import { roomProcedures } from './rooms.ts';
 /** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = { ...archiveProcedures, ...offlineProcedures, ...accountProcedures, ...nodeProcedures, ...roomProcedures };
 
-const inquiries = {
+const adminQueries = {
   domains: {
     sql: all(`
       SELECT jsonb_build_object('domain', domain, 'accounts', sum(accounts), 'rooms', sum(rooms))
@@ -25,13 +25,13 @@ const inquiries = {
 
 /** An admin query: an operation that the core never asks for.
  *  @internal */
-export type Inquiry = keyof typeof inquiries;
+export type AdminQuery = keyof typeof adminQueries;
 
 /** The script that makes all functions. One whose parameters or result change has to be dropped by a migration.
  *  @param more operations beside those of every store
  *  @internal */
 export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
-  const blocks = Object.entries({ ...more, ...procedures, ...inquiries });
+  const blocks = Object.entries({ ...more, ...procedures, ...adminQueries });
   return [
     ...offlineFunctions, ...archiveFunctions(use), ...nodeFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),

@@ -6,18 +6,18 @@ import type { AllOperations, FullStore } from '../../core/pubsub/operations.ts';
 import type { KeptDomain } from '../domains.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { Operation, Reply } from '../operations.ts';
-import { removalBite } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite-archive.ts';
 import { Claim } from './claim.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { Fence } from './fence.ts';
 import type { PostgresStoreOptions } from './options.ts';
 import { replyOf, textOf } from './procedures.ts';
-import type { Inquiry } from './procedures.ts';
+import type { AdminQuery } from './procedures.ts';
 import { Queue } from './queue.ts';
 import type { Pending } from './queue.ts';
 
 /** How often an idle store checks its fence, so that an idle server also learns that it has lost the database. */
-const pulseMs = 5_000;
+const heartbeatMs = 5_000;
 const longestPauseMs = 500;
 
 interface Outage {
@@ -46,7 +46,7 @@ export class GroupedStore implements FullStore {
     this.#fence = fence;
     this.#options = options;
     this.#ended = this.#work();
-    this.#inquire('leftovers').then((hasAny) => hasAny === true && this.#clearSoon(), () => {});
+    this.#query('leftovers').then((hasAny) => hasAny === true && this.#clearSoon(), () => {});
   }
 
   /** @throws (rejects) DatabaseFailure */
@@ -62,7 +62,7 @@ export class GroupedStore implements FullStore {
 
   /** The domains that have accounts or rooms in the store. */
   domains(): Promise<readonly KeptDomain[]> {
-    return this.#inquire('domains') as Promise<readonly KeptDomain[]>;
+    return this.#query('domains') as Promise<readonly KeptDomain[]>;
   }
 
   close(): Promise<void> {
@@ -74,11 +74,11 @@ export class GroupedStore implements FullStore {
   /** Refuses all pending and all future requests. A commit in flight may still succeed. */
   abandon(reason: Error): void {
     this.#fail(reason);
-    this.#fence.connection.cut();
+    this.#fence.connection.destroy();
     this.#wake();
   }
 
-  #inquire(op: Inquiry): Promise<unknown> {
+  #query(op: AdminQuery): Promise<unknown> {
     return this.ask(JSON.stringify({ op }), false);
   }
 
@@ -99,16 +99,16 @@ export class GroupedStore implements FullStore {
   }
 
   async #work(): Promise<void> {
-    const pulse = setInterval(() => this.#wake(), pulseMs);
+    const heartbeat = setInterval(() => this.#wake(), heartbeatMs);
     this.#watch();
     while (!this.#isOver) {
       if (this.#queue.isEmpty) await new Promise<void>((resolve) => (this.#wake = resolve));
       // The callbacks of this turn may well ask for more.
       await nextTurn();
-      const outage = this.#isOver ? undefined : await this.#carry(this.#queue.group());
-      if (outage !== undefined && !this.#isOver) await this.#comeBack(outage);
+      const outage = this.#isOver ? undefined : await this.#runGroup(this.#queue.group());
+      if (outage !== undefined && !this.#isOver) await this.#reconnect(outage);
     }
-    clearInterval(pulse);
+    clearInterval(heartbeat);
     clearTimeout(this.#clearing);
     await this.#fence.connection.close();
   }
@@ -120,17 +120,17 @@ export class GroupedStore implements FullStore {
 
   /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a savepoint. One that has met
    *  the locks of another writer is halved too, since a smaller one holds fewer; a single request is tried again. */
-  async #carry(group: readonly Pending[]): Promise<Outage | undefined> {
+  async #runGroup(group: readonly Pending[]): Promise<Outage | undefined> {
     const attempt = await this.#fence.attempt(group.map(({ text }) => text), group.some(({ writes }) => writes));
     if (attempt.type === 'lost') return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
     if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
-    if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue)) return this.#carry(group);
+    if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue)) return this.#runGroup(group);
     if (group.length <= 1) return void this.#queue.refuse(attempt.failure, group.length);
     const half = group.length >> 1;
-    return await this.#carry(group.slice(0, half)) ?? this.#carry(group.slice(half));
+    return await this.#runGroup(group.slice(0, half)) ?? this.#runGroup(group.slice(half));
   }
 
-  async #comeBack({ since, failure: first, doubted }: Outage): Promise<void> {
+  async #reconnect({ since, failure: first, doubted }: Outage): Promise<void> {
     const { url, log } = this.#options;
     let failure = first;
     log?.warn({ reason: failure.message }, 'the connection to the database is lost; requests wait');
@@ -166,7 +166,7 @@ export class GroupedStore implements FullStore {
   #clearSoon(): void {
     this.#clearing ??= setTimeout(() => {
       this.#clearing = undefined;
-      this.perform({ op: 'archive.expire', before: 0, limit: removalBite }).then((count) => count === removalBite && this.#clearSoon(), () => {});
+      this.perform({ op: 'archive.expire', before: 0, limit: removalBatchSize }).then((count) => count === removalBatchSize && this.#clearSoon(), () => {});
     }, 100).unref();
   }
 }

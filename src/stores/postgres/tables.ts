@@ -17,7 +17,7 @@ export async function postgresTables(options: PostgresStoreOptions, wanted: { re
   const claim = await Claim.take(options, wanted);
   const { connection } = claim;
   const explain = (error: unknown): never => {
-    connection.cut();
+    connection.destroy();
     throw failureOf(options.url, error);
   };
   const run = (script: string): Promise<void> => connection.run(script).catch(explain);

@@ -3,7 +3,7 @@ import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FilesConfig } from '../../../src/core/config.ts';
 import { dayMs, dayOf, shownTypeOf, SlotTokens } from '../../../src/core/features/upload-token.ts';
-import { roomFrom, usageDocument, withFile } from '../../../src/core/features/upload-usage.ts';
+import { fitsFrom, usageDocument, withFile } from '../../../src/core/features/upload-usage.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
@@ -189,7 +189,7 @@ describe('upload: tokens (§9.1)', () => {
 test('upload: what an upload gives back counts no more, and what is too old neither', () => {
   const allowance = { accountBytes: 10, time: dayMs };
   const full = withFile(null, 10, 100, 100 * dayMs, allowance);
-  expect(roomFrom(full, 1, 100 * dayMs, allowance)).toBe(102 * dayMs);
-  expect(roomFrom(full, 1, 102 * dayMs, allowance)).toBe(102 * dayMs);
-  expect(roomFrom(withFile(full, -10, 100, 100 * dayMs, allowance), 10, 100 * dayMs, allowance)).toBe(100 * dayMs);
+  expect(fitsFrom(full, 1, 100 * dayMs, allowance)).toBe(102 * dayMs);
+  expect(fitsFrom(full, 1, 102 * dayMs, allowance)).toBe(102 * dayMs);
+  expect(fitsFrom(withFile(full, -10, 100, 100 * dayMs, allowance), 10, 100 * dayMs, allowance)).toBe(100 * dayMs);
 });

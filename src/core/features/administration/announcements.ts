@@ -40,8 +40,8 @@ export function motdOf(core: Host): MessageOfTheDay {
   return message;
 }
 
-function greetEverybody(kernel: Kernel): void {
-  motdOf(kernel).greetAll(kernel);
+function sendMotdToAll(kernel: Kernel): void {
+  motdOf(kernel).sendToAll(kernel);
   kernel.home?.sendToOthers({ type: 'motd.tell' });
 }
 
@@ -50,7 +50,7 @@ export function announcements(): Pick<Feature, 'passed'> & { readonly commands: 
   return {
     passed(host, { resource, stanza }) {
       if (resource === undefined || stanza.attrs.type !== undefined) return;
-      motdOf(host).greet(kernelOf(host), resourceOf(resource));
+      motdOf(host).sendTo(kernelOf(host), resourceOf(resource));
     },
     commands: [
       adminCommand('announce', 'Send an announcement to all users online', {
@@ -62,7 +62,7 @@ export function announcements(): Pick<Feature, 'passed'> & { readonly commands: 
         *run(host, call) {
           const kernel = kernelOf(host);
           yield* motdOf(host).set(kernel, call.from.bare, textIn(call, motd));
-          return { note: 'Set the message of the day.', afterwards: () => greetEverybody(kernel) };
+          return { note: 'Set the message of the day.', afterwards: () => sendMotdToAll(kernel) };
         },
       }),
       adminCommand('edit-motd', 'Edit the message of the day', {

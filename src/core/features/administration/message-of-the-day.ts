@@ -22,7 +22,7 @@ export class MessageOfTheDay {
   #message: Motd | undefined;
   /** The sessions that have been checked, and the accounts to which the message is being sent. */
   readonly #seen = new WeakSet<Resource>();
-  readonly #greeting = new Set<BareJid>();
+  readonly #sending = new Set<BareJid>();
 
   /** @param tell sends the text to every session of an account */
   constructor(tell: (host: Host, account: Account, text: string) => void) {
@@ -54,21 +54,21 @@ export class MessageOfTheDay {
   }
 
   /** Sends the message to a user who has just logged in and has not received it. */
-  greet(kernel: Kernel, resource: Resource): void {
+  sendTo(kernel: Kernel, resource: Resource): void {
     if (this.#seen.has(resource) || this.#message?.text === '') return;
     this.#seen.add(resource);
-    kernel.run(this.#greet(kernel, resource.account));
+    kernel.run(this.#send(kernel, resource.account));
   }
 
   /** Sends the message to all connected users who have not received it. */
-  greetAll(kernel: Kernel): void {
-    for (const account of [...kernel.accounts.values()]) if (account.resources.size > 0) kernel.run(this.#greet(kernel, account));
+  sendToAll(kernel: Kernel): void {
+    for (const account of [...kernel.accounts.values()]) if (account.resources.size > 0) kernel.run(this.#send(kernel, account));
   }
 
-  *#greet(host: Host, account: Account): Task {
+  *#send(host: Host, account: Account): Task {
     const { jid, exists } = account;
-    if (this.#greeting.has(jid)) return;
-    this.#greeting.add(jid);
+    if (this.#sending.has(jid)) return;
+    this.#sending.add(jid);
     try {
       const { number, text } = yield* this.#load(host);
       if (text === '') return;
@@ -80,7 +80,7 @@ export class MessageOfTheDay {
       }
       this.#tell(host, account, text);
     } finally {
-      this.#greeting.delete(jid);
+      this.#sending.delete(jid);
     }
   }
 

@@ -71,14 +71,14 @@ export function commands(all: readonly Command[]): Feature {
     if (action !== 'execute' && (action !== 'complete' || sessionid === undefined)) return refusal('bad-action', `The action ${action} is not possible here.`);
     const asked = command.form?.(host);
     const form = isTask(asked) ? yield* asked : asked;
-    if (form !== undefined && sessionid === undefined) return asking(command, sessions.begin(command.node, from, host.at), form);
+    if (form !== undefined && sessionid === undefined) return formResponse(command, sessions.begin(command.node, from, host.at), form);
     const values = form === undefined ? new Map<string, readonly string[]>() : valuesOf(payload, form);
     if (values instanceof StanzaError) return values;
     const ran = command.run(host, { from, resource, values });
     const result = isTask(ran) ? yield* ran : ran;
     if (result instanceof StanzaError) return result;
     if (sessionid !== undefined) sessions.end(sessionid);
-    const done = telling(command, sessionid ?? sessions.nextId(host.at), result);
+    const done = resultResponse(command, sessionid ?? sessions.nextId(host.at), result);
     if (result.afterwards !== undefined) later.set(done, result.afterwards);
     return done;
   }
@@ -108,13 +108,13 @@ const commandElement = ({ node }: Command, sessionid: string, status: 'executing
   new Element('command', { xmlns: NS.commands, node, sessionid, status, 'xml:lang': 'en' });
 
 /** The response with the command's form. There is only one form, so the next action is `complete` (§3.4). */
-function asking(command: Command, sessionid: string, { title = command.name, instructions, fields }: CommandForm): Element {
+function formResponse(command: Command, sessionid: string, { title = command.name, instructions, fields }: CommandForm): Element {
   const element = commandElement(command, sessionid, 'executing');
   element.c('actions', { execute: 'complete' }).c('complete');
   return element.cnode(formElement('form', command.formType ?? command.node, fields, { title, instructions })).up();
 }
 
-function telling(command: Command, sessionid: string, { note, isWarning = false, fields, elements = [] }: CommandResult): Element {
+function resultResponse(command: Command, sessionid: string, { note, isWarning = false, fields, elements = [] }: CommandResult): Element {
   const element = commandElement(command, sessionid, 'completed');
   if (note !== undefined) element.c('note', { type: isWarning ? 'warn' : 'info' }).t(note);
   if (fields === undefined) return element;

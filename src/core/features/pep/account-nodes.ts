@@ -28,10 +28,10 @@ import { defaultPubsubLimits } from '../../config.ts';
 import type { ShardRequest } from '../../shard-request.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
 import { unpack } from '../../xml/packed.ts';
-import { greetFromHomes, hearersAmong, tellHomes } from './neighbours.ts';
+import { requestLastItems, recipientsAmong, tellHomes } from './neighbours.ts';
 
 /** A reader to whom the last published items are being sent. */
-interface Greeting {
+interface LastItemsReader {
   readonly reader: Jid;
   /** The nodes of which the reader was notified meanwhile; an item that was read earlier is not newer. */
   readonly told: Set<string>;
@@ -51,7 +51,7 @@ export class AccountNodes {
   readonly #audience: Audience;
   #stored: { readonly record: NodeRecord; readonly node: Node } | undefined;
   /** The readers to whom last items are being sent, by address. */
-  readonly #greetings = new Map<string, Greeting>();
+  readonly #lastItemsReaders = new Map<string, LastItemsReader>();
 
   constructor(kernel: Kernel, limits: PubsubLimits) {
     this.#kernel = kernel;
@@ -76,23 +76,23 @@ export class AccountNodes {
   /** Sends an event to those who are interested in a node and may read it.
    *  @param only the one address to tell */
   tell(account: Account, node: Node, event: Element, only?: string): void {
-    const wanting = only === undefined ? this.#hearersOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
-    const hearers = wanting.filter((jid) => mayHear(this.#kernel, account, node, jid));
+    const wanting = only === undefined ? this.#recipientsOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
+    const recipients = wanting.filter((jid) => mayHear(this.#kernel, account, node, jid));
     const key = keyOf(account.jid, node.name);
-    if (this.#greetings.size > 0 && event.getChild('item') !== undefined) for (const { full = '' } of hearers) this.#greetings.get(full)?.told.add(key);
+    if (this.#lastItemsReaders.size > 0 && event.getChild('item') !== undefined) for (const { full = '' } of recipients) this.#lastItemsReaders.get(full)?.told.add(key);
     const message = eventMessage(account.jid, node, event);
     const { home } = this.#kernel;
     if (home !== undefined && only === undefined) {
       const told = tellHomes(home, account, node, message, (jid) => mayHear(this.#kernel, account, node, jid));
-      if (event.getChild('item') !== undefined) for (const greeting of this.#greetings.values()) if (told.has(greeting.reader.bare)) greeting.told.add(key);
+      if (event.getChild('item') !== undefined) for (const pending of this.#lastItemsReaders.values()) if (told.has(pending.reader.bare)) pending.told.add(key);
     }
-    deliverCopies(this.#kernel, message, hearers);
+    deliverCopies(this.#kernel, message, recipients);
   }
 
   /** @returns tells one account's clients of an event at another home */
   copier(request: ShardRequest<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
     const copy = copier(this.#kernel, unpack(request.stanza), request.doubtedSince);
-    return (recipients) => copy(recipients.flatMap(({ bare }) => hearersAmong(this.#audience.clientsOf(bare), bare, request)));
+    return (recipients) => copy(recipients.flatMap(({ bare }) => recipientsAmong(this.#audience.clientsOf(bare), bare, request)));
   }
 
   /** Sends a client's presence once more, with something else in it. */
@@ -104,8 +104,8 @@ export class AccountNodes {
   see(presence: PassedPresence): void {
     const { account, from } = presence;
     const resource = presence.resource && resourceOf(presence.resource);
-    if (resource !== undefined) this.#audience.come(presence, resource, (nodes) => this.#kernel.run(this.#greetByAll(resource, from, nodes)));
-    else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.comeFromElsewhere(presence, account, (nodes) => this.#kernel.run(this.greet(from, [account], nodes)));
+    if (resource !== undefined) this.#audience.noteLocal(presence, resource, (nodes) => this.#kernel.run(this.#sendLastItemsOfContacts(resource, from, nodes)));
+    else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.noteRemote(presence, account, (nodes) => this.#kernel.run(this.sendLastItems(from, [account], nodes)));
   }
 
   /** Handles a new presence subscription: the subscriber's available clients get the last items (§4.3.4). */
@@ -113,7 +113,7 @@ export class AccountNodes {
     if (!this.#isHere(seen)) return;
     const { home } = this.#kernel;
     if (home?.owns(seer) === false && this.#isHere(seer)) return this.#kernel.run(home.askAt(seer, { type: 'node.meet', to: seer, seen }));
-    for (const { jid, interests } of this.#audience.clientsOf(seer)) this.#kernel.run(this.greet(jid, [seen], interests));
+    for (const { jid, interests } of this.#audience.clientsOf(seer)) this.#kernel.run(this.sendLastItems(jid, [seen], interests));
   }
 
   #isHere(account: BareJid): boolean {
@@ -122,30 +122,30 @@ export class AccountNodes {
 
   /** The recipients of a node's events: the clients of the owner and of presence subscribers that ask for the node; and
    *  for each explicit subscriber, its clients that ask for the node, or else its bare JID (§4.3). */
-  #hearersOf({ jid: owner, roster }: Account, { name, subscriptions }: Node): readonly Jid[] {
-    const hearers: Jid[] = [];
+  #recipientsOf({ jid: owner, roster }: Account, { name, subscriptions }: Node): readonly Jid[] {
+    const recipients: Jid[] = [];
     const addClients = (of: BareJid): void => {
-      for (const { jid, interests } of this.#audience.clientsOf(of)) if (interests.includes(name)) hearers.push(jid);
+      for (const { jid, interests } of this.#audience.clientsOf(of)) if (interests.includes(name)) recipients.push(jid);
     };
     addClients(owner);
     for (const contact of roster === undefined ? [] : subscribersOf(roster)) if (contact !== owner) addClients(contact);
-    if (subscriptions.size === 0) return hearers;
+    if (subscriptions.size === 0) return recipients;
     for (const address of subscriptions) {
       const jid = parseJid(address);
       if (jid !== undefined && this.#kernel.home?.isNeighbour(jid) === true) continue;
-      const before = hearers.length;
+      const before = recipients.length;
       if (jid !== undefined && jid.full === undefined) addClients(jid.bare);
-      if (jid !== undefined && hearers.length === before) hearers.push(jid);
+      if (jid !== undefined && recipients.length === before) recipients.push(jid);
     }
-    return [...new Map(hearers.map((jid) => [jid.full ?? jid.bare, jid])).values()];
+    return [...new Map(recipients.map((jid) => [jid.full ?? jid.bare, jid])).values()];
   }
 
   /** Sends a client the last items of its own account and of its contacts, online or not. */
-  *#greetByAll({ account }: Resource, reader: Jid, nodes: Interests): Task {
+  *#sendLastItemsOfContacts({ account }: Resource, reader: Jid, nodes: Interests): Task {
     account.users += 1;
     try {
       const contacts = [...subscriptionsOf(yield* rosterOf(account))].filter((contact) => this.#isHere(contact));
-      yield* this.greet(reader, [account.jid, ...contacts], nodes);
+      yield* this.sendLastItems(reader, [account.jid, ...contacts], nodes);
     } finally {
       release(this.#kernel, account);
     }
@@ -153,45 +153,45 @@ export class AccountNodes {
 
   /** Sends a reader the last items of some owners, in the step in which the store returns them, before they can
    *  change. */
-  *greet(reader: Jid, accounts: readonly BareJid[], nodes: Interests): Task {
+  *sendLastItems(reader: Jid, accounts: readonly BareJid[], nodes: Interests): Task {
     const address = reader.full ?? reader.bare;
     const { home } = this.#kernel;
-    const owners = home === undefined ? accounts : greetFromHomes(home, address, accounts, nodes);
+    const owners = home === undefined ? accounts : requestLastItems(home, address, accounts, nodes);
     if (owners.length === 0) return;
-    const greeting = this.#greetings.get(address) ?? { reader, told: new Set(), count: 0 };
-    this.#greetings.set(address, greeting);
-    greeting.count += 1;
+    const pending = this.#lastItemsReaders.get(address) ?? { reader, told: new Set(), count: 0 };
+    this.#lastItemsReaders.set(address, pending);
+    pending.count += 1;
     try {
       const unknown = new Set<BareJid>();
-      for (const last of yield* ask({ op: 'item.last', owners, nodes, reader: reader.bare })) if (!this.#tellLast(greeting, last)) unknown.add(last.owner);
-      for (const owner of unknown) yield* this.#greetAtHand(greeting, owner, nodes);
+      for (const last of yield* ask({ op: 'item.last', owners, nodes, reader: reader.bare })) if (!this.#tellLast(pending, last)) unknown.add(last.owner);
+      for (const owner of unknown) yield* this.#loadAndSendLastItems(pending, owner, nodes);
     } finally {
-      greeting.count -= 1;
-      if (greeting.count === 0) this.#greetings.delete(address);
+      pending.count -= 1;
+      if (pending.count === 0) this.#lastItemsReaders.delete(address);
     }
   }
 
   /** Sends the last items of an owner whose access rules need the account: loads it, and reads the items again. */
-  *#greetAtHand(greeting: Greeting, owner: BareJid, nodes: Interests): Task {
+  *#loadAndSendLastItems(pending: LastItemsReader, owner: BareJid, nodes: Interests): Task {
     const account = yield* acquire(this.#kernel, owner);
     try {
       yield* rosterOf(account);
-      for (const last of yield* ask({ op: 'item.last', owners: [owner], nodes })) this.#tellLast(greeting, last);
+      for (const last of yield* ask({ op: 'item.last', owners: [owner], nodes })) this.#tellLast(pending, last);
     } finally {
       release(this.#kernel, account);
     }
   }
 
   /** Sends one last item, if the reader may read it; false when that can't be decided without loading the account. */
-  #tellLast({ reader, told }: Greeting, { owner, node: name, record, item, standing }: LastItem): boolean {
+  #tellLast({ reader, told }: LastItemsReader, { owner, node: name, record, item, standing }: LastItem): boolean {
     const account = this.#kernel.accounts.get(owner);
     const node = account?.nodes === undefined ? this.#asStored(record) : account.nodes.nodes.get(name);
     if (node === undefined || optionOf(node.options, 'send_last_published_item') !== 'on_sub_and_presence' || !isOn(node.options, 'deliver_notifications')) return true;
     const key = keyOf(owner, name);
     if (told.has(key) || account?.isLeaving === true) return true;
-    const isAtHand = account?.exists !== undefined && account.roster !== undefined;
-    if (!isAtHand && (standing === undefined || standing.isGuarded)) return false;
-    const mayRead = isAtHand ? mayHear(this.#kernel, account, node, reader) : readingRefusal(node, this.#relationTo(owner, standing?.contact, reader), reader) === undefined;
+    const isLoaded = account?.exists !== undefined && account.roster !== undefined;
+    if (!isLoaded && (standing === undefined || standing.isGuarded)) return false;
+    const mayRead = isLoaded ? mayHear(this.#kernel, account, node, reader) : readingRefusal(node, this.#relationTo(owner, standing?.contact, reader), reader) === undefined;
     if (!mayRead) return true;
     told.add(key);
     deliverWritten(this.#kernel, new Element('message', { from: owner, type: typeOfEvents(node.options) }), reader, lastItemXml(owner, name, node.options, item));

@@ -39,7 +39,7 @@ export function tellHomes(home: Home, owner: Account, node: Node, message: Eleme
 }
 
 /** The clients of an account that ask for the node, and its addresses that have subscribed: the bare JID only where no client asks. */
-export function hearersAmong(clients: readonly Interested[], account: BareJid, { node, subscribed, verdicts }: ShardRequest<'node.tell'>): readonly Jid[] {
+export function recipientsAmong(clients: readonly Interested[], account: BareJid, { node, subscribed, verdicts }: ShardRequest<'node.tell'>): readonly Jid[] {
   const asking = clients.flatMap(({ jid, interests }) => (interests.includes(node) ? jid.full ?? [] : []));
   const others = subscribed.filter((address) => (address === account ? asking.length === 0 : address.startsWith(`${account}/`)));
   return [...new Set([...asking, ...others])].filter((address) => verdicts[address] ?? verdicts[account] === true).flatMap((address) => parseJid(address) ?? []);
@@ -47,7 +47,7 @@ export function hearersAmong(clients: readonly Interested[], account: BareJid, {
 
 /** Asks the other homes to send a client the last items of their accounts.
  *  @returns the accounts of this home */
-export function greetFromHomes(home: Home, reader: string, accounts: readonly BareJid[], nodes: readonly string[]): readonly BareJid[] {
+export function requestLastItems(home: Home, reader: string, accounts: readonly BareJid[], nodes: readonly string[]): readonly BareJid[] {
   for (const [shard, owners] of home.byShard(accounts.flatMap((account) => parseJid(account) ?? []))) home.send(shard, { type: 'node.greet', reader, owners: owners as readonly BareJid[], nodes });
   return accounts.filter((account) => home.owns(account));
 }

@@ -102,10 +102,10 @@ export class PubsubService implements Service {
 
   /** Sends an event to the subscribers who may still read the node. */
   #tell(node: Node, event: Element, only?: string): void {
-    const hearers = [...(only === undefined ? node.subscriptions : [only])].flatMap((address) => {
+    const recipients = [...(only === undefined ? node.subscriptions : [only])].flatMap((address) => {
       const jid = parseJid(address);
       return jid === undefined || readingRefusal(node, this.#relationOf(jid), jid) !== undefined ? [] : [jid];
     });
-    deliverCopies(this.#kernel, eventMessage(this.domain, node, event), hearers);
+    deliverCopies(this.#kernel, eventMessage(this.domain, node, event), recipients);
   }
 }

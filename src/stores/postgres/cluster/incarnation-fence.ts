@@ -29,10 +29,10 @@ export class IncarnationFence extends Fence {
   }
 
   protected override async recount(connection: Connection): Promise<number> {
-    const [fence] = await connection.soon(connection.rows<{ commits: number }>('UPDATE fence SET commits = commits WHERE life = $1 RETURNING commits', this.#incarnation));
+    const [fence] = await connection.withTimeout(connection.rows<{ commits: number }>('UPDATE fence SET commits = commits WHERE life = $1 RETURNING commits', this.#incarnation));
     if (fence === undefined) throw new DatabaseFailure(this.#url, 'has no lease of this node any more', 'content');
     if (fence.commits < this.commits) throw new DatabaseFailure(this.#url, 'has lost writes that it had confirmed', 'content');
-    await connection.soon(connection.run(timeouts(this.#leaseMs)));
+    await connection.withTimeout(connection.run(timeouts(this.#leaseMs)));
     return fence.commits;
   }
 }

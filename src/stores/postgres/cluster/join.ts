@@ -48,11 +48,11 @@ export function join<Settings>(options: PostgresStoreOptions, request: JoinReque
   const { incarnation, leaseMs } = request;
   return connected(options, connectionName(incarnation, 'store'), async (connection) => {
     try {
-      await connection.soon(connection.run(`${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`));
+      await connection.withTimeout(connection.run(`${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`));
       await lock(connection, options, 'xact_lock_shared');
-      await connection.soon(connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`));
-      await connection.soon(migrate(connection, options.url, false), migrationMs);
-      if (await connection.soon(register(connection, request))) return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
+      await connection.withTimeout(connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`));
+      await connection.withTimeout(migrate(connection, options.url, false), migrationMs);
+      if (await connection.withTimeout(register(connection, request))) return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
     } catch (error) {
       if (!isContention(error)) throw error;
     }

@@ -75,12 +75,12 @@ export class LeaseKeeper {
     try {
       if (this.#connection === undefined) {
         this.#connection = await Connection.open(this.#options, connectionName(this.#incarnation, 'lease'), silenceWithin(this.#leaseMs));
-        await this.#connection.soon(this.#connection.run(timeouts(this.#leaseMs)));
+        await this.#connection.withTimeout(this.#connection.run(timeouts(this.#leaseMs)));
       }
-      return await this.#connection.soon(work(this.#connection));
+      return await this.#connection.withTimeout(work(this.#connection));
     } catch (error) {
       if (!isContention(error)) {
-        this.#connection?.cut();
+        this.#connection?.destroy();
         this.#connection = undefined;
       }
       throw failureOf(this.#options.url, error);

@@ -9,7 +9,7 @@ import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 
 /** A stanza, and where it goes. */
-export interface Parcel {
+export interface OutboundStanza {
   readonly stanza: Element;
   readonly to: Jid;
   /** Whether the stanza was sent before, over a stream that was lost, and may have arrived. */
@@ -18,16 +18,16 @@ export interface Parcel {
 
 /** The queue that takes unacknowledged stanzas back. */
 export interface Sender {
-  takeBack(parcels: readonly Parcel[]): void;
+  takeBack(stanzas: readonly OutboundStanza[]): void;
 }
 
 /** Reports a message as routed: the other server has it, as far as is known. */
-export function handedOver(kernel: Kernel, { stanza, to }: Parcel): void {
+export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza): void {
   if (stanza.name === 'message' && kernel.onFate !== undefined) settle(kernel, stanza, to, { fate: 'routed' });
 }
 
 /** Bounces a stanza that can't be sent (RFC 6120 §10.4.3). */
-export function refuse(kernel: Kernel, { stanza, to, isRepeated }: Parcel, condition: StanzaErrorCondition): void {
+export function refuse(kernel: Kernel, { stanza, to, isRepeated }: OutboundStanza, condition: StanzaErrorCondition): void {
   if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
     if (stanza.name === 'message') settle(kernel, stanza, to, { fate: 'dropped', rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this' });
   } else if (stanza.name === 'message') bounce(kernel, stanza, to, condition);

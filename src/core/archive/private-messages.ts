@@ -12,7 +12,7 @@ const MOST = 16;
 const TIME = 10_000;
 
 /** One private message. */
-export interface Whisper {
+export interface PrivateMessage {
   readonly at: number;
   /** The resources for which a copy has arrived. */
   readonly resources: Set<string>;
@@ -21,16 +21,16 @@ export interface Whisper {
 }
 
 /** The latest private messages for one account. */
-export class Whispers {
-  readonly recent = new Recent<Whisper>(MOST);
+export class RecentPrivateMessages {
+  readonly recent = new Recent<PrivateMessage>(MOST);
 
   /** Finds the message of which a stanza is a copy. A second stanza for the same resource is a new message. */
-  note(stanza: Element, resource: string, at: number): Whisper {
+  note(stanza: Element, resource: string, at: number): PrivateMessage {
     const key = serialize(readdressed(stanza, { to: '' }));
     const known = this.recent.get(key);
-    const whisper = known === undefined || known.resources.has(resource) || at - known.at > TIME ? { at, resources: new Set<string>() } : known;
-    whisper.resources.add(detached(resource));
-    this.recent.set(key, whisper);
-    return whisper;
+    const message = known === undefined || known.resources.has(resource) || at - known.at > TIME ? { at, resources: new Set<string>() } : known;
+    message.resources.add(detached(resource));
+    this.recent.set(key, message);
+    return message;
   }
 }
