@@ -61,7 +61,7 @@ class Pair {
   #outside(name: Name, effect: Effect): readonly Effect[] {
     if (effect.type === 'disconnect') this.#waiting.push([name, { type: 'stream.lost', stream: effect.stream }]);
     if ('timer' in effect) {
-      // It begins as it does in one core, without the shard.
+      // The timer's name begins as it does in one core, without the shard.
       const timer = `${effect.timer.replace(/^(\S+) (.*)/s, '$2 $1')} ${name}`;
       this.#timers.set(timer, [name, { type: 'timer.fired', timer: effect.timer }]);
       return [{ ...effect, timer }];

@@ -18,7 +18,7 @@ interface Session {
   readonly id: string;
   received: number;
   acknowledged: number;
-  /** The status of each address that it takes for available. */
+  /** The status of each address that the client takes for available. */
   readonly beliefs: Map<string, string>;
 }
 
@@ -26,15 +26,15 @@ export class Client {
   readonly person: Person;
   readonly account: BareJid;
   session: Session | undefined;
-  /** How many sessions it has asked for. */
+  /** How many sessions the client has asked for. */
   sessions = 0;
   status = 0;
-  /** Whether it has its session on a connection. */
+  /** Whether the client's session has a connection. */
   isReady = false;
-  /** It has left a session open, and does not come back to it. */
+  /** The client has left a session open, and does not come back to it. */
   hasStraySession = false;
   unacknowledged: string[] = [];
-  /** All messages that it has written. */
+  /** All messages that the client has sent. */
   readonly messages: { readonly id: string; readonly to: string }[] = [];
   readonly #simulation: Simulation;
   readonly #machineFor: (attempt: number) => Machine | undefined;
@@ -49,7 +49,7 @@ export class Client {
     [this.#simulation, this.person, this.account, this.#machineFor] = [simulation, person, accountOf(person.name), machineFor];
   }
 
-  /** Its address in the room. */
+  /** The client's occupant JID. */
   get occupant(): string {
     return `${ROOM}/${this.person.name}-${this.session?.jid.split('/')[1]}`;
   }
@@ -68,7 +68,7 @@ export class Client {
         this.#isWanted = true;
         return this.#connect();
       case 'logs out': case 'starts anew':
-        // Without its session it could not say that it sends something again.
+        // Without its session the client could not mark a stanza as sent again.
         if (!this.isReady || this.unacknowledged.length > 0) return;
         this.#say(`<a ${SM} h="${this.session?.received}"/>`);
         [this.session, this.isReady, this.#isWanted] = [undefined, false, deed.does === 'starts anew'];

@@ -19,7 +19,7 @@ interface Caller {
 }
 
 export class Connection {
-  /** What is on its way to the client. */
+  /** The data on its way to the client. */
   readonly incoming: Lane;
   readonly #outgoing: Lane;
   readonly #machine: Machine;

@@ -1,5 +1,5 @@
-/** Negative controls: clusters that leave out one rule, or have a fault that is known of others. Each comes with a plot in which it breaks its theorem and the
- *  real cluster breaks none. @module */
+/** Negative controls: clusters that leave out one rule, or have a fault that is known of others. Each comes with a plan
+ *  in which it breaks its theorem and the real cluster breaks none. @module */
 import { play } from './play.ts';
 import type { Outcome } from './play.ts';
 import type { Happening, Plan } from './plan.ts';
@@ -10,7 +10,7 @@ import type { Parts } from './world.ts';
 import * as wrong from './wrong-parts.ts';
 
 export interface Control {
-  /** It follows "a cluster that". */
+  /** The control's name, which completes "a cluster that". */
   readonly name: string;
   readonly refutedBy: ClusterTheorem['name'];
   readonly parts: Parts;

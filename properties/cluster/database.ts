@@ -11,12 +11,12 @@ import type { Simulation } from './simulation.ts';
 
 export const leaseMs = 3_000;
 
-/** One life of a member. */
+/** One incarnation of a member. */
 export interface Incarnation {
   readonly name: string;
-  /** By how many milliseconds its clock is wrong. */
+  /** By how many milliseconds the member's clock is wrong. */
   readonly clock: number;
-  /** It takes no shards any more. */
+  /** The member takes no shards any more. */
   isLeaving: boolean;
   tell(order: NodeOrder): void;
 }
@@ -24,9 +24,9 @@ export interface Incarnation {
 export class Database {
   contents: Contents;
   readonly notes = new Notes();
-  /** `deaths`: how many of its homes have died, or missed a deadline of their move. */
+  /** `deaths`: how many of the shard's homes have died, or missed a deadline of their move. */
   readonly shards: { owner: Incarnation | undefined; epoch: number; deaths: number }[];
-  /** Those whose leases hold. */
+  /** The incarnations whose leases hold. */
   readonly incarnations = new Set<Incarnation>();
   protected readonly accounts: readonly BareJid[];
   protected readonly simulation: Simulation;
@@ -51,7 +51,7 @@ export class Database {
     this.#announce();
   }
 
-  /** Its lease is over, or it has left. */
+  /** Removes an incarnation whose lease is over, or that has left. */
   expire(incarnation: Incarnation): void {
     if (!this.incarnations.delete(incarnation)) return;
     this.simulation.remark(`${incarnation.name} is no member any more`);
@@ -59,7 +59,7 @@ export class Database {
     this.#announce();
   }
 
-  /** The fence. */
+  /** The fence: whether an incarnation may still write. */
   admits(incarnation: Incarnation): boolean {
     return this.incarnations.has(incarnation);
   }
@@ -92,7 +92,7 @@ export class Database {
   #announce(): void {
     const names = [...this.incarnations].map(({ name }) => name);
     for (const incarnation of this.incarnations) incarnation.tell({ type: 'nodes.met', names });
-    // Those that start together share the shards.
+    // Members that start together share the shards.
     this.simulation.after(50, () => this.shards.forEach(({ owner }, shard) => owner ?? this.give(shard)));
   }
 }

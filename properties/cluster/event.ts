@@ -1,4 +1,4 @@
-/** What can be seen of a cluster from outside, and how it is told. @module */
+/** The events that can be observed in a simulated cluster, and their text in a log. @module */
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../../src/core/shard-request.ts';
 import type { AnyRequest } from '../../src/core/pubsub/operations.ts';
@@ -9,7 +9,7 @@ import type { Happening } from './plan.ts';
 
 export type Request = AnyRequest | NoteRequest;
 
-/** An errand that a home has asked for. Numbers grow in the order of asking. */
+/** A request that a home has sent. Numbers grow in the order of asking. */
 export interface Asked {
   readonly number: number;
   readonly by: HomeConfig;
@@ -34,7 +34,7 @@ export const nameOf = ({ shard, epoch }: HomeConfig): string => `home ${shard}.$
 
 const brief = (text: string): string => text.replaceAll('\\"', '"').replace(/ xmlns(:\w+)?="[^"]*"| xml:lang="en"/g, '').replaceAll(`@${DOMAIN}`, '').slice(0, 200);
 
-export const requestText = ({ number, request }: Asked): string => `errand ${number} ${brief('stanza' in request ? unpack(request.stanza).toString() : JSON.stringify(request))}`;
+export const requestText = ({ number, request }: Asked): string => `request ${number} ${brief('stanza' in request ? unpack(request.stanza).toString() : JSON.stringify(request))}`;
 
 export function lineOf(event: Event): string | undefined {
   switch (event.type) {
@@ -44,8 +44,8 @@ export function lineOf(event: Event): string | undefined {
     case 'reported': return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
     case 'committed': return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
     case 'asked': return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${requestText(event.asked)}`;
-    case 'arrived': return `${nameOf(event.home)} takes errand ${event.asked.number}`;
-    case 'answered': return `${nameOf(event.asked.by)} has the answer to errand ${event.asked.number}`;
+    case 'arrived': return `${nameOf(event.home)} takes request ${event.asked.number}`;
+    case 'answered': return `${nameOf(event.asked.by)} has the answer to request ${event.asked.number}`;
     case 'said': return `${event.who} says ${brief(event.element.toString())}`;
     case 'heard': return `${event.who} hears ${brief(event.element.toString())}`;
     case 'acknowledged': return `${event.who} knows that ${event.element.attrs.id} is handled`;

@@ -48,7 +48,7 @@ export class Machine {
   readonly #timers = new Map<string, Effect>();
   readonly #waiting = new Set<() => void>();
   readonly #moving = new Set<number>();
-  /** When it will find that its lease is over. */
+  /** When the process will find that its lease is over. */
   #leaseEnd = Infinity;
 
   constructor(name: string, clock: number, node: Node, around: Surroundings) {
@@ -61,7 +61,7 @@ export class Machine {
     this.#run(() => this.#step(told));
   }
 
-  /** What it has sent to the database may still be committed. */
+  /** Kills the process. What it has sent to the database may still be committed. */
   die(): void {
     this.isDead = true;
     for (const socket of this.sockets.values()) socket.disconnect();
@@ -80,7 +80,7 @@ export class Machine {
     this.#missRenewals(ms);
   }
 
-  /** Gives up a shard in order, if it has it. */
+  /** Gives up a shard in order, if this machine has it. */
   move(shard: number, to: Incarnation | undefined): void {
     const { incarnation, node } = this;
     const { database } = this.#around;
@@ -160,7 +160,7 @@ export class Machine {
     this.#join();
   }
 
-  /** One turn of its event loop. */
+  /** One turn of the machine's event loop. */
   #run(task: () => void): void {
     this.#loop.pass(() => {
       if (this.isDead) return;
@@ -206,7 +206,7 @@ export class Machine {
     }
   }
 
-  /** Who meets the fence knows by that that its lease is over, before any home hears of a failure. */
+  /** A member that the fence refuses knows that its lease is over, before any home hears of a failure. */
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>): void {
     const { incarnation } = this;
     const { simulation, database, tap } = this.#around;

@@ -1,15 +1,16 @@
-/** Carries frames between machines, and is trusted with nothing: it loses, doubles, delays and reorders them. @module */
+/** The simulated network. It carries frames between machines, and is trusted with nothing: it loses, doubles, delays
+ *  and reorders them. @module */
 import { Lane } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 
-/** A member, as the carrier knows it. */
+/** A member, as the network knows it. */
 interface Listener {
   readonly machine: string;
   receive(from: string, frame: string): void;
 }
 
 export class Network {
-  /** By the names of lives. */
+  /** The members, by the names of their incarnations. */
   readonly listeners = new Map<string, Listener>();
   readonly #simulation: Simulation;
   readonly #ways = new Map<string, { readonly lane: Lane; lostUntil: number }>();

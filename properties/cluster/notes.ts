@@ -4,7 +4,7 @@ import type { Note, NoteRequest } from '../../src/core/shards.ts';
 export const isForNotes = (request: { readonly op: string }): request is NoteRequest => request.op.startsWith('note.');
 
 export class Notes {
-  /** The newest first: a store may list them in any order. */
+  /** The notes, the newest first: a store may list them in any order. */
   all: readonly (Note & { readonly shard: number })[] = [];
 
   perform(request: NoteRequest): readonly Note[] | null {

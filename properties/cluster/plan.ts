@@ -1,5 +1,5 @@
-/** What is to happen to a cluster, as data: who is there, what people do, what fails, and when. A plot has one outcome. Not here: plots by chance (random-plan.ts),
- *  those of the exhaustive check (programmes.ts). @module */
+/** The plan of a simulated run, as data: who is there, what people do, what fails, and when. A plan has one outcome.
+ *  Not here: plans by chance (random-plan.ts), those of the exhaustive check (programmes.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 
 export const DOMAIN = 'localhost';
@@ -10,9 +10,9 @@ export const accountOf = (name: string): BareJid => `${name}@${DOMAIN}` as BareJ
 /** An account and its one client. */
 export interface Person {
   readonly name: string;
-  /** The machine that it tries first. */
+  /** The machine that the client tries first. */
   readonly at: string;
-  /** It binds the same resource each time. */
+  /** The client binds the same resource each time. */
   readonly keepsResource?: boolean;
   readonly isInRoom?: boolean;
 }
@@ -39,7 +39,7 @@ export type Script = readonly (readonly [ms: number, Happening])[];
 /** How the network behaves all the time. */
 export interface NetworkConditions {
   readonly seed: number;
-  /** Of a frame, a request to the database or its reply, and of what goes over a socket. */
+  /** The mean delay of a frame, a request to the database or its reply, and of what goes over a socket. */
   readonly meanDelayMs: { readonly frame: number; readonly database: number; readonly socket: number };
   /** The share of the frames that are lost; as many are doubled. */
   readonly loss: number;
@@ -50,10 +50,11 @@ export interface Plan {
   readonly clocks: Readonly<Record<string, number>>;
   readonly shards: number;
   readonly people: readonly Person[];
-  /** They ask each other for subscriptions when they first log in, and grant them; otherwise they have them already. */
+  /** The people ask each other for subscriptions when they first log in, and grant them; otherwise they have them
+   *  already. */
   readonly areStrangers?: boolean;
   readonly script: Script;
-  /** Without it everything takes one millisecond. */
+  /** The network's conditions; without them everything takes one millisecond. */
   readonly conditions?: NetworkConditions;
 }
 

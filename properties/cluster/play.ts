@@ -1,4 +1,5 @@
-/** Plays a plot and judges it. After its script the faults run out, dead machines start, everybody logs in, and at last out. @module */
+/** Plays a plan and judges it. After its script the faults run out, dead machines start, everybody logs in, and at last
+ *  out. @module */
 import { lineOf } from './event.ts';
 import type { Happening, Plan } from './plan.ts';
 import { clusterTheorems } from './theorems/all.ts';
@@ -6,16 +7,16 @@ import type { ClusterTheorem } from './theorems/theorem.ts';
 import { World } from './world.ts';
 import type { Parts } from './world.ts';
 
-/** Longer than any fault, and than any deadline that follows from one. */
+/** The time to come to rest: longer than any fault, and than any deadline that follows from one. */
 const restMs = 120_000;
 
-/** What happens behind the step with this number. */
+/** An event that is injected after the step with this number. */
 export type Interruption = readonly [step: number, Happening];
 
 export interface PlayOptions {
   readonly parts?: Parts;
   readonly theorems?: readonly ClusterTheorem[];
-  /** In their order. */
+  /** The interruptions, in order. */
   readonly interruptions?: readonly Interruption[];
 }
 

@@ -4,16 +4,16 @@ import type { Happening, Person, Plan, Script } from './plan.ts';
 export interface Programme {
   readonly name: string;
   readonly plan: Plan;
-  /** What disturbs it in the usual scope; in the full one, each of the `disturbances` does. */
+  /** The disturbances in the usual scope; in the full one, each of the `disturbances` does. */
   readonly usual: readonly Happening[];
-  /** Only in the full scope. */
+  /** Pairs of disturbances, only in the full scope. */
   readonly pairs?: Rounds;
 }
 
-/** Until then people log in; what a programme is about happens from then on. */
+/** The time in which people log in; what a programme is about happens from then on. */
 export const preludeMs = 3_000;
 
-/** Each can happen behind any step. Those of 4 s outlast a lease. */
+/** The disturbances, each of which can happen after any step. Those of 4 s outlast a lease. */
 export const disturbances: readonly Happening[] = [
   ...['a', 'b', 'c'].map((machine) => ({ machine, does: 'dies' }) as const),
   ...['b', 'c'].flatMap((machine) => [{ machine, does: 'freezes', ms: 4_000 }, { machine, does: 'is cut off', ms: 4_000 }] as const),
@@ -26,20 +26,20 @@ export const disturbances: readonly Happening[] = [
   { who: 'juliet', does: 'loses the connection' },
 ];
 
-/** What can happen first, what can happen then. */
+/** The possible first disturbances, and the possible second ones. */
 export type Rounds = readonly (readonly Happening[])[];
 
 export const dies = (machine: string): Happening => ({ machine, does: 'dies' });
-/** Juliet's home does. */
+/** Juliet's home moves. */
 export const moves = (to: string): Happening => ({ shard: 1, does: 'moves to', to });
 
 /** @param there who has logged in before
  *  @param script its times count from the end of the prelude */
-export function planOf(there: readonly string[], script: Script, habits: Partial<Person> = {}): Plan {
+export function planOf(there: readonly string[], script: Script, traits: Partial<Person> = {}): Plan {
   return {
     clocks: { a: -5_000, b: 0, c: 5_000 },
     shards: 3,
-    people: ['romeo', 'juliet'].map((name) => ({ name, at: 'a', ...habits })),
+    people: ['romeo', 'juliet'].map((name) => ({ name, at: 'a', ...traits })),
     script: [...there.map((who) => [100, { who, does: 'logs in' }] as const), ...script.map(([ms, happening]) => [preludeMs + ms, happening] as const)],
   };
 }

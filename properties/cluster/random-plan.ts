@@ -1,4 +1,5 @@
-/** The plot of a seed, and the least of a plot that still fails. Each seed has only some kinds of faults, so that rare ones meet. @module */
+/** Generates the plan of a seed, and shrinks a plan that fails. Each seed has only some kinds of faults, so that rare
+ *  ones meet. @module */
 import { Random } from '../simulator/random.ts';
 import { play } from './play.ts';
 import type { PlayOptions } from './play.ts';
@@ -66,7 +67,7 @@ function* smallerThan(plan: Plan): Generator<Plan> {
   for (const length of [16, 4, 1]) for (let from = script.length - length; from >= 0; from -= length) yield { ...plan, script: script.toSpliced(from, length) };
 }
 
-/** A plot that fails, without all that it can spare. */
+/** Shrinks a failing plan to one from which nothing more can be removed. */
 export function smallest(plan: Plan, options: PlayOptions): Plan {
   for (const smaller of smallerThan(plan)) if (play(smaller, options).failure !== undefined) return smallest(smaller, options);
   return plan;

@@ -1,4 +1,4 @@
-/** What all parts of a simulated cluster share: time, chance, and the record of what happens. @module */
+/** The state that all parts of a simulated cluster share: time, randomness, and the record of events. @module */
 import { Agenda } from '../simulator/agenda.ts';
 import { Random } from '../simulator/random.ts';
 import type { Event } from './event.ts';
@@ -8,7 +8,7 @@ type Medium = keyof NetworkConditions['meanDelayMs'];
 
 export class Simulation extends Agenda {
   readonly events: (readonly [ms: number, Event])[] = [];
-  /** Of nodes, clients and the database together. */
+  /** The number of steps of nodes, clients and the database together. */
   steps = 0;
   onEvent: (event: Event) => void = () => {};
   readonly #conditions: NetworkConditions | undefined;
@@ -40,7 +40,7 @@ export class Simulation extends Agenda {
   }
 }
 
-/** Lets things happen in their order, and none while it is held. */
+/** Runs tasks in order, and none while the lane is held. */
 export class Lane {
   readonly #simulation: Simulation;
   readonly #held: (() => void)[] = [];
@@ -51,14 +51,14 @@ export class Lane {
     this.#simulation = simulation;
   }
 
-  /** After the time that the medium takes. */
+  /** Runs a task after the medium's delay. */
   carry(medium: Medium, task: () => void): void {
     const simulation = this.#simulation;
     this.#lastAt = Math.max(this.#lastAt, simulation.now + simulation.delayOf(medium));
     simulation.after(this.#lastAt - simulation.now, () => this.pass(task));
   }
 
-  /** As soon as it may. */
+  /** Runs a task as soon as the lane is free. */
   pass(task: () => void): void {
     if (this.#holds + this.#held.length > 0) this.#held.push(task);
     else task();
@@ -72,7 +72,7 @@ export class Lane {
     });
   }
 
-  /** One by one, so that something can fail between any two. */
+  /** Releases the held tasks one by one, so that something can fail between any two. */
   #release(): void {
     if (this.#holds > 0 || this.#held.length === 0) return;
     this.#held.shift()?.();

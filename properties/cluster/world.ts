@@ -1,5 +1,5 @@
-/** A cluster without I/O: real nodes with real cores, their database, their carrier and their clients. Not here: what happens to it (plan.ts), what must hold
- *  (theorems/), how the two meet (play.ts). @module */
+/** A cluster without I/O: real nodes with real cores, their database, their network and their clients. Not here: what
+ *  happens to it (plan.ts), what must hold (theorems/), how the two meet (play.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { Node } from '../../src/cluster/node.ts';
 import { defaultConfig } from '../../src/core/config.ts';
@@ -20,7 +20,7 @@ import type { Between } from './tap.ts';
 
 const config: CoreConfig = { ...defaultConfig, domain: DOMAIN, archive: {}, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this run knows' };
 
-/** What stands in for parts of the cluster. */
+/** Substitutes for parts of the cluster. */
 export interface Parts {
   readonly between?: () => Between;
   readonly Node?: typeof Node;

@@ -69,7 +69,7 @@ export class WithoutFence extends Database {
   }
 }
 
-/** It finds a message again only while that waits to be delivered. */
+/** A database that finds a message again only while that waits to be delivered. */
 export class KeyGoesWithRow extends Database {
   override perform(request: Request): unknown {
     const reply = super.perform(request);
@@ -79,7 +79,7 @@ export class KeyGoesWithRow extends Database {
   }
 }
 
-/** After a failover it takes every shard for free, whoever has a lease. */
+/** After a failover this database takes every shard for free, whoever has a lease. */
 export class GivesTwice extends Database {
   override failOver(): void {
     for (const shard of this.shards.keys()) this.give(shard, [...this.incarnations][0]);

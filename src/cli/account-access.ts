@@ -1,5 +1,6 @@
-/** The accounts that a command is about: by way of the server that has the data directory or, where there is none, in the store itself. Either way
- *  nobody else is at them. Not here: how a server is called (control.ts). @module */
+/** The accounts that a command is about: by way of the server that has the data directory or, where there is none, in
+ *  the store itself. Either way no other process changes them meanwhile. Not here: how a server is called
+ *  (control.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Store } from '../core/store.ts';
 import type { Log } from '../runtime/log.ts';
@@ -12,9 +13,9 @@ import { openStore } from './store.ts';
 const defaultPatienceMs = 5_000;
 const stepMs = 200;
 
-/** Does something with the accounts of a data directory.
+/** Runs some work on the accounts of a data directory.
  *  @param patienceMs how long a server that is just starting or stopping is waited for
- *  @throws (rejects) with one sentence when they can't be had */
+ *  @throws (rejects) with one sentence when the accounts can't be reached */
 export async function withAccounts<T>(config: Config, log: Log, work: (accounts: Accounts) => Promise<T>, patienceMs = defaultPatienceMs): Promise<T> {
   for (let waitedMs = 0; ; waitedMs += stepMs) {
     const store = await openAlone(config, log);
@@ -38,7 +39,7 @@ export async function withAccounts<T>(config: Config, log: Log, work: (accounts:
   }
 }
 
-/** The store, or who has it. */
+/** Opens the store, or returns the error that names its owner. */
 async function openAlone(config: Config, log: Log): Promise<Store | Error> {
   try {
     return await openStore(config, log, 'briefly');
@@ -52,10 +53,10 @@ function alone(store: Store, { data }: Config, log: Log): Accounts {
   return accountsOf(store, {
     endSessions: () => {},
     setGroups: () => {},
-    // Loaded only here: it takes a whole core.
+    // Loaded only here: a removal needs a whole core.
     removeAccount: async (account) => (await import('./offline-removal.ts')).removeOffline(account, store, data, log),
   });
 }
 
-/** Whether nobody takes calls there. */
+/** Whether an error means that no server listens on the control socket. */
 const isUnreachable = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');

@@ -1,5 +1,5 @@
-/** What an operator can do to accounts, be it in the server that has the store, for it, or while there is none. Not here: the commands
- *  (account.ts), how they reach a server that runs (control.ts). @module */
+/** An operator's operations on accounts: inside the server that has the store, through its control socket, or on the
+ *  store alone. Not here: the commands (account.ts), how they reach a server that runs (control.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Credentials, Store } from '../core/store.ts';
 import type { RunningServer } from '../runtime/server.ts';
@@ -9,7 +9,7 @@ export interface Accounts {
   list(domain: string): Promise<readonly BareJid[]>;
   /** @returns false when there is such an account already */
   add(account: BareJid, credentials: Credentials): Promise<boolean>;
-  /** @param endsSessions of those who got in with the old password
+  /** @param endsSessions whether to end the sessions that logged in with the old password
    *  @returns false when there is no such account */
   changePassword(account: BareJid, credentials: Credentials, endsSessions: boolean): Promise<boolean>;
   /** @returns false when there is no such account */
@@ -17,7 +17,7 @@ export interface Accounts {
 }
 
 /** The accounts of a store.
- *  @param server who knows which of them are connected */
+ *  @param server knows which of the accounts are connected */
 export function accountsOf(store: Store, server: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>): Accounts {
   return {
     list: (domain) => store.perform({ op: 'account.list', domain }),

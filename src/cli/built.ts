@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const isSource = import.meta.filename.endsWith('.ts');
 
-/** Of a checkout, or of what is built. */
+/** The top folder of a checkout, or of the built package. */
 const top = join(import.meta.dirname, '..', '..');
 
 /** The checkout, where there is one. */
@@ -14,10 +14,10 @@ const root = isSource ? top : join(top, '..');
 /** The package as `npm run build` leaves it. */
 export const dist = isSource ? join(root, 'dist') : top;
 
-/** What is published of the sources; commands of this checkout alone are not. */
+/** The source folders that are published. */
 export const folders = ['machines', 'src', 'properties'];
 
-/** Where a build says which sources it is of, as a digest. */
+/** The file in which a build records the digest of its sources. */
 export const mark = 'sources.sha256';
 
 /** Whether a folder has the package as the sources are. */
@@ -25,11 +25,12 @@ export const isBuilt = (out = dist): boolean => existsSync(join(out, mark)) && r
 
 export const filesIn = (names: readonly string[]): readonly string[] => names.flatMap((folder) => filesBelow(folder).sort());
 
-/** Without `node:path`: `npm start` would call it for every file. */
+/** Lists the files below a folder. It avoids `node:path`: `npm start` would call it for every file. */
 const filesBelow = (folder: string): string[] => readdirSync(`${root}/${folder}`, { withFileTypes: true })
   .flatMap((entry) => (entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : entry.isFile() ? `${folder}/${entry.name}` : []));
 
-/** Of the sources, and of what the build is made by. `node:crypto` is loaded only here: an installed package needs no digest. */
+/** The digest of the sources and of the build's own inputs. `node:crypto` is loaded only here: an installed package
+ *  needs no digest. */
 export const digest = (): string => ['docs/build.ts', 'docs/bundle.ts', 'package-lock.json', 'tsconfig.json', ...filesIn(folders)]
   .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(`${root}/${file}`)), process.getBuiltinModule('node:crypto').createHash('sha256')).digest('hex');
 
@@ -40,7 +41,7 @@ export function servingFor(main: string): string {
   return existsSync(file) && (!isSource || isBuilt()) ? file : main;
 }
 
-/** What people run for other commands: in a checkout its source, though the built code may serve. */
+/** The file that runs the other commands: in a checkout the source, though the built code may serve. */
 export function commandFor(main: string): string {
   const source = join(dist, '..', 'src', 'cli', 'main.ts');
   return existsSync(source) ? source : main;

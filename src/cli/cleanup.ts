@@ -1,8 +1,8 @@
-/** What must be ended, in an order. Not here: what it is. @module */
+/** Runs cleanup steps in order. @module */
 
 /** Carries out each step, also when one before it has failed; then throws the first error, if there was one.
  *  @example
- *  await endAll(() => server.stop(), () => store.close()); */
+ *  await cleanUp(() => server.stop(), () => store.close()); */
 export async function cleanUp(...steps: readonly (() => unknown)[]): Promise<void> {
   const errors: unknown[] = [];
   for (const step of steps) {

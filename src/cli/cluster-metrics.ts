@@ -25,7 +25,7 @@ export function clusterMetrics({ nodes, silent, shards }: Status, byNode: Readon
   ];
 }
 
-/** The format wants all samples of one name together. */
+/** Labels each node's samples and groups them by metric: the format wants all samples of one name together. */
 function labelled(byNode: ReadonlyMap<string, readonly Metric[]>): Iterable<Metric> {
   const byName = new Map<string, Metric>();
   for (const [node, metrics] of byNode) {

@@ -1,4 +1,5 @@
-/** The key `nodes`: what a server that is one of many needs beside it. Not here: what a node does (src/nodes). @module */
+/** The key `nodes`: the settings of a server that is one node of a cluster. Not here: what a node does
+ *  (src/nodes). @module */
 import { conflict } from './config-check.ts';
 import type { ConfigSource } from './config-source.ts';
 
@@ -7,7 +8,7 @@ import type { ConfigSource } from './config-source.ts';
 export interface NodesSettings {
   /** The URLs of the NATS servers; at least one. They may have passwords. */
   readonly nats: readonly string[];
-  /** Letters, digits, `-` and `_`. */
+  /** The node's name: letters, digits, `-` and `_`. */
   readonly name: string;
   readonly secret?: string;
   /** An absolute path. */
@@ -18,7 +19,7 @@ export interface NodesSettings {
   readonly caFile?: string;
 }
 
-/** The same in a file, over the defaults. */
+/** The settings as a file has them, merged with the defaults. */
 export type WrittenNodes = Omit<NodesSettings, 'nats'> & { readonly nats: string | readonly string[] };
 
 /** The keys that have a say in whether a server can be a node. */
@@ -28,7 +29,7 @@ interface Beside {
   readonly workers?: number | 'auto';
 }
 
-/** The key as the server has it; nothing where no source has it.
+/** The checked key `nodes`; nothing where no source sets it.
  *  @throws ConfigError `config-conflict` */
 export function nodesOf(nodes: WrittenNodes, { memory, store, workers }: Beside, sources: readonly ConfigSource[]): { readonly nodes?: NodesSettings } {
   const source = sources.findLast(({ value }) => value['nodes'] !== undefined);

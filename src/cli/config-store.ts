@@ -3,10 +3,10 @@ import { readUrl } from '../stores/postgres/url.ts';
 import { conflict } from './config-check.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 
-/** What settings say of the store, as a group. */
+/** The store's settings, as a group of keys. */
 export const storeIn = ({ store = {} }: JsonObject): JsonObject => (typeof store === 'string' ? { url: store } : store as JsonObject);
 
-/** Checks what the schema can't say.
+/** Checks the rules for the store's keys that the schema can't express.
  *  @throws ConfigError `config-conflict` */
 export function checkStoreKeys(source: ConfigSource): void {
   const { url, passwordFile } = storeIn(source.value);

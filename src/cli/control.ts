@@ -1,6 +1,7 @@
-/** How `account` and `status` reach the server that has their data directory: a Unix socket that its user alone can open, a named pipe on Windows. A
- *  connection is one call: a line of JSON with its name and arguments, and a line with what came of it. Nothing of it is logged, and a password
- *  never travels, only what is kept of one. Not here: what can be called (accounts.ts). @module */
+/** How `account` and `status` reach the server that has their data directory: a Unix socket that its user alone can
+ *  open, a named pipe on Windows. A connection is one call: a line of JSON with its name and arguments, and a line with
+ *  the result. Nothing of it is logged, and a password never travels, only its derived credentials. Not here: what can
+ *  be called (accounts.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
@@ -12,7 +13,7 @@ import type { Status } from '../cluster/status.ts';
 import { parseBare } from '../core/stanzas/jid.ts';
 import type { Accounts } from './accounts.ts';
 
-/** A place where a server takes calls. */
+/** A server's control socket. */
 export interface Control {
   /** The path of the socket, or the name of the pipe. */
   readonly path: string;
@@ -21,19 +22,19 @@ export interface Control {
 
 type Calls = Accounts & { status?(): Promise<Status> };
 
-/** What comes back. */
+/** The answer to a call. */
 type Answer = { readonly result: unknown } | { readonly error: string };
 
-/** What a call may take: characters, and time until it is there. */
+/** The limits on a call: its length in characters, and the silence before it is complete. */
 const mostCharacters = 65_536;
 const mostSilenceMs = 10_000;
-/** Longer than a server waits for the other nodes. */
+/** The timeout of `status`: longer than a server waits for the other nodes. */
 const statusMs = 20_000;
 
-/** Takes calls.
- *  @param directory where the socket is to be; where that can't have one, such as a path of more than some hundred bytes or a file system of
- *    another machine's, it is in a directory of its own for temporary files
- *  @throws (rejects) when there can be one nowhere */
+/** Opens the control socket.
+ *  @param directory where the socket is to be; where that can't have one, such as a path of more than some hundred
+ *  bytes or a file system of another machine's, it is in a directory of its own for temporary files
+ *  @throws (rejects) when no socket can be opened */
 export async function openControl(calls: Calls, directory: string): Promise<Control> {
   const server = createServer((socket) => void answer(calls, socket));
   const path = process.platform === 'win32' ? await listening(server, `\\\\.\\pipe\\waystate-${randomUUID()}`)
@@ -56,7 +57,7 @@ async function inFolder(server: Server, make: () => Promise<string>): Promise<st
   });
 }
 
-/** What a server that was killed has left there is removed. */
+/** Makes an empty folder, removing what a killed server has left there. */
 async function emptied(folder: string): Promise<string> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { mode: 0o700 });
@@ -74,7 +75,7 @@ async function answer(calls: Calls, socket: Socket): Promise<void> {
   socket.setTimeout(mostSilenceMs, () => socket.destroy());
   const line = await lineOf(socket, mostCharacters);
   if (line === undefined) return;
-  // What is under way may take its time.
+  // A call that has begun has no timeout.
   socket.setTimeout(0);
   socket.end(`${JSON.stringify(await carriedOut(calls, line))}\n`);
 }
@@ -105,7 +106,7 @@ function lineOf(socket: Socket, most = Infinity): Promise<string | undefined> {
 }
 
 /** The accounts of a server that runs.
- *  @param path where it takes calls
+ *  @param path the server's control socket
  *  @example
  *  await accountsAt(path).add(account, credentials); */
 export function accountsAt(path: string): Accounts {
@@ -113,7 +114,7 @@ export function accountsAt(path: string): Accounts {
   return { list: call('list'), add: call('add'), changePassword: call('changePassword'), remove: call('remove') };
 }
 
-/** How a server that runs stands. One that hangs is not waited for. */
+/** The status of a running server. A server that hangs is not waited for. */
 export const statusAt = (path: string): Promise<Status> => callAt(path, 'status', [], AbortSignal.timeout(statusMs));
 
 async function callAt(path: string, call: keyof Calls, given: readonly unknown[], signal?: AbortSignal): Promise<never> {

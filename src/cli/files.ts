@@ -17,7 +17,7 @@ import type { Config } from './config.ts';
 const path = '/files';
 /** The folder of a data directory that has the files. */
 export const folderIn = (data: string): string => join(data, 'files');
-/** What a server without a data directory keeps. */
+/** The limit on the files of a server without a data directory, in bytes. */
 const memoryBytes = 268_435_456;
 
 /** Where a server keeps its files. */
@@ -26,7 +26,7 @@ export const storageOf = ({ memory, data, nodes }: Config): FileStorage => (memo
 /** The files of one server. */
 export class Files {
   readonly #config: Config;
-  /** For the core. */
+  /** The files' configuration for the core. */
   readonly core: FilesConfig;
   #listening: readonly ListenerAddress[] = [];
 
@@ -40,7 +40,7 @@ export class Files {
     };
   }
 
-  /** @returns undefined where there are none */
+  /** @returns undefined where files are switched off */
   static of(config: Config, log: Log): Files | undefined {
     const { files } = config;
     if (files?.enabled !== true || files.domain === undefined || files.domain === false) return undefined;
@@ -49,7 +49,7 @@ export class Files {
     return undefined;
   }
 
-  /** For the runtime. */
+  /** The files' options for the runtime. */
   options(secret: string, storage = storageOf(this.#config)): FilesOptions {
     const { maxBytes, accountBytes, time } = this.core as Required<FilesConfig>;
     return { maxBytes, accountBytes, time, secret, path, storage };

@@ -11,7 +11,7 @@ import { fileSource } from './config-source.ts';
 import type { Config } from './config.ts';
 import { faultsOf } from './schema-check.ts';
 
-/** Between two looks at the file. */
+/** The interval between two checks of the file. */
 const lookMs = 60_000;
 
 const shape: SchemaNode = schemaAt(['groups'])?.anyOf?.find(({ type }) => type === 'object') ?? {};
@@ -31,7 +31,7 @@ export class GroupsKeeper {
   readonly #log: Log;
   readonly #set: (groups: Groups) => void;
   #text: string | undefined;
-  /** What was told last, which needn't be told at each look. */
+  /** The last problem that was logged, so that each check does not repeat it. */
   #said: string | undefined;
 
   /** @param set takes the groups, now and whenever they have changed */
@@ -41,7 +41,7 @@ export class GroupsKeeper {
     this.#set = set;
   }
 
-  /** Reads them; those that are in use stay where there are no others.
+  /** Reads the groups. If that fails, the present ones stay in use.
    *  @throws (rejects) when the file can't be read, or has a mistake */
   async read(): Promise<void> {
     const { groups } = this.#config;
@@ -54,8 +54,8 @@ export class GroupsKeeper {
     this.#use(groupsIn(text, groups));
   }
 
-  /** Looks at the file every minute.
-   *  @returns what ends it */
+  /** Checks the file every minute.
+   *  @returns a function that stops the checks */
   keep(): () => void {
     if (typeof this.#config.groups !== 'string') return () => {};
     const timer = setInterval(() => void this.look(), lookMs).unref();

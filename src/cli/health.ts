@@ -8,14 +8,14 @@ import type { Engine } from './engine.ts';
 import { hostAndPort } from './start-runtime.ts';
 
 export interface Health {
-  /** `host:port`. */
+  /** The address of the port, as `host:port`. */
   readonly address: string;
   close(): Promise<void>;
 }
 
 /** @throws (rejects) the sentence for the operator when the port can't be opened */
 export async function openHealth(host: string, port: number, engine: Pick<Engine, 'state' | 'metrics'>): Promise<Health> {
-  /** However many ask at once, the cluster is asked once. */
+  /** The collection in progress, which concurrent requests share. */
   let collecting: Promise<string> | undefined;
   const server = createServer({ maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 }, ({ method, url = '' }, response) => {
     if (method !== 'GET' && method !== 'HEAD') return say(response.setHeader('Allow', 'GET, HEAD'), 405, 'This port is read-only.');

@@ -1,5 +1,5 @@
-/** The servers of this user that run on this machine: each leaves a file with its data directory where a user's running programs leave theirs.
- *  Only one that answers counts, so a server that was killed is none. @module */
+/** The servers of this user that run on this machine: each leaves a file with its data directory in the user's runtime
+ *  directory. Only a server that answers counts, so one that was killed does not. @module */
 import { hash } from 'node:crypto';
 import { lstatSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -14,8 +14,8 @@ export interface LocalServer {
   readonly owner: Owner;
 }
 
-/** The folder, which is made for nobody else.
- *  @throws where that can't be */
+/** The folder of these files, which only this user can enter.
+ *  @throws where the folder can't be made, or is another user's */
 function folder(): string {
   const { XDG_RUNTIME_DIR: runtime } = process.env;
   const path = runtime === undefined ? join(tmpdir(), `waystate-of-${process.getuid?.() ?? userInfo().username}`) : join(runtime, 'waystate');
@@ -24,12 +24,12 @@ function folder(): string {
   return path;
 }
 
-/** Tells of a server that takes calls. Where that can't be, nobody hears of it, and it serves all the same.
- *  @param data its directory
- *  @returns tells of it no more */
+/** Registers a server that has a control socket. If that fails, the server runs unregistered.
+ *  @param data the server's data directory
+ *  @returns a function that unregisters it */
 export function registerServer(data: string): () => void {
   try {
-    // A server that was killed has left the same.
+    // A killed server with this data directory has left the same file, which is overwritten.
     const file = join(folder(), hash('sha256', data).slice(0, 16));
     writeFileSync(file, data, { mode: 0o600 });
     return () => rmSync(file, { force: true });

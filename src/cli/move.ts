@@ -10,7 +10,7 @@ import { counted, done, failed, misused, type Outcome } from './outcome.ts';
 import { explainStore } from './server-error.ts';
 import { placeOf } from './store.ts';
 
-/** Moves them, or says how much it would be. */
+/** Moves the accounts, or reports how much a move would change. */
 export async function moveAccounts(config: Config, texts: readonly [from: string, to: string], isTrial: boolean): Promise<Outcome> {
   const { memory, data, domain, store } = config;
   const [from, to] = texts.map((text) => prepareDomainpart(text));
@@ -28,7 +28,7 @@ export async function moveAccounts(config: Config, texts: readonly [from: string
 
 async function moveIn({ data, store }: Config, from: string, to: string, isTrial: boolean): Promise<Moved> {
   if (store.url === undefined) return moveDomain({ directory: data, synchronous: store.synchronous }, from, to, isTrial);
-  // Loaded only here: they bring the driver with them.
+  // Loaded only here: these modules bring the PostgreSQL driver with them.
   const [{ databaseOptions }, { moveInPostgres }] = await Promise.all([import('./postgres.ts'), import('../stores/postgres/move.ts')]);
   const options = await databaseOptions(store.url, store);
   // A server that is just connecting again has no lock on the database, but it has its directory.

@@ -15,8 +15,9 @@ import { keptSecret, leastCharacters, readSecret } from './secret.ts';
 import type { RunningServer } from './serve.ts';
 import { startServer } from './start.ts';
 
-/** Each node has a data directory of its own: that is where commands find it.
- *  @throws (rejects) Error of one sentence when the cluster refuses it, and as `startServer` does; then nothing is left open */
+/** Starts a node. Each node has a data directory of its own: that is where commands find it.
+ *  @throws (rejects) Error of one sentence when the cluster refuses it, and as `startServer` does; then nothing is left
+ *  open */
 export async function startNode(config: Config, { log }: { readonly log: Log }): Promise<RunningServer> {
   const letGo = own({ directory: config.data, exclusive: true });
   const cluster = await optionsOf(config, log).then((options) => Membership.open(options)).catch((error: unknown) => {

@@ -1,6 +1,6 @@
-/** Removing an account of a domain that nobody serves at the moment: a core does it that has no ports, so that the rules are those of any
- *  removal. What it has to say to other servers is kept, and said by the next server that starts. Spec: XEP-0077 §3.2, RFC 6121 §3.
- *  @module */
+/** Removing an account of a domain that nobody serves at the moment: a core without ports does it, so that the rules
+ *  are those of any removal. Its stanzas for other servers are kept, and sent by the next server that starts. Spec:
+ *  XEP-0077 §3.2, RFC 6121 §3. @module */
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'ltx';
@@ -56,9 +56,10 @@ function answering(make: (kernel: Kernel) => Service): Feature {
   return { name: 'absent', service: (host) => make(host as Kernel) };
 }
 
-/** Sends what was kept, and keeps it no longer. What was to be said for another domain nobody here can say.
+/** Sends the kept stanzas, and deletes them. Those from another domain than the served one can't be sent, and are
+ *  dropped.
  *  @param data the directory of the store
- *  @param domain that is served */
+ *  @param domain the served domain */
 export async function sendUnsent(data: string, domain: string, send: (stanza: Element) => void): Promise<void> {
   const kept = await readFile(unsentFile(data), 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';

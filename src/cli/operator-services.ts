@@ -1,5 +1,6 @@
-/** What a server that has a data directory does for its operator beside serving: the commands `account` and `status` reach it and find it, and accounts that it
- *  doesn't serve are named. Not here: the commands (account.ts). @module */
+/** The operator's services of a server with a data directory: the control socket for `account` and `status`, the entry
+ *  by which these commands find the server, and a log line about accounts of other domains. Not here: the commands
+ *  (account.ts). @module */
 import { existsSync } from 'node:fs';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Log } from '../runtime/log.ts';
@@ -15,7 +16,7 @@ import type { Engine } from './engine.ts';
 import { registerServer } from './local-servers.ts';
 import { domainsOf, type OpenedStore } from './store.ts';
 
-/** The server that is attended. */
+/** The server that the services are for. */
 interface OperatedServer {
   readonly server: RunningServer;
   readonly engine: Engine;
@@ -23,9 +24,9 @@ interface OperatedServer {
   readonly log: Log;
 }
 
-/** Begins with it.
+/** Starts the services.
  *  @param address where clients connect
- *  @returns ends it, before the server stops */
+ *  @returns a function that stops them, to be called before the server stops */
 export async function startOperatorServices({ data, domain, nodes, store: { url } }: Config, { server, engine, store, log }: OperatedServer, address: string | undefined): Promise<() => Promise<void>> {
   // A node may have lost its first lease already. It joins again, and can do without these hints.
   const domains = await domainsOf(store, data).catch((error: unknown) => (nodes === undefined ? Promise.reject(error) : undefined));
@@ -53,7 +54,8 @@ export async function startOperatorServices({ data, domain, nodes, store: { url 
   };
 }
 
-/** Accounts of a domain that is not served can't log in, which nobody may have meant. */
+/** Logs the accounts of other domains. Accounts of a domain that is not served can't log in, which nobody may have
+ *  meant. */
 function logOtherDomains(domains: readonly KeptDomain[], place: string, domain: string, log: Log): void {
   const kept = domains.filter(({ accounts }) => accounts > 0);
   const hasOwn = kept.some((each) => each.domain === domain);

@@ -1,4 +1,5 @@
-/** What members ask each other for `waystate status`, `waystate account` and the metrics. Not here: the inspector's questions (src/inspector/cluster). @module */
+/** The admin queries for `waystate status`, `waystate account` and the metrics. Not here: the inspector's questions
+ *  (src/inspector/cluster). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AskAll } from '../cluster/admin-queries.ts';
 import type { RunningMember } from '../cluster/member.ts';
@@ -27,12 +28,12 @@ interface Own {
   readonly failed: (error: unknown) => void;
 }
 
-/** Half of what Prometheus waits by default. */
+/** The deadline of a query: half of Prometheus's default timeout. */
 const answerMs = 5_000;
 const removalMs = 60_000;
 
 export class Overview {
-  /** Set before the ports open. */
+  /** The member's driver; set before the ports open. */
   driver: Pick<Driver, 'feed' | 'streams'> | undefined;
   readonly #own: Own;
   readonly #ask: AskAll<Questions>;
@@ -58,7 +59,8 @@ export class Overview {
     return clusterMetrics(status, answers);
   }
 
-  /** An errand waits for a home however long that takes. An operator is told instead. */
+  /** Wraps the account operations. A shard request waits for a home however long that takes; an operator gets an error
+   *  instead. */
   accounts(inner: Accounts): Accounts {
     return {
       ...inner,
@@ -69,7 +71,7 @@ export class Overview {
       },
       changePassword: async (account, credentials, endsSessions) => {
         const isKnown = await inner.changePassword(account, credentials, endsSessions);
-        // The question travels behind the errand that ends the sessions.
+        // The query travels behind the request that ends the sessions.
         if (isKnown && endsSessions) await this.#requireHome(account, 'The password is changed, but open sessions may go on');
         return isKnown;
       },

@@ -8,7 +8,7 @@ import type { SqliteStoreOptions } from '../stores/sqlite-database.ts';
 import type { Config } from './config.ts';
 import { readSecret } from './secret.ts';
 
-/** What a database is opened with.
+/** The options for opening a database.
  *  @throws (rejects) when the file of the password can't be read */
 export async function databaseOptions(url: string, { passwordFile, patienceMs }: Partial<Config['store']>): Promise<PostgresStoreOptions> {
   const password = passwordFile === undefined ? undefined : await readSecret(passwordFile).catch(({ code = 'not UTF-8' }: NodeJS.ErrnoException) => {
@@ -17,7 +17,8 @@ export async function databaseOptions(url: string, { passwordFile, patienceMs }:
   return { url, ...(password !== undefined && { password }), ...(patienceMs !== undefined && { patienceMs }) };
 }
 
-/** Opens a database, and owns the data directory as long: files and the secret are still there, and that is where commands find the server. */
+/** Opens a database, and owns the data directory while it is open: files and the secret are still there, and that is
+ *  where commands find the server. */
 export async function openPostgres(options: PostgresStoreOptions, directory: SqliteStoreOptions): Promise<FullStore & Pick<GroupedStore, 'failure' | 'domains'>> {
   const letGo = own(directory);
   const store = await GroupedStore.open(options).catch((error: unknown) => {

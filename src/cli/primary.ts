@@ -23,19 +23,19 @@ import { stopTimeoutOf } from './start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from './store.ts';
 import type { PrimaryCalls, WorkerAddresses, WorkerCalls } from './worker.ts';
 
-/** What a primary is started with, beside its configuration. */
+/** The options of a primary, beside its configuration. */
 export interface PrimaryOptions {
   readonly workers: number;
-  /** By which a process knows that it is a worker. */
+  /** The environment variables by which a process knows that it is a worker. */
   readonly env: Readonly<Record<string, string>>;
   readonly log: Log;
-  /** Where the lines of that log go. */
+  /** The destination of the log's lines. */
   readonly logFile: { write(line: string): void };
   /** Shows the address of the inspector: each worker that serves it has a token of its own. */
   readonly showInspector: (address: string) => void;
 }
 
-/** What all workers are served with. */
+/** The resources that all workers share. */
 interface Shared extends PrimaryOptions {
   readonly config: Config;
   readonly secret: string;
@@ -45,7 +45,8 @@ interface Shared extends PrimaryOptions {
   readonly onAddresses: (reported: WorkerAddresses) => void;
 }
 
-/** Beside the drain. Each step of a worker's stop has a deadline of its own, so this is for a worker that doesn't keep them. */
+/** The time for a stop beyond the drain. Each step of a worker's stop has a deadline of its own, so this is for a
+ *  worker that doesn't keep them. */
 const stopGraceMs = 60_000;
 
 /** Starts the workers.
@@ -99,7 +100,7 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
 /** Workers that ask at the same time get the same certificate: clients remember the one that their users have accepted. */
 async function certificateMaker(config: Config, log: Log): Promise<() => Promise<KeyAndCertificate>> {
   const certificates = new Certificates(config, log);
-  // Here an error is still whole, and can be explained.
+  // The first read happens in the primary, where an error still has its details and can be explained.
   if (config.tls.certFile === undefined) await certificates.read();
   let reading: Promise<KeyAndCertificate> | undefined;
   return () => (reading ??= certificates.read().finally(() => (reading = undefined)));

@@ -22,7 +22,7 @@ export async function startProcesses(config: Config, options: Omit<PrimaryOption
   const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : config.workers ?? 1;
   if (workers > 1) return (await import('./primary.ts')).startPrimary(config, { ...options, workers, env: { [mark]: '1' } });
   const store = openStore(config, log);
-  // Whoever starts the server hears of it.
+  // `startServer` reports a failure to open the store.
   store.catch(() => {});
   return (await import('./start.ts')).startServer(config, { log, store });
 }

@@ -174,9 +174,9 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
 async function replayFile(file: string, json: boolean): Promise<Outcome> {
   const { stdin, stdout } = process;
   const isInteractive = !json && stdin.isTTY && stdout.isTTY;
-  // Whoever has read enough ends it, as `q` does; nothing else can fail here.
+  // The reader may quit early, as with `q`; nothing else can fail here.
   stdout.on('error', () => process.exit());
-  // Loaded only here: it brings the properties with it.
+  // Loaded only here: this command brings the properties with it.
   const { replay } = await import('./replay.ts');
   return replay(file, {
     json,
@@ -193,7 +193,7 @@ async function inspectFile(file: string | undefined, options: { readonly port: n
 }
 
 async function checkServer(server: string, options: VerifyOptions): Promise<Outcome> {
-  // Loaded only here: it brings the properties with it.
+  // Loaded only here: this command brings the properties with it.
   const { verifyServer } = await import('./verify.ts');
   const { stderr, stdout } = process;
   return verifyServer(server, options, {
@@ -214,7 +214,7 @@ async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Ou
 }
 
 async function copyStore(from: string, to: string, options: CopyOptions): Promise<Outcome> {
-  // Loaded only here: it brings the driver of PostgreSQL with it.
+  // Loaded only here: this command brings the PostgreSQL driver with it.
   return (await import('./copy.ts')).copyStore(from, to, options);
 }
 
@@ -229,7 +229,7 @@ function print(stream: NodeJS.WritableStream, text: string): void {
   stream.write(`${text}\n`);
 }
 
-/** Does what the arguments of this process say. */
+/** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
   if (isWorker) return (await import('./worker.ts')).runWorker();
   try {

@@ -1,6 +1,6 @@
-/** Holds a value against the schema of the configuration, by the part of JSON Schema that config.schema.json uses. A validator of all of it
- *  took a fifth of the time that a server needs to start, and 15 MB. A test holds the two together. Not here: in which words a
- *  fault is told (config-check.ts). @module */
+/** Validates a value against the schema of the configuration, by the part of JSON Schema that config.schema.json uses.
+ *  A validator of all of it took a fifth of the time that a server needs to start, and 15 MB. A test compares the two.
+ *  Not here: in which words a fault is told (config-check.ts). @module */
 import { isIP } from 'node:net';
 import { parseBare, prepareDomainpart } from '../core/stanzas/jid.ts';
 import { isLoopback } from '../runtime/address.ts';
@@ -8,7 +8,7 @@ import { readUrl } from '../stores/postgres/url.ts';
 import { resolved, type KeyPath, type SchemaNode } from './config-schema.ts';
 import { isHostname, readTarget } from './target.ts';
 
-/** What is wrong, and where. */
+/** A violation of the schema, and its place. */
 export interface Fault {
   readonly kind: 'value' | 'unknown key' | 'name of a key' | 'lacks a key' | 'needs another key';
   readonly path: KeyPath;
@@ -16,7 +16,7 @@ export interface Fault {
   readonly missing?: string;
 }
 
-/** What a text of each format must be.
+/** The check for each string format.
  *  @internal */
 export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   hostname: (text) => isIP(text) !== 0 || isHostname(text),
@@ -70,7 +70,7 @@ function faultsInside(value: Readonly<Record<string, unknown>>, node: SchemaNode
   ];
 }
 
-/** Whether a value is what it must be, whatever is inside it. */
+/** Whether a value meets the schema, without regard to its members. */
 function isAllowed(value: unknown, node: SchemaNode): boolean {
   if (typeof node.type === 'object') return node.type.some((type) => isAllowed(value, { ...node, type }));
   if (node.type !== undefined && node.type !== typeOf(value) && !(node.type === 'integer' && Number.isInteger(value))) return false;

@@ -1,4 +1,5 @@
-/** A server that is one process: one core, inside what records it, monitors it and shows it. Not here: one process of several (start-member.ts). @module */
+/** A server that is one process: one core, wrapped by its recorder, its monitors and its inspector. Not here: one
+ *  process of several (start-member.ts). @module */
 import { hostname } from 'node:os';
 import type { NodeState, Status } from '../cluster/status.ts';
 import type { CoreConfig } from '../core/config.ts';
@@ -40,7 +41,7 @@ function statusOf({ domain }: Config, core: Core, state: NodeState): Status {
   return { domain, problems: [], nodes: [node], silent: [], shards: [] };
 }
 
-/** Holds the theorems against a core; a broken one is a line of the log. */
+/** Wraps a core in the monitors, which log each broken theorem. */
 async function monitored(core: Core, log: Log): Promise<Monitors> {
   const monitors = await import('../monitors/monitors.ts');
   return new monitors.Monitors(core, { onViolation: ({ theorem, sentence, steps }) => log.error({ theorem, steps }, `a theorem is broken: ${sentence}`) });
@@ -49,7 +50,7 @@ async function monitored(core: Core, log: Log): Promise<Monitors> {
 /** The core, and the inspector that looks at it where there is one. */
 async function inspected({ inspector: { host, port, bodies } }: Config, core: Core, monitors: Monitors | undefined): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
   if (port === false) return { core };
-  // Loaded only here: a server that nobody can look at needs none of it, and the rest is for whoever comes to look.
+  // Loaded only here: a server that nobody can look at needs no inspector, and most of it loads at the first visit.
   const [{ Recorder }, { loadedLater, openPort }] = await Promise.all([import('../inspector/recorder.ts'), import('../inspector/port.ts')]);
   const recorder = new Recorder(core, { keepBodies: bodies });
   const load = async (gate: Gate): Promise<SharedInspector> => {

@@ -1,4 +1,5 @@
-/** A server that is one process of several: a core for each home, inside what monitors it and shows it. Not here: who the others are (src/workers, src/nodes). @module */
+/** A server that is one process of several: a core for each home, wrapped by its monitors and its inspector. Not here:
+ *  who the others are (src/workers, src/nodes). @module */
 import type { Cluster } from '../cluster/cluster.ts';
 import { nodeOf } from '../cluster/admin-queries.ts';
 import { RunningMember } from '../cluster/member.ts';
@@ -27,7 +28,8 @@ export async function startMember(config: Config, cluster: Cluster, { coreConfig
   const inspectors = new WeakMap<Core, HomeInspector>();
   const coreOf = (home: HomeConfig): Core => {
     const core = createCore({ ...coreConfig, home }, featuresOf(config));
-    // The theorems are about sessions, and a door has none. Any node may look, whether or not this one has an inspector.
+    // The theorems are about sessions, and the pre-authentication core has none. Every core gets a recorder, since any
+    // node's inspector may query it.
     const recorder = recorderOf(config, shards, monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard));
     inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;

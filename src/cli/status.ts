@@ -1,4 +1,5 @@
-/** `waystate status`: asks the server that has a data directory how it and its cluster stand. Not here: how that finds out (overview.ts). @module */
+/** `waystate status`: asks the server that has a data directory for its own status and its cluster's. Not here: how the
+ *  server collects it (overview.ts). @module */
 import type { Status } from '../cluster/status.ts';
 import { ownerOf } from '../stores/owner.ts';
 import type { Config } from './config.ts';

@@ -11,11 +11,11 @@ import type { Config } from './config.ts';
 export type OpenedStore = Store & { readonly failure?: Promise<Error>; domains?(): Promise<readonly KeptDomain[]> };
 
 /** @param exclusive `briefly` for a command, which others wait for
- *  @throws (rejects) when it can't be read, or another server has it */
+ *  @throws (rejects) when the store can't be read, or another server has it */
 export async function openStore({ memory, data, store }: Config, log: Log, exclusive: true | 'briefly' = true): Promise<OpenedStore> {
   if (memory) return memoryStore();
   if (store.url === undefined) return sqliteStore({ directory: data, synchronous: store.synchronous, exclusive });
-  // Loaded only here: it brings the driver with it.
+  // Loaded only here: the module brings the PostgreSQL driver with it.
   const { databaseOptions, openPostgres } = await import('./postgres.ts');
   return openPostgres({ ...(await databaseOptions(store.url, store)), log }, { directory: data, exclusive });
 }

@@ -1,5 +1,6 @@
-/** `waystate verify`: puts the project's theorems to a server that whoever asks runs. It decides whether that may begin, has accounts ready, and leaves them as they were.
- *  Not here: what is played and judged (verify/campaign.ts), how the outcome is written (verify/report.ts). @module */
+/** `waystate verify`: checks the project's theorems against a server that the user runs. It decides whether the check
+ *  may begin, prepares accounts, and leaves them as they were. Not here: what is played and judged
+ *  (verify/campaign.ts), how the outcome is written (verify/report.ts). @module */
 import { randomInt } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -42,10 +43,10 @@ export interface VerifyOptions extends OtherServerText {
   readonly iRunThisServer?: boolean;
 }
 
-/** What is around the command. */
+/** The command's environment. */
 export interface VerifyContext {
   readonly print: (text: string) => void;
-  /** Told how far it is, where somebody looks on. */
+  /** Reports progress, where there is a terminal. */
   readonly progress?: (played: number) => void;
   /** Where signals arrive: `process`, but for tests. */
   readonly signals: EventEmitter;
@@ -92,12 +93,13 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
   }
 }
 
-/** How the theorems are put. */
+/** The options of a check. */
 export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed' | 'search'> {
   readonly other?: OtherServerOptions;
 }
 
-/** Has accounts ready, and the other server where there is one, checks the server, and leaves the accounts as they were.
+/** Prepares the accounts, and the other server where there is one, checks the server, and leaves the accounts as they
+ *  were.
  *  @throws (rejects) ServerFault when the server can't be checked */
 export async function checkTheorems(access: Access, { accounts, isRegistered }: WantedAccounts, { other: wanted, ...putting }: CheckOptions, { print, progress, signals }: VerifyContext): Promise<Outcomes> {
   let isOver = false;

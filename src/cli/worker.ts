@@ -14,7 +14,7 @@ import { createLog } from './log.ts';
 import type { RunningServer } from './serve.ts';
 import { explainError } from './server-error.ts';
 
-/** What a worker is started with. */
+/** A worker's configuration and slot. */
 interface Assignment {
   readonly version: string;
   readonly config: Config;
@@ -22,7 +22,7 @@ interface Assignment {
   readonly secret: string;
 }
 
-/** Where a worker can be reached. */
+/** The addresses at which a worker listens. */
 export type WorkerAddresses = Pick<RunningServer, 'addresses' | 'inspector'>;
 
 /** What the primary asks of a worker. */
@@ -40,7 +40,7 @@ export interface WorkerCalls extends UploadCalls {
 /** What a worker asks of the primary. */
 export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls {
   ownCertificate(): Promise<KeyAndCertificate>;
-  /** Lines that several processes write to one pipe may get mixed up. */
+  /** Writes a log line through the primary. Lines that several processes write to one pipe may get mixed up. */
   log(line: string): void;
 }
 
@@ -53,7 +53,7 @@ export function runWorker(): void {
   const channel: Channel<WorkerCalls, PrimaryCalls> = new Channel<WorkerCalls, PrimaryCalls>(process as Port, {
     async start({ config, slot, secret, version: running }) {
       if (running !== version) throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
-      // A primary that was killed has left it there.
+      // A primary that was killed has left the sockets' directory behind.
       process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
       const store = new RemoteStore(call);
       const log = logOf(config, slot, call);
@@ -79,7 +79,7 @@ export function runWorker(): void {
 
 const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses => ({ addresses, ...(inspector !== undefined && { inspector }) });
 
-/** Each line names the worker. Standard error is that of the primary. */
+/** A worker's log, in which each line names the worker. Standard error is that of the primary. */
 function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): Log {
   const log = createLog({ level, plain: process.stderr.isTTY, destination: { write: (line) => void call('log', line) } });
   const named = (line: LogLine): LogLine => (facts, sentence) => line({ worker: shard, ...facts }, sentence);

@@ -14,7 +14,7 @@ export function boundYoungGeneration(program: () => string): void {
   try {
     process.execve?.(process.execPath, [process.execPath, ...process.execArgv, ...flags, program(), ...process.argv.slice(2)]);
   } catch {
-    // Under Windows it is there, and refuses.
+    // Under Windows `execve` exists, and throws.
   }
 }
 
@@ -29,7 +29,7 @@ function setFlags(text: string): void {
   if (flags.every((flag) => process.execArgv.includes(flag))) process.getBuiltinModule('node:v8').setFlagsFromString(text);
 }
 
-/** After the start. */
+/** The V8 flags that are set after the start. */
 const restMs = 1_000;
 
 /** Collects what the start has left behind. In a server that has nothing to do V8 never looks for it, and 10 MB stay; in one that has

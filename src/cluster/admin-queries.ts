@@ -1,15 +1,15 @@
-/** What one member asks the others for its operator. Unlike an errand, a question is asked once and has a deadline. Not here: which questions there are
- *  (src/cli/overview.ts, src/inspector/cluster). @module */
+/** Admin queries: what one member asks the others for its operator. Unlike a shard request, a query is sent once and
+ *  has a deadline. Not here: which questions there are (src/cli/overview.ts, src/inspector/cluster). @module */
 import type { AdminQuery } from './envelope.ts';
 
 /** Questions by their names. What each takes and gives is JSON, and no answer is undefined. A release may add questions and fields, and changes none. */
 type Questions<Q> = Record<keyof Q, (given: never) => unknown>;
 
-/** What has come of a question. */
+/** The replies to a query. */
 export interface Replies<A> {
-  /** By the name of the node. */
+  /** The answers, by the name of the node. */
   readonly answers: ReadonlyMap<string, A>;
-  /** Those that have not answered in time, have failed at the question, or don't know it. */
+  /** The nodes that have not answered in time, have failed at the query, or don't know it. */
   readonly silent: readonly string[];
 }
 
@@ -22,7 +22,7 @@ interface Links {
   send(to: string, query: AdminQuery): void;
 }
 
-/** What an operator calls a member, through all its lives. */
+/** A member's node name, which is the same for all its incarnations. */
 export const nodeOf = (member: string): string => member.replace(/-[^-]*$/, '');
 
 export class AdminQueries {
@@ -36,8 +36,8 @@ export class AdminQueries {
   }
 
   /** Answers these questions from now on.
-   *  @param failed is told what an answerer throws
-   *  @returns asks them */
+   *  @param failed is called with what an answerer throws
+   *  @returns the function that asks these questions */
   open<Q extends Questions<Q>>(answerers: Q, deadlineMs: number, failed: (error: unknown) => void): AskAll<Q> {
     for (const [question, answer] of Object.entries<(given: never) => unknown>(answerers)) {
       this.#answerers.set(question, (given) => {
@@ -61,7 +61,7 @@ export class AdminQueries {
     const { name, others } = this.#links.snapshot();
     const all = await Promise.all([name, ...others].sort().map(async (member) => [nodeOf(member), await this.#ask(member, question, given, deadlineMs) as A] as const));
     const answers = new Map(all.filter(([, answer]) => answer !== undefined));
-    // A node may be back before its former life is known to be over.
+    // A node may be back before its former incarnation is known to be over.
     return { answers, silent: [...new Set(all.map(([node]) => node))].filter((node) => !answers.has(node)) };
   }
 

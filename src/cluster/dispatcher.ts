@@ -1,5 +1,5 @@
-/** What the parts of a node share: the effects of the step at hand, requests and timers, the links to other nodes, and the parcels that wait to be opened. It
- *  decides nothing. @module */
+/** Dispatches for the parts of a node: it collects the effects of the present step, numbers requests and timers, and
+ *  routes envelopes to the links or to this node itself. It decides nothing. @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input } from '../core/input.ts';
 import type { Link } from './link.ts';
@@ -12,15 +12,15 @@ export class Dispatcher implements NodeContext {
   at = 0;
   effects: Effect[] = [];
   readonly homes = new Map<number, Address>();
-  /** To each other node that lives. */
+  /** The link to each other live node. */
   readonly links = new Map<string, Link>();
-  /** What this node has sent to itself. */
+  /** Envelopes that this node has sent to itself. */
   readonly own: Envelope[] = [];
   readonly #timers = new Map<string, () => void>();
   readonly #requests = new Map<number, (input: Answer) => void>();
   #lastRequest = 0;
 
-  /** How many have no answer yet. */
+  /** The number of unanswered requests to the driver. */
   get requests(): number {
     return this.#requests.size;
   }

@@ -1,5 +1,6 @@
-/** The streams whose sockets this process has, and which core each belongs to: a client's to the door and then to the home of its account, any other to the
- *  first shard. A stream ends with its home. Not here: the other end (hosted-core.ts). @module */
+/** The streams whose sockets this process has, and which core each belongs to: a client's to the pre-authentication
+ *  core and then to the home of its account, any other to the first shard. A stream ends with its home. Not here: the
+ *  other end (hosted-streams.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { HomeNotice } from '../core/shard-request.ts';
 import type { StreamId } from '../core/input.ts';
@@ -8,7 +9,7 @@ import { NS } from '../core/xml/namespaces.ts';
 import { pack } from '../core/xml/packed.ts';
 import type { Address, FromEdge, NodeContext, StreamInput, ToEdge } from './envelope.ts';
 
-/** How long a stream waits for a home, and how many of its inputs before it is not read any more. */
+/** How long a stream waits for a home, and how many of its inputs may wait before it is paused. */
 const homeTimeoutMs = 30_000;
 const mostWaiting = 16;
 
@@ -17,9 +18,9 @@ interface EdgeStream {
   readonly shard: number;
   readonly account: BareJid | undefined;
   home: Address | undefined;
-  /** All that it has brought, until a home has admitted it. */
+  /** The stream's messages so far, kept until a home has admitted it. */
   waiting: FromEdge[] | undefined;
-  /** Its home has asked for a connection, and there is none yet. */
+  /** The stream's home has asked for a connection, and there is none yet. */
   isDialling: boolean;
   /** Another server has asked for TLS, and does not have it yet. */
   isSecuring?: boolean;
@@ -30,7 +31,7 @@ export class Edge {
   readonly #context: NodeContext;
   readonly #shards: number;
   readonly #streams = new Map<StreamId, EdgeStream>();
-  /** Those that are paused for their link. */
+  /** The streams that are paused because their link is congested. */
   readonly #slowed = new Set<EdgeStream>();
 
   constructor(context: NodeContext, shards: number) {
@@ -38,7 +39,7 @@ export class Edge {
     this.#shards = shards;
   }
 
-  /** Takes what comes of a socket. */
+  /** Takes an input from a socket. */
   take(input: StreamInput): void {
     const { stream, type } = input;
     const entry = this.#streams.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? PRE_AUTH : FIRST_SHARD) : undefined);
@@ -46,7 +47,8 @@ export class Edge {
     entry.isDialling = false;
     if (type === 'tls.established') entry.isSecuring = false;
     else if (type === 'stream.element' && entry.shard !== PRE_AUTH && entry.account === undefined) {
-      // The connection hears too late of the handshake to see what has been put behind the request for it (RFC 6120 §5.4.3.3).
+      // The connection learns of the handshake too late to refuse data that follows the STARTTLS request (RFC 6120
+      // §5.4.3.3).
       if (entry.isSecuring === true) return this.#end(entry);
       entry.isSecuring = input.element.attrs.xmlns === NS.tls;
     }
@@ -54,7 +56,7 @@ export class Edge {
     if (type === 'stream.lost' || type === 'connect.failed') this.#forget(entry);
   }
 
-  /** The door knows whose a stream is. */
+  /** Moves an authenticated stream from the pre-authentication core to its home. */
   pass({ stream, newcomer, queue }: Extract<HomeNotice, { op: 'home.pass' }>): void {
     const atPreAuth = this.#streams.get(stream);
     if (atPreAuth === undefined) return;
@@ -64,7 +66,7 @@ export class Edge {
     for (const input of queue) this.take(input);
   }
 
-  /** Takes what a home says. */
+  /** Takes a message from a home. */
   receive(shard: number, epoch: number, message: ToEdge): void {
     const { stream } = message;
     if (message.type === 'connect') this.#streams.set(stream, { stream, shard, account: undefined, home: { node: this.#context.name, shard, epoch }, waiting: undefined, isDialling: true, pausedBy: new Set() });
@@ -81,12 +83,12 @@ export class Edge {
         return this.#flush(entry, message.request);
       default:
         this.#context.perform(message);
-        // An attempt that is given up tells nobody.
+        // The runtime reports nothing of an abandoned connection attempt, so the edge does.
         if (message.type === 'disconnect' && entry.isDialling) this.take({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
     }
   }
 
-  /** A shard has a new home. */
+  /** Sends a shard's waiting streams to its new home. */
   follow(home: Address): void {
     this.abandon(({ shard }) => shard === home.shard);
     for (const entry of this.#streams.values()) {
@@ -96,17 +98,18 @@ export class Edge {
     }
   }
 
-  /** Ends the streams that homes had which are gone. They get no error: a client is to ask for its session, and send again what was not acknowledged. */
+  /** Ends the streams of homes that are gone. They get no error: a client is to ask for its session, and send again
+   *  what was not acknowledged. */
   abandon(isGone: (home: Address) => boolean): void {
     this.#endAll(({ home, waiting }) => waiting === undefined && home !== undefined && isGone(home));
   }
 
-  /** Those that are between the door and the home may have shown a password that opens nothing any more. */
+  /** Ends an account's streams that no home has admitted yet: they may have used a password that is no longer valid. */
   bar(account: BareJid): void {
     this.#endAll((entry) => entry.waiting !== undefined && entry.account === account);
   }
 
-  /** The process stops. */
+  /** Has every stream ended, since the process stops. */
   evict(): void {
     this.#endAll(({ waiting }) => waiting !== undefined);
     for (const entry of this.#streams.values()) this.#send(entry, { type: 'evict', stream: entry.stream });
@@ -116,7 +119,7 @@ export class Edge {
     this.#endAll(() => true);
   }
 
-  /** A link has room again. */
+  /** Resumes the streams whose link is no longer congested. */
   relieve(): void {
     for (const entry of this.#slowed) {
       if (entry.home !== undefined && this.#context.isCongested(entry.home.node)) continue;
@@ -147,7 +150,8 @@ export class Edge {
     this.#pause(entry, 'link', true);
   }
 
-  /** The only effect that waits for a socket is a request to the store. If it fails the stream is ended, which fails what its home has asked. */
+  /** Tells the home when the stream's output has left. Only a store request can wait for a socket, so one is made. If
+   *  it fails the stream is ended, which fails the home's request. */
   #flush(entry: EdgeStream, request: number): void {
     const { stream, account = '' as BareJid } = entry;
     this.#context.request({ type: 'store', request, operation: { op: 'account.read', account }, after: stream }, ({ type }) => {

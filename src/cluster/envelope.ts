@@ -1,5 +1,6 @@
-/** What nodes say to each other, and the parts of one node among themselves. Between two nodes parcels arrive once and in order (link.ts). One of a kind that a node
- *  doesn't know is skipped, so a release may add kinds and fields, and changes none. @module */
+/** Envelopes: the messages between nodes, and between the parts of one node. Between two nodes envelopes arrive once
+ *  and in order (link.ts). An envelope of a kind that a node doesn't know is skipped, so a release may add kinds and
+ *  fields, and changes none. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest, AuthenticatedStream } from '../core/shard-request.ts';
@@ -7,7 +8,7 @@ import type { Input, Order, StreamId } from '../core/input.ts';
 import type { Packed } from '../core/xml/packed.ts';
 import type { Removal } from '../core/observer.ts';
 
-/** One home: no other has had this shard in this epoch. */
+/** The address of one home: no other has had this shard in this epoch. */
 export interface Address {
   readonly node: string;
   readonly shard: number;
@@ -17,7 +18,7 @@ export interface Address {
 export type StreamInput = Extract<Input | Order, { stream: StreamId }>;
 export type StreamEffect = Extract<Effect, { stream: StreamId }>;
 
-/** From the edge to a home. A stream is called what its edge calls it. */
+/** From the edge to a home. A stream has the id that its edge gave it. */
 export type FromEdge =
   | { readonly type: 'newcomer'; readonly stream: StreamId; readonly newcomer: AuthenticatedStream }
   | { readonly type: 'input'; readonly stream: StreamId; readonly input: StreamInput }
@@ -31,27 +32,27 @@ export type FromHome =
   | { readonly type: 'errand'; readonly id: number; readonly from: readonly [number, number]; readonly errand: ShardRequest }
   /** The sender is about to move, and waits for nothing but answers. */
   | { readonly type: 'moving'; readonly from: readonly [number, number] }
-  /** The sender has packed: what it has not answered it has not done, and never will. */
+  /** The sender has written its handoff state: it has not carried out its unanswered requests, and never will. */
   | { readonly type: 'moved'; readonly from: readonly [number, number] }
-  /** Without `reply` the errand has failed. */
+  /** Without `reply` the request has failed. */
   | { readonly type: 'answer'; readonly id: number; readonly reply?: unknown };
 
 /** From a home to the edge. */
 export type ToEdge =
   | { readonly type: 'admitted'; readonly stream: StreamId }
-  /** To be answered once all that was sent before has left the process. */
+  /** A flush, to be answered once all that was sent before has left the process. */
   | { readonly type: 'flush'; readonly stream: StreamId; readonly request: number }
   | StreamEffect;
 
-/** A question for an operator, or what has come of one (admin-queries.ts). */
+/** An admin query or its answer (admin-queries.ts). */
 export type AdminQuery =
   | { readonly id: number; readonly question: string; readonly given: unknown }
   | { readonly id: number; readonly answer?: unknown };
 
 export type Envelope =
-  /** For the receiver's home of this shard, in this epoch and no other. */
+  /** A message for the receiver's home of this shard, in this epoch and no other. */
   | readonly ['home', shard: number, epoch: number, FromEdge | FromHome]
-  /** From the sender's home of this shard. */
+  /** A message from the sender's home of this shard. */
   | readonly ['edge', shard: number, epoch: number, ToEdge]
   /** The sender has this home from now on. */
   | readonly ['taken', shard: number, epoch: number]
@@ -65,7 +66,7 @@ export interface NodeContext {
   readonly at: number;
   /** The latest home of each shard that this node has heard of. */
   readonly homes: ReadonlyMap<number, Address>;
-  /** Sends a parcel, to this node too; one for a node that is dead goes nowhere. */
+  /** Sends an envelope, to this node too; one for a node that is dead goes nowhere. */
   send(node: string, envelope: Envelope): void;
   sendToAll(envelope: Envelope): void;
   /** Whether so much waits for a node that no more is to be read for it. */

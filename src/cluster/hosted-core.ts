@@ -1,5 +1,6 @@
-/** One core on its node, a home or the door: parcels become its inputs, and its effects go to the edges of its streams, to other homes, and to the store. Not
- *  here: its states (machines/home.ts), what waits for other homes (request-sender.ts). @module */
+/** One core on its node, a home or the pre-authentication core. It steps the core and the home machine, and carries the
+ *  core's effects to its streams, other homes and the store. Not here: its states (machines/home.ts), its streams
+ *  (hosted-streams.ts), its requests to other homes (request-sender.ts). @module */
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest, HomeRequest, HomeNotice } from '../core/shard-request.ts';
 import { isOrder } from '../core/input.ts';
@@ -17,13 +18,14 @@ import type { Address, FromEdge, FromHome, Envelope, NodeContext } from './envel
 
 type StoreEffect = Extract<Effect, { type: 'store' }>;
 
-/** Before it tries again to open. */
+/** The pause before another attempt to open. */
 const retryMs = 1_000;
-/** How long a move waits for the last word of a room, or for a client to read; and for other servers and components to close their streams. */
+/** How long a move waits for the goodbye of a room, or for a client to read; and for other servers and components to
+ *  close their streams. */
 const graceMs = 250;
 const peerGraceMs = 1_000;
 
-/** What the core is to do, by the machine's action. */
+/** The request that carries out each effect of the home machine. */
 const requestOf = { finish: 'home.close', detachClients: 'home.part', quiesce: 'home.settle', writeHandoffState: 'home.pack' } as const;
 
 const operationOf = (effect: StoreEffect): StoreRequest | HomeRequest | HomeNotice => effect.operation;
@@ -41,10 +43,10 @@ export class HostedCore {
   readonly #streams: HostedStreams;
   #requests = 0;
   readonly #timers = new Set<string>();
-  /** The errands at work, and who is told their replies. */
+  /** The callback for the reply of each shard request in progress. */
   readonly #shardRequests = new Map<number, (reply: unknown) => void>();
   #lastShardRequest = 0;
-  /** What has come while it opens. */
+  /** Messages received before the shard is open. */
   readonly #early: (readonly [string, FromEdge | FromHome])[] = [];
   readonly #postponed: HomeEvent[] = [];
   readonly #barrier = new HandoffBarrier((node, arrival) => this.#takeRequest(node, arrival));
@@ -77,26 +79,28 @@ export class HostedCore {
     });
   }
 
-  /** An attempt to open comes to its end first: it may have taken in sessions that nobody else has any more. */
+  /** Begins to stop or to move. An attempt to open ends first: it may have restored sessions that nobody else has any
+   *  more. */
   leave(event: HomeEvent): void {
     if (this.state === 'opening' && this.#shardRequests.size > 0) this.#postponed.push(event);
     else this.#advance(event);
   }
 
-  /** Goes on to the next state if it is leaving, and has done what it had to. */
+  /** Advances a leaving home whose present state has no work left. */
   proceed(): void {
-    // Errands may have opened links to other servers since it began to settle.
+    // Requests may have opened links to other servers since the home began to settle.
     if (this.state === 'settling' && this.#isAtRest) this.run({ type: 'home.settle' });
     if (this.#isDone) this.#advance({ type: 'work.done' });
   }
 
-  /** The core is told nothing any more. */
+  /** Drops the core: it gets no more inputs. */
   drop(): void {
     this.#isDropped = true;
     for (const timer of this.#timers) this.#context.cancelTimer(timer);
   }
 
-  /** A node is dead, and so are its sockets. It may have been so for as long as a lease, and a client that acknowledges nothing is not to lose what came meanwhile.
+  /** Ends the streams whose sockets were on a dead node. The node may have been dead for a whole lease, so the core
+   *  takes back the stanzas sent meanwhile: a client without acknowledgements would lose them.
    *  @param unsent what the node has not acknowledged */
   loseNode(node: string, unsent: readonly Envelope[]): void {
     const written = unsent.flatMap((envelope) => (envelope[0] === 'edge' && envelope[1] === this.address.shard && envelope[3].type === 'send' ? envelope[3] : []));
@@ -119,8 +123,8 @@ export class HostedCore {
     else this.#takeRequest(from, message);
   }
 
-  /** Has the core do an errand.
-   *  @param answered told undefined if it has failed */
+  /** Has the core carry out a shard request.
+   *  @param answered called with the reply, or with undefined if the request has failed */
   run(request: ShardRequest, answered: (reply: unknown) => void = () => {}): void {
     const id = (this.#lastShardRequest += 1);
     this.#shardRequests.set(id, answered);
@@ -146,7 +150,7 @@ export class HostedCore {
     this.#state = state;
     for (const { type } of effects) {
       if (type === 'serve') for (const [from, message] of this.#early.splice(0)) this.receive(from, message);
-      // Also at the end: errands may have opened links to other servers since.
+      // At `finish` too: requests may have opened links to other servers since.
       if (type === 'shutDownStreams' || type === 'finish') this.feed({ type: 'server.stopping' });
       if (type === 'detachClients' || type === 'quiesce') this.#startGraceTimer(graceMs);
       if (type === 'quiesce' || type === 'writeHandoffState') this.sender.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
@@ -170,13 +174,13 @@ export class HostedCore {
     }
   }
 
-  /** Nobody outside the cluster holds a move up for long. */
+  /** Starts the timer that keeps clients, rooms and other servers from holding up a move for long. */
   #startGraceTimer(waitedMs: number): void {
     const { state } = this;
     this.#startTimer(`${state} hurry`, graceMs, () => {
       if (this.state !== state) return;
       this.#startGraceTimer(waitedMs + graceMs);
-      // At rest it waits only for peers to close, and would have to bounce what is for them.
+      // A home at rest waits only for peers to close, and would have to bounce stanzas for them.
       if (!this.#isAtRest) this.#barrier.takeAll();
       this.run({ type: 'home.hurry' });
       this.#streams.disconnectLingering(state !== 'draining' && waitedMs >= peerGraceMs);
@@ -184,7 +188,7 @@ export class HostedCore {
   }
 
   #takeRequest(node: string, { id, from: [shard, epoch], errand: request }: Extract<FromHome, { type: 'errand' }>): void {
-    // The next home has said goodbye for the sessions of that one.
+    // A replaced home's requests are ignored: its successor has sent the goodbyes of its sessions.
     const isStale = epoch < (this.#context.homes.get(shard)?.epoch ?? 0);
     if (!isStale && this.state !== 'closing') this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
   }
@@ -193,7 +197,7 @@ export class HostedCore {
     this.feed(reply === undefined ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply });
   }
 
-  /** @returns what is to be done after the batch */
+  /** @returns work to be done after the batch of effects */
   #perform(effect: Effect): (() => void) | void {
     switch (effect.type) {
       case 'store': return this.#ask(effect);

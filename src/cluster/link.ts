@@ -1,10 +1,13 @@
-/** Makes of frames that may be lost, late, doubled or out of order a line on which each parcel arrives once and in order, as long as both nodes live. Frames are
- *  numbered and kept until acknowledged; after a gap all behind it are sent again. A frame is `version number acknowledged text`: the text is a list of
- *  parcels in JSON, behind `.`, or a part of one that goes on, behind `+`. Number 0 only acknowledges. Not here: who may send frames (the carrier). @module */
+/** A reliable link over frames that may be lost, late, doubled or out of order: each envelope arrives once and in
+ *  order, as long as both nodes live. Frames are numbered and kept until acknowledged; after a gap all behind it are
+ *  sent again. A frame is `version number acknowledged text`: the text is a list of envelopes in JSON, behind `.`, or a
+ *  part of one that goes on, behind `+`. Number 0 only acknowledges. Not here: who may send frames (the
+ *  transport). @module */
 import { frameVersion } from './cluster.ts';
 import type { Envelope } from './envelope.ts';
 
-/** In UTF-16 code units: one frame; what may be under way; what may wait before senders are slowed down. */
+/** Limits in UTF-16 code units: of one frame, of the frames in flight, and of the backlog at which senders are
+ *  paused. */
 const frameLength = 90_000;
 const windowLength = 2_000_000;
 const congestedLength = 1_000_000;
@@ -16,7 +19,7 @@ export class Link {
   /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under way. */
   readonly #texts: string[] = [];
   #acknowledged = 0;
-  /** The first text goes on from one that is acknowledged. */
+  /** The first text continues one that is acknowledged. */
   #beginsAmid = false;
   #sent = 0;
   #length = 0;
@@ -25,10 +28,10 @@ export class Link {
   #retransmitTicks = retransmitTicks.least;
   #received = 0;
   #partial = '';
-  /** Of the frames that have come since the last was sent. */
+  /** The length of the frames received since the last acknowledgement was sent. */
   #owedLength = 0;
 
-  /** How many frames are not acknowledged. */
+  /** The number of unacknowledged frames. */
   get waiting(): number {
     return this.#texts.length;
   }
@@ -37,25 +40,25 @@ export class Link {
     return this.#length > congestedLength;
   }
 
-  /** @returns tells whether the other node has all that was sent until this call */
+  /** @returns a function that tells whether the other node has all that was sent until this call */
   sentSoFar(): () => boolean {
     this.#cut();
     const last = this.#acknowledged + this.#texts.length;
     return () => this.#acknowledged >= last;
   }
 
-  /** The parcels that the other node is not known to have, nor a part of. */
+  /** The envelopes of which the other node has acknowledged no part. */
   unacknowledged(): readonly Envelope[] {
     const wholes = this.#texts.map((text) => text.slice(1) + (text.startsWith('.') ? '\n' : '')).join('').split('\n');
     return [...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Envelope[]), ...this.#envelopes];
   }
 
-  /** Whether it needs no ticks. */
+  /** Whether the link needs no ticks. */
   get isIdle(): boolean {
     return this.#envelopes.length + this.#texts.length + this.#owedLength === 0;
   }
 
-  /** @param envelope is not changed afterwards */
+  /** @param envelope must not be changed afterwards */
   send(envelope: Envelope): void {
     this.#envelopes.push(envelope);
   }
@@ -72,7 +75,7 @@ export class Link {
     return this.#owedLength >= frameLength ? [this.#frame(0, '.')] : frames;
   }
 
-  /** Time passes: an acknowledgement waits no longer for a frame to travel in. */
+  /** Makes a delayed acknowledgement due, and retransmits after too long a silence. */
   tick(): void {
     if (this.#owedLength > 0) this.#owedLength = Infinity;
     if (this.#sent === 0 || (this.#silence += 1) < this.#retransmitTicks) return;
@@ -80,8 +83,8 @@ export class Link {
     this.#silence = this.#sent = this.#sentLength = 0;
   }
 
-  /** @returns the parcels that are complete with this frame
-   *  @throws Error when it is no frame, or one of a release that is too old */
+  /** @returns the envelopes that are complete with this frame
+   *  @throws Error when the text is no frame, or one of a release that is too old */
   receive(frame: string): readonly Envelope[] {
     const [head, version, number, acknowledged, mark] = /^(\d+) (\d+) (\d+) ([.+])/.exec(frame) ?? [];
     if (head === undefined || Number(version) < frameVersion.oldestRead) throw new Error('a node has sent a frame that this release can\'t read');
@@ -99,7 +102,7 @@ export class Link {
     return `${frameVersion.written} ${number} ${this.#received} ${text}`;
   }
 
-  /** Makes texts of the parcels that have gathered. */
+  /** Cuts the envelopes that have gathered into the texts of frames. */
   #cut(): void {
     const whole = this.#envelopes.length === 0 ? '' : JSON.stringify(this.#envelopes.splice(0));
     for (let from = 0; from < whole.length;) {

@@ -7,7 +7,7 @@ import { AdminQueries } from './admin-queries.ts';
 import { Node } from './node.ts';
 import type { NodeOptions, NodeOrder } from './node.ts';
 
-/** A driver takes inputs only: this one has the node do what the cluster has told it. */
+/** A driver takes inputs only: this input makes the node take the cluster's next order. */
 const wake = { type: 'timer.fired', timer: 'cluster' } as const;
 
 /** How long a home may take to close, and other nodes to acknowledge the last frames. */
@@ -17,7 +17,7 @@ const lastFramesMs = 1_000;
 export class RunningMember implements Member {
   readonly node: Node;
   readonly adminQueries = new AdminQueries({ snapshot: () => this.node.snapshot(), send: (to, query) => this.#tell({ type: 'query.sent', to, query }) });
-  /** Feeds the driver that steps this; set before the cluster begins. */
+  /** Feeds the driver that steps this member; set before the cluster begins. */
   feed: (input: Input) => void = () => {};
   readonly #cluster: Cluster;
   readonly #drainMs: number;
@@ -79,7 +79,7 @@ export class RunningMember implements Member {
     this.#tell({ type: 'shard.closing', shard });
     await this.#until(() => this.node.stateOf(shard) === 'closed', closeMs);
     this.#tell({ type: 'shard.dropped', shard });
-    // What it has said comes before anything of the next home.
+    // The home's last frames must arrive before any of the next home.
     await this.#until(this.node.sentSoFar(), lastFramesMs);
   }
 
@@ -94,7 +94,7 @@ export class RunningMember implements Member {
     for (const look of this.#waiting) look();
   }
 
-  /** Looks at the end of each turn, from the one on in which the node was told something. */
+  /** Waits for a condition, which is checked at the end of each turn in which the node was stepped. */
   #until(isDone: () => boolean, mostMs: number): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {

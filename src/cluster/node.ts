@@ -1,5 +1,6 @@
-/** One process of a cluster, without I/O: its door, its homes, its edge and its links. To a driver it is one core; the same inputs at the same times give the
- *  same effects and frames. Not here: who is there and has which shard (cluster.ts), promises and clocks (member.ts). @module */
+/** One process of a cluster, without I/O: its pre-authentication core, its homes, its edge and its links. To a driver
+ *  it is one core; the same inputs at the same times give the same effects and frames. Not here: who is there and has
+ *  which shard (cluster.ts), promises and clocks (member.ts). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order, StreamId } from '../core/input.ts';
 import type { Observer, Place } from '../core/observer.ts';
@@ -14,7 +15,7 @@ import type { Address, AdminQuery, Envelope } from './envelope.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { HostedCore } from './hosted-core.ts';
 
-/** What the cluster tells a node; `Member` says what each means. */
+/** The cluster's orders to a node; `Member` says what each means. */
 export type NodeOrder =
   | { readonly type: 'node.joined'; readonly name: string }
   | { readonly type: 'node.deposed' }
@@ -22,7 +23,7 @@ export type NodeOrder =
   | { readonly type: 'shard.taken'; readonly shard: number; readonly epoch: number }
   | { readonly type: 'shard.draining'; readonly shard: number; readonly isMoving: boolean }
   | { readonly type: 'shard.closing'; readonly shard: number }
-  /** It has not closed in time, and ends as if it had died. */
+  /** The home has not closed in time, and ends as if it had died. */
   | { readonly type: 'shard.dropped'; readonly shard: number }
   | { readonly type: 'query.sent'; readonly to: string; readonly query: AdminQuery }
   | { readonly type: 'frame.received'; readonly from: string; readonly frame: string };
@@ -31,21 +32,21 @@ export interface NodeOptions {
   readonly shards: number;
   /** Makes a core that has this for `home` in its configuration. */
   readonly coreOf: (home: HomeConfig) => Core;
-  /** Called in the middle of a step. */
+  /** Receives an admin query or its answer, in the middle of a step. */
   readonly onAdminQuery?: (from: string, query: AdminQuery) => void;
 }
 
-/** What a node has, for its operator. */
+/** A node's homes and backlogs, for its operator. */
 export interface NodeSnapshot {
   readonly name: string;
   readonly others: readonly string[];
   readonly cores: readonly Pick<HostedCore, 'address' | 'state' | 'core' | 'sender'>[];
-  /** How many have no answer yet. */
+  /** The number of unanswered store requests; below, of unacknowledged frames. */
   readonly requests: number;
   readonly frames: number;
 }
 
-/** Between two ticks of the links. */
+/** The interval between two ticks of the links. */
 const tickMs = 100;
 
 export class Node implements Core {
@@ -54,9 +55,9 @@ export class Node implements Core {
   readonly #edge: Edge;
   readonly #hosted = new Map<number, HostedCore>();
   readonly #leaving = new Set<HostedCore>();
-  /** Who watches, and how it stops doing so at each core. */
+  /** Each observer, with the function that detaches it from each core. */
   readonly #observers = new Map<Observer, WeakMap<Core, () => void>>();
-  /** The last that named any, for homes to come. */
+  /** The last order that named groups, which new homes are given. */
   #groups: Order | undefined;
 
   constructor(options: NodeOptions) {
@@ -64,12 +65,12 @@ export class Node implements Core {
     this.#edge = new Edge(this.#dispatcher, options.shards);
   }
 
-  /** Whether it is a member. */
+  /** Whether the node is a member of the cluster. */
   get hasJoined(): boolean {
     return this.#hosted.has(PRE_AUTH);
   }
 
-  /** @returns tells whether the other nodes have all that was sent until this call */
+  /** @returns a function that tells whether the other nodes have all that was sent until this call */
   sentSoFar(): () => boolean {
     const { links } = this.#dispatcher;
     const all = [...links].map(([name, link]) => ({ name, hasArrived: link.sentSoFar() }));
@@ -215,7 +216,8 @@ export class Node implements Core {
     }
   }
 
-  /** Only its own node says where a home is. So nothing is sent to one that is not there yet, and its errands come behind the news of it. */
+  /** Records a shard's new home. Only its own node announces a home, so nothing is sent to one that is not there yet,
+   *  and its requests arrive after the announcement. */
   #learn(home: Address): void {
     const { homes } = this.#dispatcher;
     if (home.epoch <= (homes.get(home.shard)?.epoch ?? -1)) return;

@@ -1,16 +1,17 @@
-/** What one home says to the others. An errand is kept until it is answered, and goes to each new home of its shard. Nothing leaves before the notes that were
- *  written with it or earlier are durable: nobody is told of a session that the next home would not know of. @module */
+/** Sends one home's requests and answers to other homes. A request is kept until it is answered, and goes to each new
+ *  home of its shard. Nothing leaves before the notes that were written with it or earlier are durable: nobody is told
+ *  of a session that the next home would not know of. @module */
 import type { ShardRequest } from '../core/shard-request.ts';
 import type { Packed } from '../core/xml/packed.ts';
 import type { Address, NodeContext } from './envelope.ts';
 
-/** How much may wait for one shard, in characters. */
+/** The limit on the unanswered requests for one shard, in characters. */
 const mostLength = 64_000_000;
 
 interface PendingRequest {
   request: ShardRequest;
   readonly length: number;
-  /** When it was first sent, in milliseconds since the epoch. */
+  /** When the request was first sent, in milliseconds since the epoch. */
   sentAt: number | undefined;
   isHeld: boolean;
 }
@@ -30,7 +31,7 @@ export class RequestSender {
   readonly #byId = new Map<number, ShardQueue>();
   /** By shard, the epoch of the last home that has said that it has moved. */
   readonly #moved = new Map<number, number>();
-  /** Notes that were asked to be written, and those of them that the store has answered. */
+  /** The number of note writes that were requested, and of those that the store has answered. */
   #notes = 0;
   #written = 0;
   readonly #held = new Set<{ readonly behind: number; readonly send: () => void }>();
@@ -40,7 +41,7 @@ export class RequestSender {
     this.#from = [shard, epoch];
   }
 
-  /** How many errands have no answer. */
+  /** The number of unanswered requests. */
   get open(): number {
     return this.#byId.size;
   }
@@ -78,21 +79,22 @@ export class RequestSender {
     this.#behindNotes(() => this.#context.send(node, ['home', shard, epoch, { type: 'answer', id, reply }]));
   }
 
-  /** Tells all other homes, behind every answer so far. */
+  /** Tells all other homes of this home's move, after every answer so far. */
   announce(type: 'moving' | 'moved'): void {
     this.#behindNotes(() => {
       for (const { node, shard, epoch } of this.#context.homes.values()) this.#context.send(node, ['home', shard, epoch, { type, from: this.#from }]);
     });
   }
 
-  /** A home has moved: its successor need not look whether it has done what is still open. */
+  /** Notes that a home has moved. It has not carried out the unanswered requests, so its successor need not look for
+   *  duplicates. */
   noteMoved([shard, epoch]: readonly [number, number]): void {
     if (this.#context.homes.get(shard)?.epoch !== epoch) return;
     this.#moved.set(shard, epoch);
     for (const pending of this.#byShard.get(shard)?.asked.values() ?? []) pending.sentAt = undefined;
   }
 
-  /** A shard has a new home. */
+  /** Sends a shard's unanswered requests to its new home. */
   sendAgain(shard: number): void {
     for (const [id, pending] of this.#byShard.get(shard)?.asked ?? []) {
       if (pending.sentAt !== undefined) pending.request = { doubtedSince: pending.sentAt, ...pending.request };
@@ -104,7 +106,8 @@ export class RequestSender {
     this.#notes += 1;
   }
 
-  /** The store answers in order. Where it has failed, people go on talking. */
+  /** Sends what has waited for a note. The store answers in order; a failed write counts too, so that messages keep
+   *  flowing. */
   noteWritten(): void {
     this.#written += 1;
     for (const held of this.#held) {

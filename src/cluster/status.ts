@@ -1,4 +1,5 @@
-/** How a whole server stands, put together from what each node says of itself. `waystate status --json` prints it as it is. @module */
+/** The status of a whole server, put together from each node's report. `waystate status --json` prints it as it
+ *  is. @module */
 import type { HomeState } from '../../machines/home.ts';
 
 /** Only a node that is `serving` is ready for clients. */
@@ -8,11 +9,11 @@ export interface NodeStatus {
   readonly name: string;
   readonly release: string;
   readonly state: NodeState;
-  /** Of clients, servers and components, wherever their homes are. */
+  /** The node's connections of clients, servers and components, wherever their homes are. */
   readonly connections: number;
-  /** At its homes, wherever their connections are. */
+  /** The sessions at the node's homes, wherever their connections are. */
   readonly sessions: number;
-  /** Requests for the store's answer, errands for that of a home, frames for that of a node. */
+  /** What has no answer yet: store `requests`, shard requests (`errands`), and `frames` to other nodes. */
   readonly waiting: { readonly requests: number; readonly errands: number; readonly frames: number };
 }
 
@@ -23,7 +24,7 @@ export interface HomeStatus {
   readonly sessions: number;
 }
 
-/** `errands`: those of all nodes that wait for this shard. */
+/** `errands`: the shard requests of all nodes that wait for this shard. */
 export type ShardStatus = { readonly errands: number } & ((HomeStatus & { readonly node: string }) | { readonly shard: number; readonly state: 'unserved' });
 
 export interface Status {
@@ -33,15 +34,15 @@ export interface Status {
   readonly nodes: readonly NodeStatus[];
   /** The nodes that don't answer. */
   readonly silent: readonly string[];
-  /** None where the server is one process. */
+  /** The shards; empty where the server is one process. */
   readonly shards: readonly ShardStatus[];
 }
 
-/** What a node says of itself. */
+/** A node's report of its own status. */
 export interface Report {
   readonly node: Omit<NodeStatus, 'name'>;
   readonly homes: readonly HomeStatus[];
-  /** By the shard that they wait for. */
+  /** The number of the node's unanswered shard requests, by shard. */
   readonly errands: readonly number[];
 }
 

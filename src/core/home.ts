@@ -1,5 +1,5 @@
-/** A core as one home among others: whose home it is, the errands that it has asked for, and the goodbyes that the next home must say if this one dies. Not here:
- *  errands that come in, and what a former home has left (homes/). @module */
+/** A core as one home of a cluster: its shard, the requests that it has sent, and the notes of goodbyes that the next
+ *  home must send if this one dies. Not here: incoming requests, and recovery (homes/). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { CoreConfig } from './config.ts';
@@ -11,26 +11,27 @@ import type { Jid } from './stanzas/jid.ts';
 import type { StoreRequest } from './store.ts';
 import type { Task } from './task.ts';
 
-/** The text of a note. */
+/** The content of a note from which the next home recovers. */
 export type RecoveryNote =
   /** A resource is shown to its subscribers, as far as this privacy list or the default allows. */
   | { readonly type: 'shown'; readonly from: string; readonly list: string | undefined }
-  /** It has told somebody of itself. */
+  /** A resource has sent directed presence. */
   | { readonly type: 'directed'; readonly from: string; readonly to: string }
-  /** Somebody is in the room. */
+  /** A session is an occupant of the room. */
   | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
-  /** What the archive has for the account from this time on, and behind this number, may not have been received. */
+  /** The account's archived messages from this time on, and after this number, may not have been received. */
   | { readonly type: 'unreceived'; readonly since: number; readonly after: number };
 
 /** Messages that the archive has for an account, and that no client is known to have (messages/unreceived.ts). */
 export interface Unreceived {
-  /** How many are on their way to the archive. */
+  /** The number of messages on their way to the archive. */
   pending: number;
-  /** The last that was put on a route, the last that was received, and the last of which the note says so. */
+  /** The last message that was put on a route, the last that was received, and the last that the note marks as
+   *  received. */
   last: Extract<RecoveryNote, { type: 'unreceived' }>;
   received: Unreceived['last'];
   noted: Unreceived['last'];
-  /** Clients that are still to say what they have. */
+  /** The number of clients whose acknowledgement is awaited. */
   asked: number;
 }
 
@@ -38,7 +39,8 @@ type NoteName = Omit<Note, 'text'>;
 
 /** The rooms of one shard. */
 export interface RoomsAtHome {
-  /** Takes a stanza at once. @returns ends when the room has dealt with it, and its archive has what was said until then */
+  /** Passes a stanza to its room at once.
+   *  @returns a task that ends when the room has processed the stanza and archived all messages up to it */
   accept(stanza: Element, from: Jid, to: Jid): Task | undefined;
   survey(creator: BareJid | undefined): Task<Survey>;
 }
@@ -62,15 +64,15 @@ export class Home {
   /** Domains of services that each home has for its own users. */
   readonly everywhere = new Set<string>();
   rooms: RoomsAtHome | undefined;
-  /** It has sent its clients to the next home of the shard. */
+  /** The home has sent its clients to the next home of the shard. */
   isMoving = false;
   readonly #kernel: KernelParts;
-  /** The numbers of the errands without an answer, the oldest first. */
+  /** The numbers of the unanswered requests, the oldest first. */
   readonly #open = new Set<number>();
   #lastRequest = 0;
   #lastNote = 0;
   readonly #owed = new WeakMap<object, Map<string, Note>>();
-  /** Notes of goodbyes that were said in the step at hand; and in earlier ones, each with the last errand of its step. */
+  /** Notes of the goodbyes sent in this step; below, those of earlier steps, each with the last request of its step. */
   #settled: NoteName[] = [];
   readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
 
@@ -79,7 +81,7 @@ export class Home {
     this.config = config;
   }
 
-  /** The shard that answers for an address. For the server itself, and for the list of rooms, each does. */
+  /** The shard that serves an address. Every shard serves the server's own domain and the list of rooms. */
   shardOf({ domain, local, bare }: Jid): number {
     const { config } = this.#kernel;
     if (domain === config.domain || domain === config.rooms?.domain) return local === undefined ? this.config.shard : shardOf(bare, this.config.shards);
@@ -117,7 +119,7 @@ export class Home {
     return groups;
   }
 
-  /** Asks, and waits for nothing. */
+  /** Sends a request without waiting for its answer. */
   send(shard: number, request: ShardRequest): void {
     this.#kernel.run(this.ask<keyof ShardRequests>(shard, request));
   }
@@ -127,7 +129,7 @@ export class Home {
     return this.ask<K>(shardOf(account, this.config.shards), request);
   }
 
-  /** Asks all other homes, side by side. */
+  /** Asks all other homes concurrently. */
   askOthers<K extends keyof ShardRequests>(request: { readonly type: K } & ShardRequest<K>): Task<readonly ShardRequests[K]['reply'][]> {
     const others = [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
     return this.#kernel.all(others.map((shard) => this.ask<K>(shard, request)));
@@ -138,7 +140,7 @@ export class Home {
   }
 
   /** Asks the home of a shard, however long it takes until there is one.
-   *  @throws StoreFailure when its store fails, or too much waits for it */
+   *  @throws StoreFailure when that home's store fails, or too much waits for the shard */
   *ask<K extends keyof ShardRequests>(shard: number, request: { readonly type: K } & ShardRequest<K>): Task<ShardRequests[K]['reply']> {
     const number = (this.#lastRequest += 1);
     this.#open.add(number);
@@ -153,9 +155,10 @@ export class Home {
     this.#kernel.effects.push({ type: 'store', request: 0, operation: notice as unknown as StoreRequest });
   }
 
-  /** Notes a goodbye that is owed; the node lets no errand of this step go before that is durable. Without `legacy`, it is said in this step.
+  /** Notes a goodbye that is owed; the node lets no request of this step go before the note is durable. Without
+   *  `content`, the goodbye is sent in this step.
    *  @param debtor a resource or a room
-   *  @param name tells it from the debtor's others */
+   *  @param name distinguishes the note from the debtor's other notes */
   owe(debtor: object, owner: BareJid, name: string, content: RecoveryNote | undefined): void {
     const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
     const known = notes.get(name);
@@ -175,17 +178,17 @@ export class Home {
     else this.settle(note);
   }
 
-  /** The names of what somebody owes. */
+  /** The names of a debtor's notes. */
   owedBy(debtor: object): readonly string[] {
     return [...(this.#owed.get(debtor)?.keys() ?? [])];
   }
 
-  /** Removes a note once all errands up to the end of this step are answered. */
+  /** Removes a note once all requests up to the end of this step are answered. */
   settle(note: NoteName): void {
     this.#settled.push(note);
   }
 
-  /** A step ends. */
+  /** Ends a step: removes the notes whose goodbyes have been answered. */
   conclude(): void {
     if (this.#settled.length > 0) {
       this.#underWay.add({ notes: this.#settled, behind: this.#lastRequest });

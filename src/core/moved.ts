@@ -1,4 +1,5 @@
-/** The pieces of which a home's luggage is made: plain data, and the way back, which throws at what it can't read. Not here: the luggage (homes/handoff-state.ts). @module */
+/** Conversions between the core's values and the plain data of the handoff state. Reading throws at invalid data. Not
+ *  here: the handoff state itself (homes/handoff-state.ts). @module */
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { Stepper } from '../../machines/step.ts';
 import { invariant } from './invariant.ts';
@@ -6,21 +7,22 @@ import type { Recent } from './recent.ts';
 import { parseJid } from './stanzas/jid.ts';
 import type { Jid } from './stanzas/jid.ts';
 
-/** Where a machine stands. */
+/** A machine's state and context. */
 export interface MovedState {
   readonly value: unknown;
   readonly context: object;
 }
 
-/** A map, in its order. */
+/** The entries of a map, in order. */
 export type Entries<V, K = string> = readonly (readonly [K, V])[];
 
-/** Given the fields of something that neither move nor are said to stay. A new one is an error of the compiler until somebody has decided. */
+/** Takes the fields of a type that are neither handed over nor listed as left behind. A new field is a compile error
+ *  until it is put in one of the two groups. */
 export type NoneUndecided<Fields extends never> = Fields;
 
 export const packState = ({ value, context }: MovedState): MovedState => ({ value, context });
 
-/** What a release adds to a context has its initial value. */
+/** Restores a machine's state. A context field that a later release adds gets its initial value. */
 export function unpackState<M extends AnyStateMachine>({ machine, initial }: Stepper<M>, { value, context }: MovedState): SnapshotFrom<M> {
   return machine.resolveState({ value, context: { ...(initial as MovedState).context, ...context } } as never) as SnapshotFrom<M>;
 }

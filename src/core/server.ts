@@ -255,7 +255,7 @@ function dispatch(kernel: Kernel, federation: Federation, input: Input | Order):
       return endSessions(kernel, input.account, outdated);
     case 'groups.changed':
       return regroupLater(kernel, input.groups);
-    case 'errand.arrived': // only a home has a desk
+    case 'errand.arrived': // only a home has a request queue
       return;
     case 'server.stopping':
       for (const service of kernel.services.values()) service.stop?.();

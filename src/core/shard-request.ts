@@ -1,6 +1,8 @@
-/** What a home is asked by other homes and by its node, and what it asks of its node: data only, and JSON. An errand is kept until it is answered, and goes to the
- *  shard's next home if it is not; so each kind bears being done twice. A release may add kinds and fields, and changes none. Not here: how one is
- *  asked (home.ts), how it is carried out (homes/request-handlers.ts). @module */
+/** Shard requests: what other homes and its node ask of a home, and what a home asks of its node. All of it is JSON. A
+ *  request is kept until it is answered, and otherwise goes to the shard's next home, so each kind must be safe to
+ *  carry out twice. A release may add kinds and fields, and changes none. In frames and orders a request is under the
+ *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
+ *  (homes/request-handlers.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Channel, Input, StreamId } from './input.ts';
 import type { NoteOperations } from './shards.ts';
@@ -8,7 +10,7 @@ import type { Packed } from './xml/packed.ts';
 import type { Credentials, RoomListing } from './store.ts';
 import type { Removal } from './observer.ts';
 
-/** A stream at the moment when SASL has found out whose it is. */
+/** A stream at the moment when SASL has identified its account. */
 export interface AuthenticatedStream {
   readonly channel: Channel;
   readonly origin: string;
@@ -16,7 +18,7 @@ export interface AuthenticatedStream {
   readonly lang: string | undefined;
   readonly peer: string | undefined;
   readonly version: string | undefined;
-  /** What it has asked for with its log-in, without its proof (XEP-0388 §2.3). */
+  /** The client's SASL2 request, without its credentials (XEP-0388 §2.3). */
   readonly login: Packed | undefined;
   readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
 }
@@ -25,12 +27,12 @@ export interface AuthenticatedStream {
  *  presence, which a resource may have heard as a subscriber already. */
 export type Manner = 'shared' | 'directed' | 'parting';
 
-/** The rooms of some shards. */
+/** Counts and listings of the rooms of some shards. */
 export interface Survey {
   readonly rooms: number;
-  /** Of these, the ones of the creator who was named. */
+  /** The number of rooms of the creator whom the request names. */
   readonly created: number;
-  /** Where none was named, those that anybody may know of. */
+  /** The public rooms, where the request names no creator. */
   readonly listings: readonly RoomListing[];
 }
 
@@ -40,26 +42,26 @@ interface Copies {
   readonly recipients: readonly string[];
 }
 
-/** What administrators are told of an account. */
+/** An account's details, for administrators. */
 export interface Profile {
-  /** In milliseconds since the epoch. */
+  /** The time of the last login, in milliseconds since the epoch. */
   readonly lastLogin: number | undefined;
   readonly resources: readonly string[];
-  /** Items of its roster, where they were asked for. */
+  /** The account's roster items, where they were asked for. */
   readonly contacts: readonly Packed[];
 }
 
 /** A message of the day. */
 export interface Motd {
-  /** Grows with each message, in milliseconds since the epoch. */
+  /** The message's number: a time in milliseconds since the epoch, greater for each new message. */
   readonly number: number;
-  /** When it was written or edited. */
+  /** When the message was written or edited. */
   readonly at: number;
-  /** Empty once it was deleted. */
+  /** The text; empty once the message is deleted. */
   readonly text: string;
 }
 
-/** What homes ask each other when accounts come and go. */
+/** Requests about creating and removing accounts. */
 interface AccountRequests {
   /** `from` is being removed, and ends a subscription whatever privacy lists say. */
   'contact.leave': { request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' }; reply: null };
@@ -67,23 +69,23 @@ interface AccountRequests {
   'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
   /** An account of another home is being removed: groups, rooms and services forget it. */
   'account.forget': { request: { readonly account: BareJid }; reply: null };
-  /** The store has it no more. */
+  /** The account has been removed from the store. */
   'account.gone': { request: { readonly account: BareJid }; reply: null };
-  /** The same, for its own home. */
+  /** The account has been removed from the store: its own home ends its sessions. */
   'account.expel': { request: { readonly account: BareJid }; reply: null };
-  /** Gives it another password, and ends its sessions; false when there is no such account. */
+  /** Gives the account another password, and ends its sessions; false when there is no such account. */
   'account.rekey': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
-  /** There are other accounts than before. */
+  /** An account was added or removed, so the shared groups are computed again. */
   'groups.fill': { request: object; reply: null };
-  /** Counts a registration from a place, for all doors; false when it is one too many. */
+  /** Counts a registration from an origin, for all nodes together; false when it exceeds the limit. */
   'registration.count': { request: { readonly origin: string; readonly accounts: number; readonly perMs: number }; reply: boolean };
 }
 
-/** What they ask for extensions. */
+/** Requests that extensions make. */
 interface FeatureRequests {
-  /** A question of the server for a client; false when that is not there. */
+  /** An IQ request of the server for a client; false when the client is not connected. */
   'question.put': { request: { readonly to: string; readonly stanza: Packed }; reply: boolean };
-  /** The answer to a question of this home has come to another. */
+  /** The answer to an IQ request of this home has arrived at another home. */
   'question.answer': { request: { readonly stanza: Packed }; reply: null };
   /** An event, for the clients of the recipients that ask for the node, and for addresses that have `subscribed`. `verdicts`: who may hear it; a full JID that
    *  is not named counts as its bare JID. */
@@ -95,7 +97,7 @@ interface FeatureRequests {
   /** A headline that is written already. `stanza` has its attributes only. */
   'headline.deliver': { request: { readonly to: string; readonly stanza: Packed; readonly xml: string }; reply: null };
   'admin.online': { request: object; reply: readonly BareJid[] };
-  /** Null when there is no such account. */
+  /** An account's details; null when there is no such account. */
   'admin.profile': { request: { readonly account: BareJid; readonly withContacts: boolean }; reply: Profile | null };
   /** Ends the sessions of an address; false when it has none. */
   'admin.dismiss': { request: { readonly address: string }; reply: boolean };
@@ -105,36 +107,37 @@ interface FeatureRequests {
   'motd.tell': { request: object; reply: null };
 }
 
-/** Every errand, and the reply that belongs to it. */
+/** Every kind of shard request, with its reply. */
 export interface ShardRequests extends AccountRequests, FeatureRequests {
   /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
   'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
   'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
-  /** What a room or a service says to many. */
+  /** A stanza of a room or a service, for several recipients. */
   'stanza.copy': { request: Copies; reply: null };
-  /** What a resource says of itself. */
+  /** A resource's presence, for several recipients. */
   'presence.copy': { request: Copies & { readonly manner: Manner }; reply: null };
-  /** A resource wants to be shown what it may see of these accounts or resources. */
+  /** A resource probes the presence of these accounts or resources. */
   'presence.probe': { request: { readonly from: string; readonly contacts: readonly string[] }; reply: null };
-  /** What comes of that. It is no reply, which could overtake presence that is older. */
+  /** The presence that a probe has found. As a reply it could overtake older presence, so it is a request. */
   'presence.show': { request: { readonly to: string; readonly stanzas: readonly Packed[] }; reply: null };
   /** Whether a resource has yet to hear that `from` is unavailable. */
   'presence.believed': { request: { readonly to: string; readonly from: string }; reply: boolean };
-  /** Which of these users were there and are not any more. */
+  /** Which of these addresses were connected and no longer are. */
   'presence.gone': { request: { readonly addresses: readonly string[] }; reply: readonly string[] };
   'rooms.survey': { request: { readonly creator: BareJid | undefined }; reply: Survey };
-  /** Answered behind the stanzas for the account that came before. */
+  /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };
-  /** Ends the sessions of an account that has another password; at a door, the log-ins that may have seen the old one.
-   *  `outcome`: of its removal, for whoever watches the door's node. */
+  /** Ends the sessions of an account whose password has changed; at a pre-authentication core, the logins that may have
+   *  used the old password. `outcome`: the result of the account's removal, for the observers of that node. */
   'account.bar': { request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined }; reply: null };
-  /** From its node, before all else: settles what the former home has left. */
+  /** The node's first request: recovers what the former home has left. */
   'home.open': { request: object; reply: null };
-  /** From its node, after all else. */
+  /** The node's last request to a home that stops. */
   'home.close': { request: object; reply: null };
-  /** From its node, in the place of a stop, when the shard moves: lets go of clients; of other servers and components; of rooms' last words; of everything. */
+  /** The node's requests to a home that moves, in this order: detach the clients; close the streams of other servers
+   *  and components; stop waiting for rooms' goodbyes; write the handoff state. */
   'home.part': { request: object; reply: null };
   'home.settle': { request: object; reply: null };
   'home.hurry': { request: object; reply: null };
@@ -144,19 +147,21 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'stream.evict': { request: { readonly stream: StreamId }; reply: null };
 }
 
-/** An errand: its kind beside its parameters. `doubtedSince`: it may have been done already, and not before this time, in milliseconds since the epoch. */
+/** A shard request: its kind and its parameters. With `doubtedSince` it may have been carried out already, at this time
+ *  or later, in milliseconds since the epoch. */
 export type ShardRequest<K extends keyof ShardRequests = keyof ShardRequests> = { [T in K]: { readonly type: T; readonly doubtedSince?: number } & ShardRequests[T]['request'] }[K];
 
-/** What a home tells its node. It travels as a request to the store that has no reply, since programs know a closed list of effects. */
+/** A notice from a home to its node. It travels as a store request without a reply, since programs know a closed list
+ *  of effects. */
 export type HomeNotice =
-  /** Without `reply` the errand has failed. */
+  /** Without `reply` the request has failed. */
   | { readonly op: 'home.answer'; readonly errand: number; readonly reply?: unknown }
-  /** A door has let go of a stream. `queue`: what the client has sent meanwhile. */
+  /** A pre-authentication core passes a stream on. `queue`: what the client has sent meanwhile. */
   | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: AuthenticatedStream; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
-  /** Every door is to get `account.bar`. */
+  /** Every pre-authentication core is to get `account.bar`. */
   | { readonly op: 'home.bar'; readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
 
-/** What a home asks and waits for, beside what every core does. */
+/** The operations that a home asks of its node, beside those of every store. */
 export interface HomeOperations extends NoteOperations {
   'home.ask': { request: { readonly shard: number; readonly errand: ShardRequest }; reply: unknown };
 }

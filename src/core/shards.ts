@@ -1,18 +1,20 @@
-/** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This is which shard has what, and what a home asks of its
- *  store beside what every core does. Not here: what homes ask each other (shard-request.ts), where they are (src/cluster). @module */
+/** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This file maps
+ *  addresses to shards, and declares the store operations that only homes use. Not here: what homes ask each other
+ *  (shard-request.ts), where they are (src/cluster). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 
 /** Which part of a server a core is. */
 export interface HomeConfig {
-  /** How many shards the server has. */
+  /** The number of shards of the server. */
   readonly shards: number;
-  /** From 0; {@link PRE_AUTH} for a core that is nobody's home. */
+  /** The core's shard, from 0; {@link PRE_AUTH} for a core that is nobody's home. */
   readonly shard: number;
-  /** Greater than that of each home that the shard has had before. */
+  /** The home's epoch: greater than that of every earlier home of the shard. */
   readonly epoch: number;
 }
 
-/** The core that a client speaks with until it is known whose it is. Each node has one. */
+/** The shard number of the pre-authentication core, with which a client negotiates until SASL has identified its
+ *  account. Each node has one. */
 export const PRE_AUTH = -1;
 
 /** The shard that also has what exists only once: links to other servers, components, the services of extensions. */
@@ -26,25 +28,26 @@ export function shardOf(bare: string, shards: number): number {
   return ((hash ^ (hash >>> 16)) >>> 0) % shards;
 }
 
-/** What a home leaves for the next one of its shard. */
+/** A record that a home stores for the next home of its shard. */
 export interface Note {
-  /** The account or room that it is about. */
+  /** The account or room that the note is about. */
   readonly owner: BareJid;
-  /** Its name among those of the owner; at most 100 characters. */
+  /** The note's name among those of the owner; at most 100 characters. */
   readonly key: string;
-  /** JSON, which the store does not look into. */
+  /** The note's content: JSON that the store does not interpret. */
   readonly text: string;
 }
 
 /** The key of the notes in which sessions and rooms move (homes/handoff-state.ts). Their text is as secret as the sessions. */
 export const HANDOFF_KEY = 'luggage';
 
-/** Notes outlive any one process that has homes. They are carried out in one order with all other requests of the same home. */
+/** Notes outlive any one process that has homes. These operations are carried out in one order with all other requests
+ *  of the same home. */
 export interface NoteOperations {
-  /** Keeps a note, in the place of what has its owner and key. The owner need not be stored. */
+  /** Stores a note, replacing one with the same owner and key. The owner need not be stored. */
   'note.write': { request: { readonly shard: number } & Note; reply: null };
   'note.remove': { request: { readonly shard: number } & Omit<Note, 'text'>; reply: null };
-  /** In any order. */
+  /** Lists a shard's notes, in any order. */
   'note.list': { request: { readonly shard: number }; reply: readonly Note[] };
 }
 

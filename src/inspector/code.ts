@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, '..', '..');
 const extension = import.meta.filename.endsWith('.ts') ? '.ts' : '.js';
 const sourceFile = (name: string): string => join(root, `${name}${extension}`);
 
-/** What the page loads by name; all else is there because these import it. */
+/** The modules that the page loads by name; all others are served because these import them. */
 const entries = ['src/inspector/play/machines', 'src/inspector/play/server', 'src/stores/memory'].map(sourceFile);
 /** Of Node's own modules ltx needs one, and little of it. */
 const builtIn: Readonly<Record<string, string>> = { events: sourceFile('src/inspector/play/emitter') };

@@ -12,7 +12,7 @@ const write = (who: string, to: string, text: string): Act => say(who, `<message
 const speak = (who: string, text: string): Act => say(who, `<message to="${room}" type="groupchat"><body>${text}</body></message>`);
 const ask = (who: string, to: string): readonly Act[] => [say(who, `<presence to="${to}@localhost" type="subscribe"/>`), say(`${to}/${{ juliet: 'balcony', romeo: 'orchard' }[to] ?? ''}`, `<presence to="${who.split('/')[0]}@localhost" type="subscribed"/>`)];
 
-/** What happens, one act after the other; then all over again. */
+/** The demo's acts, in order; they repeat. */
 const scene: readonly Act[] = [
   { do: 'connect', who: juliet, mayReturn: true }, say(juliet, '<presence/>'), { do: 'connect', who: romeo, mayReturn: true }, say(romeo, '<presence/>'),
   ...ask(juliet, 'romeo'), ...ask(romeo, 'juliet'), write(romeo, 'juliet@localhost', 'But soft, what light?'), write(juliet, 'romeo@localhost/orchard', 'Ay me.'),
@@ -43,7 +43,7 @@ export class Demo {
     this.feed = new Feed({ recorder, clock });
   }
 
-  /** Goes on while somebody looks. */
+  /** Plays the acts while a page is open. */
   go(): void {
     this.#timer ??= setInterval(() => void this.#act(), paceMs).unref();
     if (this.#next === 0) void this.#act();

@@ -7,13 +7,13 @@ import { detached } from '../core/xml/detached.ts';
 import type { Pace } from './pace.ts';
 import type { Entry, StanzaEntry, Subject, TransitionEntry } from './subject.ts';
 
-/** How much is kept (recorder.ts). */
+/** The limits on the entries (recorder.ts). */
 type EntryLimits = Readonly<Record<'total' | 'stanza' | 'entriesAtOnce', number>>;
 
-/** What is kept of a step, beside whose it is and when. */
+/** A recorded step, without its subject and time. */
 export type Step = Omit<TransitionEntry, 'n' | 'turn' | 'at' | 'part'>;
 
-/** Who wants to hear of each entry when it is kept; undefined stands for one that was not, in a rush. */
+/** A listener for each entry that is kept; undefined stands for an entry that was skipped under load. */
 export type Listener = (subject: Subject, entry: Entry | undefined) => void;
 
 export class Entries {
@@ -21,7 +21,7 @@ export class Entries {
   readonly #limits: EntryLimits;
   readonly #pace: Pace;
   readonly #listeners = new Set<Listener>();
-  /** Whose entry stands in each place of the bound on all of them, in order of time. */
+  /** The subject of each kept entry, in order of time, for the limit on all entries together. */
   #places: { readonly subject: Subject; readonly n: number }[] = [];
   #next = 0;
   /** Counts the steps of the core while somebody looks. */
@@ -35,13 +35,13 @@ export class Entries {
     this.#pace = pace;
   }
 
-  /** What is kept from here on belongs to another step. */
+  /** Begins another step of the core, to which the following entries belong. */
   turn(at: number): void {
     this.at = at;
     this.#turn += 1;
   }
 
-  /** Tells of each entry that is kept, until the function that is given back is called. */
+  /** Calls a listener for each entry that is kept, until the returned function is called. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -51,7 +51,7 @@ export class Entries {
   keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored }: Step): void {
     this.#keep(subject, (n) => ({
       n, turn: this.#turn, at: this.at, machine, part, from, to, ignored,
-      // Most have nothing but a name, in which there is nothing to leave out.
+      // Most events and effects have only a name, which needs no redaction.
       event: isBare(event) ? event : redacted(event, this.#redaction) as Transition['event'],
       effects: effects.every(isBare) ? effects : redacted(effects, this.#redaction) as Transition['effects'],
     }));
@@ -66,7 +66,7 @@ export class Entries {
     });
   }
 
-  /** Forgets whose they are; they go with their subjects. */
+  /** Forgets the subjects of the entries; the entries go with their subjects. */
   clear(): void {
     this.#places = [];
     this.#next = 0;
@@ -91,7 +91,7 @@ export class Entries {
   }
 }
 
-/** Whether it is a name and nothing else. */
+/** Whether an event or an effect has nothing but its name. */
 function isBare(named: { readonly type: string }): boolean {
   for (const field in named) if (field !== 'type') return false;
   return true;

@@ -1,15 +1,15 @@
-/** Who is open on a page, by its key, and on how many: of a session that is, the stanzas are kept too. @module */
+/** The subjects that are open, by key, and on how many pages. For an open session the stanzas are kept too. @module */
 
 export class Opened {
   readonly #pages = new Map<string, number>();
-  /** Of the sessions that are open. */
+  /** The streams of the open sessions. */
   streams: ReadonlySet<string> = new Set();
 
   get keys(): readonly string[] {
     return [...this.#pages.keys()];
   }
 
-  /** Opens somebody, until the function that is given back is called. */
+  /** Opens a subject, until the returned function is called. */
   open(key: string): () => void {
     this.#change(key, 1);
     return () => this.#change(key, -1);

@@ -35,7 +35,7 @@ class Naming {
     return known;
   }
 
-  /** What is invoked does not run on the page: its answers are events like others. */
+  /** An invoked actor does not run on the page: its results are events like others. */
   #answersOf(invoke: unknown): Readonly<Record<string, unknown>> {
     const all = [invoke].flat() as readonly { readonly id?: string; readonly src: unknown; readonly onDone?: unknown; readonly onError?: unknown }[];
     return Object.fromEntries(all.flatMap(({ id, src, onDone, onError }) => {
@@ -47,5 +47,5 @@ class Naming {
 
 type Named = ((...given: never[]) => unknown) & { readonly type?: string };
 
-/** What means something only to the functions that are not there. */
+/** The keys that matter only to the functions that were left out. */
 const left: ReadonlySet<string> = new Set(['params', 'input', 'output', 'types', 'schemas']);

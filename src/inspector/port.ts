@@ -10,7 +10,8 @@ import { isLoopback } from './loopback.ts';
 
 /** An inspector on an HTTP server of yours. */
 export interface SharedInspector {
-  /** Its path, to be printed behind the origin; with the token, where it has one, only for the eyes of whoever started the server. */
+  /** The inspector's path, to be printed behind the origin; with the token, where it has one, only for the eyes of
+   *  whoever started the server. */
   readonly path: string;
   /** Answers a request under its path: to a browser on this machine, by a name of loopback, that has the token; or to whom
    *  `mayLook` lets in.
@@ -19,13 +20,13 @@ export interface SharedInspector {
   /** Takes a WebSocket of another inspector under its path, or refuses it.
    *  @returns false, with nothing done, when it is for something else */
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
-  /** Lets go of everybody who looks. */
+  /** Disconnects all pages. */
   stop(): void;
 }
 
-/** An inspector that can be looked at. */
+/** An inspector on a port of its own. */
 export interface Inspector {
-  /** Where it is, with the token: only for the eyes of whoever started the server. */
+  /** The inspector's address, with the token: only for the eyes of whoever started the server. */
   readonly address: string;
   stop(): Promise<void>;
 }

@@ -10,10 +10,10 @@ import { sheets, statePath, statesOf } from './sheets.ts';
 import { upToSlash } from './source.ts';
 import type { Described, GroupOf, Guest, Source, Told } from './source.ts';
 
-/** How much is taken in. */
+/** The limits on what programs may report. */
 const most = { programs: 32, actors: 2_000, bytes: 4_194_304, states: 300 };
 
-/** What a message may say; nothing of it is believed. */
+/** The fields that a message may have; none of them is trusted. */
 interface Said {
   readonly type?: unknown;
   readonly sessionId?: unknown;
@@ -27,7 +27,7 @@ interface Said {
 interface RemoteActor {
   readonly of: Guest;
   readonly machine: string;
-  /** Empty for one that no other has begun. */
+  /** The part of the actor's name below its root; empty for a root actor. */
   readonly part: string;
   readonly states: Described['machines'][number]['states'];
   snapshot: unknown;
@@ -46,7 +46,7 @@ export class Reported implements Source {
   readonly #clock: () => number;
   readonly #groupOf: GroupOf;
   readonly #server = new WebSocketServer({ noServer: true, clientTracking: true, perMessageDeflate: false, maxPayload: most.bytes });
-  /** By program and session id. */
+  /** The actors, by program and session id. */
   readonly #actors = new Map<string, RemoteActor>();
   #tell: ((make: () => Told) => void) | undefined;
   #programs = 0;
@@ -58,13 +58,13 @@ export class Reported implements Source {
     this.#groupOf = groupOf;
   }
 
-  /** Whether one program more may tell.
+  /** Whether one more program may connect.
    *  @internal */
   get hasRoom(): boolean {
     return this.#server.clients.size < most.programs;
   }
 
-  /** Takes a program in.
+  /** Accepts a program's connection.
    *  @internal */
   join(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
@@ -102,8 +102,8 @@ export class Reported implements Source {
     };
   }
 
-  /** Takes in one message; what makes no sense is left out.
-   *  @param program of which connection it is
+  /** Processes one message, and ignores what is not valid.
+   *  @param program the number of the connection
    *  @internal */
   hear(program: string, text: string): void {
     const said = read(text);
@@ -127,12 +127,12 @@ export class Reported implements Source {
     if (isOver(known)) this.#actors.delete(id);
   }
 
-  /** Whatever a program says, the others are none the worse for it. */
+  /** Processes a message so that a faulty one does not affect other programs. */
   #hearSafely(program: string, text: string): void {
     try {
       this.hear(program, text);
     } catch {
-      // Too deep to be gone through.
+      // The message is nested too deeply to be traversed.
     }
   }
 
@@ -150,7 +150,7 @@ export class Reported implements Source {
     return { ...seen, part: '', of: group === undefined ? { id: `r${this.#roots}`, name: shortName(called) } : { id: `${program.trim()}.${shortName(group)}/`, name: shortName(group) } };
   }
 
-  /** A program that goes takes its actors along. */
+  /** Removes the actors of a program that has disconnected. */
   #leave(program: string): void {
     for (const [id, actor] of this.#actors) {
       if (!id.startsWith(program)) continue;
@@ -177,7 +177,7 @@ function read(text: string): Said {
   }
 }
 
-/** Where a machine is; what is no machine is only there, or is not. */
+/** A machine's state; an actor that is no machine is only running or not. */
 function pathOf(snapshot: unknown): string {
   const { status, value } = recordOf(snapshot);
   const path = value === undefined || status === 'error' ? '' : statePath(value);

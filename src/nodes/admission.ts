@@ -1,5 +1,6 @@
-/** Gets a node a new life, or the reason why it can have none. A node that is in its way may have been killed a moment ago, so it is watched: if it renews its
- *  lease it runs, and if the lease lapses the way is free. @module */
+/** Starts a new incarnation of a node, or finds the reason why it can't join. A conflicting node may have been killed a
+ *  moment ago, so it is watched: if it renews its lease it is running, and if the lease lapses this node may
+ *  join. @module */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { join } from '../stores/postgres/cluster/join.ts';
@@ -12,7 +13,7 @@ import type { SharedSettings } from './compatibility.ts';
 
 const pauseMs = 200;
 
-/** Trying again will not help.
+/** A refusal to let the node join, which trying again will not change.
  *  @internal */
 export class Refusal extends Error {}
 

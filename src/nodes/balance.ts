@@ -1,8 +1,10 @@
-/** Who should have which shard. Each node works that out for itself from the roll, and does its own part. @module */
+/** The assignment of shards to nodes. Each node computes it from the membership table, and does its own
+ *  part. @module */
 
-/** Shares the shards out evenly with as few moves as can be. Each keeps its lowest, so the first shard, which has the links to other servers, moves last.
- *  @param owners by shard; null where it is nobody's
- *  @param takers who may have shards, in an order that all agree on
+/** Shares the shards out evenly with as few moves as can be. Each node keeps its lowest shards, so the first shard,
+ *  which has the links to other servers, moves last.
+ *  @param owners by shard; null for a shard without an owner
+ *  @param takers the nodes that may own shards, in an order that all agree on
  *  @returns the owners as they should be
  *  @internal */
 export function balance(owners: readonly (string | null)[], takers: readonly string[]): readonly (string | null)[] {

@@ -13,7 +13,7 @@ export const differenceText = (aheadMs: number): string => `${Math.round(Math.ab
  *  @internal */
 export class DatabaseClock {
   readonly #log: Log;
-  /** Between these lies what the database's clock showed when `performance.now()` was 0. */
+  /** Bounds on the database's time at the moment when `performance.now()` was 0. */
   #earliest = -Infinity;
   #latest = Infinity;
   #wasOff = false;
@@ -30,7 +30,8 @@ export class DatabaseClock {
     this.#wasOff = aheadMs !== 0;
   }
 
-  /** Below 0 where this machine is behind; 0 within the tolerance. */
+  /** How far this machine's clock is ahead, in milliseconds: negative where it is behind, and 0 within the
+   *  tolerance. */
   get aheadMs(): number {
     const origin = Date.now() - performance.now();
     const ahead = Math.max(0, origin - this.#latest) + Math.min(0, origin - this.#earliest);

@@ -1,5 +1,6 @@
-/** What the nodes of a cluster must agree on, and the sentence for one that does not. Other releases read the terms too: a field is never given another
- *  meaning. Not here: when they are asked (admission.ts). @module */
+/** The settings that the nodes of a cluster must share, and the error for a node that differs. Other releases read them
+ *  too, from the column `terms`: a field is never given another meaning. Not here: when they are compared
+ *  (admission.ts). @module */
 import { createHmac } from 'node:crypto';
 import { frameVersion } from '../cluster/cluster.ts';
 import { schemaVersion } from '../stores/postgres/schema.ts';

@@ -1,5 +1,6 @@
-/** Encrypts and authenticates what one life sends another, since NATS is trusted with nothing. Each direction between two lives has a key of its own (HKDF,
- *  RFC 5869), and a life counts its nonces: no life comes twice, so no nonce does. Spec: RFC 8439.
+/** Encrypts and authenticates the frames between two incarnations, since NATS is trusted with nothing. Each direction
+ *  between two incarnations has a key of its own (HKDF, RFC 5869), and an incarnation counts its nonces: no incarnation
+ *  comes twice, so no nonce does. Spec: RFC 8439.
  *
  *      version (1 byte) · nonce (12) · length of the sender's name (1) · that name · encrypted text · tag (16)
  *  @module */
@@ -7,15 +8,15 @@ import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync } from 'nod
 import type { KeyObject } from 'node:crypto';
 import { frameVersion } from '../cluster/cluster.ts';
 
-/** Unlike AES-GCM it sets no limit that matters on how much one key may encrypt. */
+/** Unlike AES-GCM, this cipher sets no limit that matters on how much one key may encrypt. */
 const algorithm = 'chacha20-poly1305';
 const authTagLength = 16;
 const lengthAt = 13;
 const nameAt = 14;
-/** Keys of lives that are over, and of names that somebody has made up, must not pile up. */
+/** Keys of ended incarnations, and of names that somebody has made up, must not pile up. */
 const mostKeys = 1024;
 
-/** The seal of one life.
+/** The cipher of one incarnation.
  *  @internal */
 export class FrameCipher {
   readonly #secret: string;
@@ -38,7 +39,7 @@ export class FrameCipher {
     return Buffer.concat([header, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** @returns undefined unless a life with the same secret has sealed just this for this one */
+  /** @returns undefined unless an incarnation with the same secret has encrypted exactly this data for this one */
   decrypt(data: Uint8Array): { readonly from: string; readonly text: string } | undefined {
     const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
     const [textAt, tagAt] = [nameAt + (bytes[lengthAt] ?? 0), bytes.length - authTagLength];

@@ -1,5 +1,6 @@
-/** One life of a node: it renews its lease, reads the roll, and tells its member. Once it is over it stays so. Not here: how it begins (admission.ts), the
- *  next one (membership.ts), its shards (owned-shards.ts). @module */
+/** One incarnation of a node, from joining the cluster to losing or leaving it: it renews its lease, reads the
+ *  membership table, and informs its member. It never resumes once it has ended. Not here: how it begins
+ *  (admission.ts), the next one (membership.ts), its shards (owned-shards.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Member } from '../cluster/cluster.ts';
 import type { IncarnationRequest } from '../stores/postgres/cluster/functions.ts';
@@ -16,19 +17,19 @@ import { isMember, recentlyRenewed, Reachability } from './reachability.ts';
 
 /** The part of a lease that a member uses, counted from before it has asked: clocks don't run at quite the same rate, and a step takes time. */
 const usable = 0.9;
-/** Between two rolls at least, however many nudges come; and after a failure. */
+/** The least pause between two reads of the table, however many change notifications come; and after a failure. */
 const leastPauseMs = 2;
 const retryMs = 100;
 
-/** What outlasts a life.
+/** The resources that a node keeps across its incarnations.
  *  @internal */
 export interface NodeResources {
   readonly options: NodeOptions;
   readonly transport: NatsTransport;
   readonly clock: DatabaseClock;
-  /** The highest that were seen, by shard. */
+  /** The highest epoch seen, by shard. */
   readonly epochs: number[];
-  /** There once the ports are open. */
+  /** The member; set once the ports are open. */
   member?: Member;
   joined(): void;
 }
@@ -37,7 +38,7 @@ export interface NodeResources {
 export class Incarnation {
   readonly id: string;
   readonly store: GroupedStore;
-  /** Settles when it is over, and has told the database so if it could. */
+  /** Settles when the incarnation has ended, and has told the database so if it could. */
   readonly ended: Promise<void>;
   readonly #resources: NodeResources;
   readonly #keeper: LeaseKeeper;
@@ -45,13 +46,13 @@ export class Incarnation {
   readonly #channel: PeerChannel;
   #state: IncarnationState = 'starting';
   #table: MembershipTable = { now: 0, incarnations: [], homes: [] };
-  /** There once the member has joined. */
+  /** The owned shards; set once the member has joined. */
   #shards: OwnedShards | undefined;
   #leaseEnd = 0;
   #lapse: NodeJS.Timeout | undefined;
   #isOver = false;
   #woken = Promise.withResolvers<void>();
-  /** The next roll that is asked for; undefined where that fails. */
+  /** The result of the next read of the table; undefined where it fails. */
   #next = Promise.withResolvers<MembershipTable | undefined>();
 
   constructor({ id, store }: Admitted, resources: NodeResources) {
@@ -66,7 +67,7 @@ export class Incarnation {
     this.ended = this.#run();
   }
 
-  /** False for good once it has been true and is not any more: no late renewal brings it back. */
+  /** Whether the lease holds. Once it has lapsed, no late renewal restores it. */
   hasLease(): boolean {
     return !this.#isOver && performance.now() < this.#leaseEnd;
   }
@@ -79,7 +80,7 @@ export class Incarnation {
     if (this.hasLease()) this.#channel.send(to, 'frame', frame);
   }
 
-  /** Asks until it is done, or the life is over: a store that is overloaded refuses requests. */
+  /** Repeats a request until it succeeds or the incarnation ends: a store that is overloaded refuses requests. */
   async requestWithRetry(request: IncarnationRequest): Promise<unknown> {
     for (;;) {
       try {
@@ -91,7 +92,7 @@ export class Incarnation {
     }
   }
 
-  /** Reads the roll without waiting for the next beat. */
+  /** Reads the membership table without waiting for the next heartbeat. */
   wake(): void {
     this.#woken.resolve();
   }
@@ -111,20 +112,20 @@ export class Incarnation {
     while (table !== undefined && await shards.shed(table)) table = await this.#readTable();
     await shards.shut(async () => {
       this.#state = 'drained';
-      // Homes that still drain have goodbyes for these.
+      // Homes that still drain have goodbyes for this node's homes.
       const isDraining = (seen: MembershipTable): boolean => recentlyRenewed(seen).some(({ id, state }) => state === 'leaving' && seen.homes.some(({ life: incarnation }) => incarnation === id));
       for (let seen = await this.#readTable(); seen !== undefined && isDraining(seen);) seen = await this.#next.promise;
     });
   }
 
-  /** Ends it behind what the store has been asked. */
+  /** Ends the incarnation after the store's pending requests. */
   async end(): Promise<void> {
     await Promise.race([this.store.close(), this.ended]);
     this.#stop();
     await this.ended;
   }
 
-  /** Twice, since the first may only find out that the connection has ended. */
+  /** Reads the table now. It tries twice, since the first read may only find out that the connection has ended. */
   async #readTable(): Promise<MembershipTable | undefined> {
     this.wake();
     return await this.#next.promise ?? this.#next.promise;
@@ -144,7 +145,7 @@ export class Incarnation {
       await (table === undefined ? sleep(retryMs) : Promise.all([sleep(leastPauseMs), this.#woken.promise]));
     }
     clearInterval(heartbeat);
-    // Where this fails the lease lapses, or the next life ends this one.
+    // Where this request fails the lease lapses, or the next incarnation ends this one.
     await this.#keeper.end().then(() => this.announce(), () => {});
   }
 
@@ -152,7 +153,7 @@ export class Incarnation {
     const { member, clock, epochs } = this.#resources;
     const [askedAt, before] = [performance.now(), this.#table];
     if (this.#state === 'starting' && member !== undefined && this.#reachability.hearsAll(before, askedAt)) this.#state = 'serving';
-    // The store tells the log of a database that is away.
+    // A failure is not logged here: the store logs an unreachable database.
     const table = await this.#keeper.renew(this.#state, this.#reachability.count(before, askedAt)).catch(() => undefined);
     if (table === undefined || this.#isOver) return undefined;
     const [was, own] = [before, table].map(({ incarnations }) => incarnations.find(({ id }) => id === this.id));
@@ -195,7 +196,8 @@ export class Incarnation {
     if (!wasHeard && this.hears(from)) this.wake();
   }
 
-  /** The member is deposed before it learns of any refusal: that would say that nothing was kept, which is not known of a commit under way. */
+  /** Ends the incarnation at once. The member is deposed before it learns of any refused request: a refusal would say
+   *  that nothing was kept, which is not known of a commit under way. */
   #resign(reason: string): void {
     if (this.#isOver) return;
     this.#stop();

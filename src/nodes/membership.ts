@@ -1,5 +1,5 @@
-/** A cluster of nodes, as one of them sees it: PostgreSQL has the truth, NATS carries frames. The node has one life after the other until it leaves.
- *  Not here: what a life does (incarnation.ts). @module */
+/** A cluster of nodes, as one of them sees it: PostgreSQL holds the membership, NATS carries frames. The node has one
+ *  incarnation after the other until it leaves. Not here: what an incarnation does (incarnation.ts). @module */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, Member } from '../cluster/cluster.ts';
@@ -19,7 +19,7 @@ const pauseMs = 200;
 export class Membership implements Cluster {
   readonly shards: number;
   readonly secret: string;
-  /** Can be asked before `begin`. To close it ends the membership. */
+  /** The node's store, usable before `begin`. Closing it ends the membership. */
   readonly store: NodeStore;
   readonly #resources: NodeResources;
   readonly #leaving: AbortController;
@@ -39,7 +39,7 @@ export class Membership implements Cluster {
     void this.#rejoinUntilLeaving(run);
   }
 
-  /** Connects to NATS and the database, and is let in. The others give it nothing before `begin`.
+  /** Connects to NATS and the database, and registers the node. It is given no shard before `begin`.
    *  @throws (rejects) Error of one sentence; then nothing is left open */
   static async open(options: NodeOptions): Promise<Membership> {
     const [transport, run, leaving] = [await NatsTransport.open(options), randomUUID(), new AbortController()];
@@ -66,7 +66,7 @@ export class Membership implements Cluster {
   async begin(member: Member): Promise<void> {
     this.#resources.member = member;
     this.#incarnation.wake();
-    // By then a member that is to blame has given way.
+    // After this time, a member that keeps this node from joining has left the cluster.
     const waitMs = 2 * this.#resources.options.leaseMs + 5_000;
     const overdue = sleep(waitMs, undefined, { ref: false }).then(() => new Error(
       `This node could not join the others in ${Math.round(waitMs / 1000)} s: all must reach the database, and nodes.nats must name servers of one NATS cluster that allow the subjects waystate.*.`));

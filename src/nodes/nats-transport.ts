@@ -1,6 +1,6 @@
-/** The connection to NATS, and the only file that knows its client. It carries bytes to the subject of a life, at most once: what can't be sent now is dropped.
- *  It connects again by itself, since the client would keep all that is sent meanwhile, and has one password for all servers. Not here: what the bytes are
- *  (frame-cipher.ts). @module */
+/** The connection to NATS, and the only file that knows its client. It carries bytes to the subject of an incarnation,
+ *  at most once: what can't be sent now is dropped. It connects again by itself, since the client would keep all that
+ *  is sent meanwhile, and has one password for all servers. Not here: what the bytes are (frame-cipher.ts). @module */
 import { unescape } from 'node:querystring';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '@nats-io/transport-node';
@@ -10,9 +10,9 @@ import { rateLimitedWarning } from './rate-limited-log.ts';
 
 type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'name' | 'leaseMs' | 'log'>;
 
-/** The longest frame in UTF-8, with its seal. */
+/** The longest frame in UTF-8, with its header and authentication tag. */
 const payloadBytes = 301_000;
-/** The most that may be on its way to NATS, and after how much NATS is asked to confirm. */
+/** The limit on unconfirmed bytes to NATS, and the number of bytes after which a confirmation is requested. */
 const windowBytes = 32 * 2 ** 20;
 const confirmBytes = 2 ** 20;
 const pauseMs = 100;
@@ -23,7 +23,7 @@ const subjectOf = (incarnation: string): string => `waystate.${incarnation}`;
 interface NatsSession {
   readonly connection: NatsConnection;
   subscription?: Subscription;
-  /** Bytes, from the beginning of the connection. */
+  /** Byte counts since the connection began. */
   sent: number;
   asked: number;
   confirmed: number;
@@ -35,8 +35,8 @@ export class NatsTransport {
   readonly #warnOfDrop: () => void;
   readonly #warnOfSubject: () => void;
   #session: NatsSession | undefined;
-  #listener: { readonly life: string; readonly hear: (data: Uint8Array) => void } | undefined;
-  /** Which server is tried next: not the one that has just failed. */
+  #listener: { readonly incarnation: string; readonly receive: (data: Uint8Array) => void } | undefined;
+  /** The index of the next server to try, which is not the one that has just failed. */
   #turn = 0;
   #isClosed = false;
 
@@ -54,9 +54,9 @@ export class NatsTransport {
     return transport;
   }
 
-  /** Hears what is sent to a life, in the place of the one before. */
-  listen(incarnation: string, hear: (data: Uint8Array) => void): void {
-    this.#listener = { life: incarnation, hear };
+  /** Subscribes to an incarnation's subject, replacing the earlier subscription. */
+  listen(incarnation: string, receive: (data: Uint8Array) => void): void {
+    this.#listener = { incarnation, receive };
     this.#subscribe();
   }
 
@@ -76,7 +76,7 @@ export class NatsTransport {
     session.connection.flush().then(() => (session.confirmed = sent), () => {});
   }
 
-  /** What has been sent gets a moment to leave. */
+  /** Closes the connection, after at most a second for pending frames to leave. */
   async close(): Promise<void> {
     const connection = this.#session?.connection;
     [this.#isClosed, this.#session] = [true, undefined];
@@ -88,13 +88,13 @@ export class NatsTransport {
     const [session, listener] = [this.#session, this.#listener];
     if (session === undefined || listener === undefined || session.connection.isClosed()) return;
     session.subscription?.unsubscribe();
-    session.subscription = session.connection.subscribe(subjectOf(listener.life), {
-      callback: (error, message) => (error === null ? listener.hear(message.data) : this.#warnOfSubject()),
+    session.subscription = session.connection.subscribe(subjectOf(listener.incarnation), {
+      callback: (error, message) => (error === null ? listener.receive(message.data) : this.#warnOfSubject()),
     });
   }
 
   /** Tries each server once.
-   *  @returns what is wrong with the last, where none can be used */
+   *  @returns what is wrong with the last server, where none can be used */
   async #connect(timeoutMs: number): Promise<string | undefined> {
     const { nats } = this.#options;
     let problem: string | undefined;
@@ -126,7 +126,7 @@ export class NatsTransport {
   }
 }
 
-/** @returns the connection, or what a sentence says of the server */
+/** @returns the connection, or the end of an error sentence about the server */
 async function dial(url: URL, { name, caFile, leaseMs }: Options, timeout: number): Promise<NatsConnection | string> {
   try {
     const connection = await connect({

@@ -1,4 +1,4 @@
-/** What a node is started with. @module */
+/** The options of a node. @module */
 import type { Log } from '../runtime/log.ts';
 import type { PostgresStoreOptions } from '../stores/postgres/options.ts';
 
@@ -10,7 +10,7 @@ export interface NodeOptions {
   readonly shards: number;
   readonly leaseMs: number;
   readonly database: PostgresStoreOptions;
-  /** URLs, which may have a user and a password, or a token. */
+  /** The URLs of the NATS servers, which may have a user and a password, or a token. */
   readonly nats: readonly string[];
   readonly caFile?: string;
   /** Where clients fetch files from this node, and a mark of the directory that has them. */

@@ -1,5 +1,6 @@
-/** The shards of one life: it takes and hands over one after the other, towards the balance. Both go through its store: so a shard is given up behind all that its
- *  home has asked, and a commit that was lost is found out like any other. @module */
+/** The shards that one incarnation owns. It takes and hands over one at a time, towards an even balance. Both go
+ *  through its store, so a shard is released after all requests of its home, and a lost commit is detected like any
+ *  other. @module */
 import type { Member } from '../cluster/cluster.ts';
 import type { Log } from '../runtime/log.ts';
 import type { IncarnationRequest } from '../stores/postgres/cluster/functions.ts';
@@ -7,15 +8,15 @@ import type { MembershipTable } from '../stores/postgres/cluster/membership-tabl
 import { balance } from './balance.ts';
 import { recentlyRenewed } from './reachability.ts';
 
-/** What holdings need of their life.
+/** The incarnation that owns the shards.
  *  @internal */
 export interface ShardOwner {
   readonly id: string;
-  /** Rejects only when the life is over. */
+  /** Sends a request to the store until it succeeds. Rejects only when the incarnation has ended. */
   requestWithRetry(request: IncarnationRequest): Promise<unknown>;
   hasLease(): boolean;
   hears(incarnation: string): boolean;
-  /** Has all read the roll again. */
+  /** Makes all nodes read the membership table again. */
   announce(): void;
 }
 
@@ -28,11 +29,11 @@ export class OwnedShards {
   readonly #epochs: number[];
   readonly #log: Log;
   readonly #held = new Set<number>();
-  /** Apart, so that a shard without a home never waits for a drain. */
+  /** Taking and handing over run independently, so that a shard without a home never waits for a drain. */
   #taking: Promise<void> | undefined;
   #giving: Promise<void> | undefined;
 
-  /** @param epochs the highest that the process has seen, by shard */
+  /** @param epochs the highest epoch that the process has seen, by shard */
   constructor(owner: ShardOwner, member: Member, epochs: number[], log: Log) {
     this.#owner = owner;
     this.#member = member;
@@ -40,7 +41,7 @@ export class OwnedShards {
     this.#log = log;
   }
 
-  /** Begins the next step that a roll asks of this life. */
+  /** Begins to take or hand over a shard, if the membership table calls for it. */
   consider(table: MembershipTable): void {
     const { id } = this.#owner;
     const [owners, takers] = [table.homes.map(({ life: incarnation }) => incarnation), takersIn(table)];
@@ -50,24 +51,25 @@ export class OwnedShards {
     const free = wanted.findIndex((successor, shard) => successor === id && owners[shard] === null);
     if (free >= 0) this.#taking ??= this.#take(free).finally(() => (this.#taking = undefined));
     const spare = wanted.findLastIndex((successor, shard) => owners[shard] === id && successor !== id && successor !== null && this.#owner.hears(successor));
-    // Not before the last one has its new home: a taker that hangs gets no second.
+    // A handover waits until every shard has a home, so that a node that hangs is given no second shard.
     if (spare >= 0 && !owners.includes(null)) this.#giving ??= this.#handOver(spare).finally(() => (this.#giving = undefined));
   }
 
-  /** Waits for the steps that are under way. */
+  /** Waits for the takeover and the handover that are under way. */
   async settle(): Promise<void> {
     await Promise.all([this.#taking, this.#giving]);
   }
 
-  /** Hands over one shard of a life that leaves.
-   *  @returns false when it has none, or nobody would take it */
+  /** Hands over one shard of an incarnation that leaves.
+   *  @returns false when it owns none, or no node would take one */
   async shed(table: MembershipTable): Promise<boolean> {
     if (this.#held.size === 0 || !takersIn(table).some((taker) => this.#owner.hears(taker))) return false;
     await this.#handOver(Math.max(...this.#held));
     return true;
   }
 
-  /** Ends all homes together, where there is no other node to go to. The shards are free with the end of the life.
+  /** Ends all homes together, where there is no other node to go to. The shards are free with the end of the
+   *  incarnation.
    *  @param drained settles when no other home needs these any more */
   async shut(drained: () => Promise<void>): Promise<void> {
     const shards = [...this.#held];
@@ -88,7 +90,7 @@ export class OwnedShards {
     this.#owner.announce();
   }
 
-  /** After each wait the member may be in its next life, and have the same shard again. */
+  /** After each wait the member may be in its next incarnation, and have the same shard again. */
   async #handOver(shard: number): Promise<void> {
     if (this.#owner.hasLease()) await this.#member.drain(shard, true);
     if (this.#owner.hasLease()) await this.#member.close(shard);

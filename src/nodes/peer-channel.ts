@@ -1,5 +1,5 @@
-/** What one life sends and hears: the frames of its member, echoes, and nudges, which say that the roll has changed. The first character of a text tells which;
- *  one that this release does not know is skipped. @module */
+/** The messages between one incarnation and its peers: frames, pings with their echoes, and notifications that the
+ *  membership table has changed. The first character of a text gives its kind; an unknown kind is skipped. @module */
 import type { Member } from '../cluster/cluster.ts';
 import type { NatsTransport } from './nats-transport.ts';
 import type { NodeOptions } from './options.ts';
@@ -7,7 +7,7 @@ import { FrameCipher } from './frame-cipher.ts';
 import { rateLimitedWarning } from './rate-limited-log.ts';
 
 const marks = { frame: 'f', ping: '?', echo: '!', change: 'n' } as const;
-/** The most characters that wait for their sender to be met. */
+/** The limit, in characters, on frames from senders that are not yet known as members. */
 const earlyLength = 4 * 2 ** 20;
 
 /** @internal */
@@ -23,9 +23,9 @@ export class PeerChannel {
   readonly #listener: Listener;
   #member: Member | undefined;
   #members: readonly string[] = [];
-  /** A standby that takes over may have them in its roll again. */
+  /** Members known to be dead. A standby database that takes over may list them again. */
   readonly #dead = new Set<string>();
-  /** A new member may write before this one has read of it. */
+  /** Frames from a new member, which may write before this node has read of it in the table. */
   #early: { readonly from: string; readonly frame: string; readonly at: number }[] = [];
   #earlyLength = 0;
   #isStopped = false;
@@ -46,8 +46,8 @@ export class PeerChannel {
     this.#transport.send(to, this.#cipher.encrypt(to, marks[kind] + text));
   }
 
-  /** Tells the member who is there, and then what they have sent already.
-   *  @param askedAt when the roll was asked for: who has written before, and is not in it, is dead */
+  /** Tells the member who the members are, and then delivers the frames that they have sent already.
+   *  @param askedAt when the table was requested: a sender that wrote earlier and is not in the table is dead */
   setMembers(member: Member, members: readonly string[], askedAt: number): void {
     const [before, early] = [this.#members, this.#early];
     for (const name of before) if (!members.includes(name)) this.#dead.add(name);

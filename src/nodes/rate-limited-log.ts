@@ -1,7 +1,7 @@
-/** A warning that others can cause as often as they like. @module */
+/** A rate-limited log entry, for warnings that others can cause as often as they like. @module */
 import type { Log } from '../runtime/log.ts';
 
-/** @returns what logs the sentence at most once a minute, with how often it has been so in all
+/** @returns a function that logs the sentence at most once a minute, with the total count
  *  @internal */
 export function rateLimitedWarning(log: Log, sentence: string): () => void {
   let [count, next] = [0, 0];

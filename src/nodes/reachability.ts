@@ -1,12 +1,15 @@
-/** Whom a life can talk with, and what follows. Lives ask each other, and themselves, for an echo through NATS, and write into the roll how many answer. Of two
- *  that both keep their leases but can't talk, the one that reaches fewer gives way, or else the younger. So it makes no difference whether a node has lost NATS
- *  or NATS has fallen into parts; and where nobody has it, nobody gives way. No I/O: `at` is a time of the monotonic clock. @module */
+/** Which incarnations this one can reach, and whether it must leave. Incarnations ping each other and themselves
+ *  through NATS, and write the number of answers into the membership table. Of two that keep their leases but can't
+ *  reach each other, the one that reaches fewer leaves, or else the younger. So one rule covers a node that has lost
+ *  NATS and a partitioned NATS; and where no node has NATS, none leaves. No I/O: `at` is a time of the monotonic
+ *  clock. @module */
 import type { IncarnationRow, MembershipTable } from '../stores/postgres/cluster/membership-table.ts';
 
 /** @internal */
 export const isMember = ({ state }: IncarnationRow): boolean => state !== 'starting';
 
-/** Those that have renewed their leases lately. The others are likely dead, so nothing is given to them and nobody waits for them.
+/** The incarnations that have renewed their leases lately. The others are likely dead, so nothing is given to them and
+ *  nobody waits for them.
  *  @internal */
 export const recentlyRenewed = ({ now, incarnations }: MembershipTable): readonly IncarnationRow[] => incarnations.filter(({ renewed, lease }) => now - renewed < lease / 2);
 
@@ -14,9 +17,10 @@ export const recentlyRenewed = ({ now, incarnations }: MembershipTable): readonl
 export class Reachability {
   readonly #self: string;
   readonly #halfLeaseMs: number;
-  /** When the last echo that each has answered was asked for: an answer that is played again proves nothing. */
+  /** When each peer's last answered ping was sent. The time of sending counts, so that a replayed echo proves
+   *  nothing. */
   readonly #answered = new Map<string, number>();
-  /** Since when, by the database's clock, each has been silent and better off. */
+  /** Since when, by the database's clock, each peer has been unreachable and better connected than this one. */
   #rivals = new Map<string, number>();
 
   constructor(self: string, leaseMs: number) {
@@ -36,12 +40,13 @@ export class Reachability {
     return incarnations.filter((incarnation) => (isMember(incarnation) || incarnation.id === this.#self) && this.hears(incarnation.id, at)).length;
   }
 
-  /** Whether it may become a member. */
+  /** Whether this incarnation reaches all members, and so may become one. */
   hearsAll(table: MembershipTable, at: number): boolean {
     return this.hears(this.#self, at) && recentlyRenewed(table).filter(isMember).every(({ id }) => this.hears(id, at));
   }
 
-  /** Is asked with each roll. A rival must have gone on renewing its lease, or it is silent because it is dead. */
+  /** Whether this incarnation must leave; asked at each read of the table. A rival must have gone on renewing its
+   *  lease, or it is silent because it is dead. */
   mustYield(table: MembershipTable, at: number): boolean {
     const [own, place] = [this.count(table, at), table.incarnations.findIndex(({ id }) => id === this.#self)];
     const isBetterOff = ({ state, reach }: IncarnationRow, index: number): boolean =>

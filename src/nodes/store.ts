@@ -1,4 +1,5 @@
-/** The store of a node. A request belongs to the life in which it is made, and is refused when that is over. @module */
+/** The store of a node. A request belongs to the incarnation in which it is made, and is refused once that has
+ *  ended. @module */
 import type { AllOperations, AnyRequest, FullStore } from '../core/pubsub/operations.ts';
 import type { NoteOperations } from '../core/shards.ts';
 import type { AccountLocks } from '../runtime/account-queue.ts';
@@ -14,11 +15,11 @@ interface Operations extends AllOperations, NoteOperations {}
 export interface NodeStore extends FullStore, AccountLocks {
   perform<O extends keyof Operations>(request: { readonly op: O } & Operations[O]['request']): Promise<Operations[O]['reply']>;
   domains(): Promise<readonly KeptDomain[]>;
-  /** Settles, with the reason, when the node has lost its place and is refused a new one. */
+  /** Settles, with the reason, when the node has lost its membership and may not join again. */
   readonly failure: Promise<Error>;
 }
 
-/** @param present the latest life
+/** @param present gives the latest incarnation
  *  @internal */
 export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
   const perform = (request: { readonly op: string }): Promise<unknown> =>

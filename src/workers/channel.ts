@@ -1,13 +1,13 @@
 /** Calls between the primary and a worker, in both directions, over the channel that Node gives a child. They begin in the order in which they were made.
  *  @module */
 
-/** What one side offers. Arguments and results are what `structuredClone` keeps. */
+/** The functions that one side offers. Arguments and results are what `structuredClone` keeps. */
 export type Handlers<T> = { readonly [Name in keyof T]: (...args: never[]) => unknown };
 
 /** Calls the other side. */
 export type Call<T extends Handlers<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => Promise<Awaited<ReturnType<T[Name]>>>;
 
-/** What is left of an error in another process. A cloned one would have no `code`. */
+/** An error as it crosses to another process. A cloned error would have no `code`. */
 export interface Failure {
   readonly message: string;
   readonly code: string | undefined;
@@ -18,16 +18,16 @@ export const errorOf = ({ message, code }: Failure): Error => Object.assign(new 
 
 type Message = { readonly id: number } & ({ readonly name: PropertyKey; readonly args: unknown[] } | { readonly result: unknown } | { readonly failure: Failure });
 
-/** A child as its parent has it, or a child's own `process`. */
+/** The IPC port: a child process in its parent, or `process` in the child. */
 export interface Port {
   send(message: object, sent: () => void): unknown;
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
-/** A message that can't be sent means that the other process is gone, which is heard elsewhere. */
+/** A message that can't be sent means that the other process is gone, which is handled elsewhere. */
 const sent = (): void => {};
 
-/** One end. */
+/** One end of the channel. */
 export class Channel<Ours extends Handlers<Ours>, Theirs extends Handlers<Theirs>> {
   readonly #port: Port;
   readonly #ours: Ours;
@@ -50,7 +50,7 @@ export class Channel<Ours extends Handlers<Ours>, Theirs extends Handlers<Theirs
     return pending.promise;
   }) as Call<Theirs>;
 
-  /** The other side is gone: no call of it begins any more, and ours fail with the reason. */
+  /** Closes the channel when the other side is gone: its calls are ignored, and ours fail with the reason. */
   close(reason: Error): void {
     this.#end ??= reason;
     for (const { reject } of this.#pending.values()) reject(reason);

@@ -1,5 +1,6 @@
-/** The process of a worker, as the primary has it. Through node:cluster the primary listens on the ports, and hands each connection to the next worker that is
- *  free. Not here: what is said to it (channel.ts), what follows its end (supervisor.ts). @module */
+/** The process of a worker, as the primary sees it. Through node:cluster the primary listens on the ports, and hands
+ *  each connection to the next worker that is free. Not here: calls to it (channel.ts), what follows its end
+ *  (supervisor.ts). @module */
 import type { ChildProcess } from 'node:child_process';
 import cluster from 'node:cluster';
 import type { Port } from './channel.ts';
@@ -8,9 +9,9 @@ import type { Port } from './channel.ts';
 export interface Child {
   readonly pid: number | undefined;
   readonly port: Port;
-  /** Settles, with the signal or the exit code, when it has ended and all its messages have been heard. */
+  /** Settles, with the signal or the exit code, when the process has ended and all its messages have been received. */
   readonly ended: Promise<string>;
-  /** It gets connections from now on. */
+  /** Lets the worker get connections from now on. */
   admit(): void;
   kill(): void;
 }
@@ -32,8 +33,9 @@ export function forkWorker(env: Readonly<Record<string, string>>): Child {
   return { pid: child.pid, port: child, ended, admit, kill: () => void child.kill('SIGKILL') };
 }
 
-/** Steps into the hand-over of connections, of which one at most is under way for each port. Node begins with it as soon as a worker has opened a port, when
- *  that is no member yet. And it keeps a connection open until the worker says that it has got it: if the worker dies before, the client would wait for ever. */
+/** Intercepts the hand-over of connections, of which one at most is under way for each port. Node begins with it as
+ *  soon as a worker has opened a port, before the worker is a member. And it keeps a connection open until the worker
+ *  says that it has got it: if the worker dies before, the client would wait for ever. */
 function watchHandOver(child: ChildProcess): { readonly admit: () => void; readonly dropConnections: () => void } {
   type Send = (message: { readonly act?: string; readonly key?: string }, handle?: { close(): void }) => void;
   const last = new Map<string | undefined, { close(): void }>();

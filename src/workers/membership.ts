@@ -4,19 +4,19 @@ import type { Cluster, Member } from '../cluster/cluster.ts';
 import type { Call } from './channel.ts';
 import { Mesh } from './mesh.ts';
 
-/** Which worker a process is. */
+/** A worker's identity and shard. */
 export interface WorkerSlot {
   readonly name: string;
   readonly shards: number;
   readonly shard: number;
   readonly epoch: number;
-  /** Where the sockets of all workers are. */
+  /** The directory with the sockets of all workers. */
   readonly directory: string;
 }
 
 /** What a worker asks of its supervisor. */
 export interface MemberCalls {
-  /** The worker takes frames. It is told who is there before it has the answer. */
+  /** The worker is ready for frames. It is told the members before this call returns. */
   join(): void;
   /** The worker has done one more step of a stop. Settles when all others have, too. */
   awaitOthers(): Promise<void>;
@@ -28,7 +28,7 @@ export class Membership implements Cluster {
   readonly #slot: WorkerSlot;
   readonly #call: Call<MemberCalls>;
   readonly #mesh: Mesh;
-  /** All that were ever there. */
+  /** Every member that was ever named. */
   readonly #met = new Set<string>();
   /** Frames that have overtaken the news of their sender. */
   readonly #early: (readonly [from: string, frame: string])[] = [];
@@ -42,7 +42,7 @@ export class Membership implements Cluster {
     this.#mesh = new Mesh(slot.directory, slot.name, (from, frame) => this.#receive(from, frame));
   }
 
-  /** A shard gets another home only when this process has ended. */
+  /** The lease always holds: a shard gets another home only when this process has ended. */
   hasLease(): boolean {
     return true;
   }
@@ -60,7 +60,7 @@ export class Membership implements Cluster {
     member.take(shard, epoch);
   }
 
-  /** The primary says who is there. */
+  /** Takes the list of members from the primary. */
   setMembers(names: readonly string[]): void {
     for (const name of names) this.#met.add(name);
     this.#member?.setMembers(names);
@@ -69,7 +69,7 @@ export class Membership implements Cluster {
 
   async leave(): Promise<void> {
     await this.#member?.drain(this.#slot.shard, false);
-    // What the clients of other homes have sent last may be for this one.
+    // The last stanzas of other homes' clients may be for this home.
     await this.#call('awaitOthers');
     await this.#member?.close(this.#slot.shard);
   }

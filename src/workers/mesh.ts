@@ -6,7 +6,8 @@ import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** What may wait for a worker that doesn't read. Beyond it frames are dropped, and their link sends them again. */
+/** The bytes that may wait for a worker that doesn't read. Beyond it frames are dropped, and their link sends them
+ *  again. */
 const maxWaiting = 32 << 20;
 /** The path of a socket has about a hundred bytes at most. */
 const maxDirectoryBytes = 64;
@@ -41,7 +42,7 @@ export class Mesh {
     await once(this.#server.listen({ path: this.#pathOf(this.#name), exclusive: true }), 'listening');
   }
 
-  /** At most once: what a broken connection had is lost, and the next frame makes a new one. */
+  /** Sends a frame at most once: the frames of a broken connection are lost, and the next frame makes a new one. */
   send(to: string, frame: string): void {
     if (!this.#server.listening) return;
     const socket = this.#outgoing.get(to) ?? this.#connect(to);

@@ -6,7 +6,7 @@ import type { Call } from './channel.ts';
 
 /** What a worker asks of the primary's storage. */
 export interface FileCalls {
-  /** @param upload by which the primary asks for the content */
+  /** @param upload the number by which the primary asks for the content */
   writeFile(file: NewFile, upload: number): Promise<void>;
   sizeOfFile(id: string, day: number): Promise<number | undefined>;
   readFile(id: string, day: number, first: number, last: number): Promise<Uint8Array>;
@@ -32,7 +32,7 @@ export class SharedFiles {
     this.#storage = storage;
   }
 
-  /** Serves one worker. When that dies its uploads break off, and nothing is left of them. */
+  /** Serves one worker. When the worker dies its uploads break off, and nothing is left of them. */
   serve(call: Call<UploadCalls>): FileCalls {
     const storage = this.#storage;
     return {

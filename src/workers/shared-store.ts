@@ -13,7 +13,7 @@ interface Request {
 
 /** What a worker asks of the primary's store. */
 export interface StoreCalls {
-  /** Batches are answered in their order. `failures` is by the place in the batch. */
+  /** Carries out a batch of requests. Batches are answered in order; `failures` is keyed by the index in the batch. */
   perform(batch: readonly Request[]): Promise<{ readonly replies: readonly unknown[]; readonly failures: ReadonlyMap<number, Failure> }>;
   domains(): Promise<readonly KeptDomain[]>;
   /** Settles when no other worker has the account locked. */
@@ -33,7 +33,8 @@ export class SharedStore {
     this.#domains = domains;
   }
 
-  /** Serves one worker. `release` is for when it has ended, and settles when all that it has asked is carried out. */
+  /** Serves one worker. `release` is called after the worker has ended, and settles when all its requests are carried
+   *  out. */
   serve(): { readonly calls: StoreCalls; release(): Promise<void> } {
     const held = new Map<BareJid, () => void>();
     let last: Promise<unknown> = Promise.resolve();
@@ -119,7 +120,7 @@ export class RemoteStore implements FullStore, AccountLocks {
     return change().finally(() => this.#call('unlock', account));
   }
 
-  /** The store itself stays open, for the other workers. */
+  /** Sends the last batch. The store itself stays open, for the other workers. */
   close(): Promise<void> {
     this.#flush();
     return this.#last;

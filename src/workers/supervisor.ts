@@ -3,18 +3,18 @@
 import type { Log } from '../runtime/log.ts';
 import type { MemberCalls, WorkerSlot } from './membership.ts';
 
-/** A worker that has been started. What it is asked fails when it ends. */
+/** A worker that has been started. Calls to it fail when it ends. */
 export interface Worker {
   readonly pid: number | undefined;
-  /** Settles when it serves. */
+  /** Settles when the worker serves. */
   readonly started: Promise<void>;
   /** Settles, with the signal or the exit code, when the process is gone. */
   readonly ended: Promise<string>;
-  /** After its end: settles when the store has carried out all that it has asked. */
+  /** Called after the worker has ended. Settles when the store has carried out all its requests. */
   release(): Promise<void>;
   setMembers(names: readonly string[]): Promise<void>;
   ping(): Promise<void>;
-  /** Has it stop in order, and end. */
+  /** Makes the worker stop in order and exit. */
   stop(): Promise<void>;
   kill(): void;
 }
@@ -28,31 +28,33 @@ interface Incarnation<W> {
   readonly slot: WorkerSlot;
   readonly worker: W;
   state: 'starting' | 'joined' | 'serving';
-  /** Pings that were due since it last answered one. */
+  /** Pings that were due since the worker last answered one. */
   silence: number;
-  /** Lets it go on with its stop, where it waits for the others. */
+  /** Lets the worker continue its stop, where it waits for the others. */
   proceed?: (() => void) | undefined;
 }
 
 const pingMs = 1_000;
-/** After so many pings a worker hangs. They are counted, not timed: a machine that was suspended has not asked, either. */
+/** The number of unanswered pings after which a worker counts as hung. They are counted, not timed: a machine that was
+ *  suspended has not asked, either. */
 const hangAfterPings = { starting: 120, joined: 120, serving: 20 } as const;
-/** Before a replacement, by how many workers of the shard have ended in a row. */
+/** The pause before a replacement, by the number of the shard's workers that have ended in a row. */
 const pausesMs = [0, 250, 500, 1_000, 2_000, 5_000];
 const longestPauseMs = 10_000;
-/** A worker that has lived so long begins a new row. */
+/** A worker that has run this long resets that number. */
 const steadyMs = 30_000;
-/** These are for the primary, also when they go to the whole process group. A worker can't ignore them in its first moments. */
+/** These signals are for the primary, also when they go to the whole process group. A worker can't ignore them in its
+ *  first moments. */
 const signalsOfGroup = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
-/** The end of a worker is heard in one place, not by everybody who has asked it something. */
+/** A worker's end is handled in one place, so failed calls to it are ignored. */
 const ignore = (): void => {};
 
 export class Supervisor<W extends Worker> {
   readonly #options: SupervisorOptions<W>;
   readonly #incarnations = new Set<Incarnation<W>>();
   readonly #keepers: Promise<void>[] = [];
-  /** Each ends a pause before a replacement. */
+  /** Functions that each cut short a pause before a replacement. */
   readonly #pauses = new Set<() => void>();
   readonly #timer = setInterval(() => this.#ping(), pingMs).unref();
   #state: 'running' | 'waiting to stop' | 'stopping' = 'running';
@@ -61,7 +63,7 @@ export class Supervisor<W extends Worker> {
     this.#options = options;
   }
 
-  /** Those that are alive, also if they are starting. */
+  /** The workers that are alive, starting ones included. */
   get workers(): readonly W[] {
     return [...this.#incarnations].map(({ worker }) => worker);
   }
@@ -75,7 +77,7 @@ export class Supervisor<W extends Worker> {
   }
 
   /** Settles when no worker is left.
-   *  @param deadlineMs after which those are killed that have not ended */
+   *  @param deadlineMs after which the remaining workers are killed */
   async stop(deadlineMs: number): Promise<void> {
     this.#state = 'waiting to stop';
     const deadline = setTimeout(() => this.kill(), deadlineMs);
@@ -93,8 +95,8 @@ export class Supervisor<W extends Worker> {
     for (const worker of this.workers) worker.kill();
   }
 
-  /** One worker after the other, until the stop.
-   *  @throws (rejects) when the first can't start */
+  /** Keeps one shard served, by one worker after another, until the stop.
+   *  @throws (rejects) when the first worker can't start */
   async #keep(shard: number, served: () => void): Promise<void> {
     const { shards, directory, log } = this.#options;
     let hasServed = false;
@@ -105,7 +107,7 @@ export class Supervisor<W extends Worker> {
     };
     for (let epoch = 0, inRow = 0; this.#state === 'running'; inRow += 1) {
       const since = performance.now();
-      // From the clock, so that what a client has kept from before a restart names no home of today.
+      // The epoch comes from the clock, so that what a client has kept from before a restart names no home of today.
       epoch = Math.max(epoch + 1, Date.now());
       await this.#runWorker({ name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
         if (!hasServed) throw error;
@@ -116,8 +118,8 @@ export class Supervisor<W extends Worker> {
     }
   }
 
-  /** One worker, until nothing of it can reach the store any more.
-   *  @throws (rejects) when it could not start */
+  /** Runs one worker, until none of its requests can reach the store any more.
+   *  @throws (rejects) when the worker could not start */
   async #runWorker(slot: WorkerSlot, serving: (pid: number | undefined) => void): Promise<void> {
     const worker = this.#options.start(slot, { join: () => this.#join(incarnation), awaitOthers: () => this.#awaitOthers(incarnation) });
     const incarnation: Incarnation<W> = { slot, worker, state: 'starting', silence: 0 };

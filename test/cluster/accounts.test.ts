@@ -53,7 +53,7 @@ describe('accounts', () => {
     expect((await ask(next, 'get', `<ping xmlns="${NS.ping}"/>`, nurse.jid)).errors).toEqual(['service-unavailable']);
   });
 
-  test('one that is registered at a door is in the groups of every home, and all doors share the limit (XEP-0077 §3.1)', async () => {
+  test('one that is registered before authentication is in the groups of every home, and all nodes share the limit (XEP-0077 §3.1)', async () => {
     const { world, juliet } = await apart({ features: [...standardFeatures, register({ accounts: 1, perMs: 1_000 })] });
     world.feed({ type: 'groups.changed', groups: { Capulets: ['juliet@localhost', 'tybalt@localhost'] } });
     const registering = async (name: string): Promise<string[]> => (await ask(stranger(world), 'set', `<query xmlns="${NS.register}"><username>${name}</username><password>a long secret</password></query>`)).errors;
@@ -61,7 +61,7 @@ describe('accounts', () => {
     expect(await rosterOf(juliet)).toMatchObject([{ jid: 'tybalt@localhost' }]);
   });
 
-  test('a log-in by SASL2 gets its token from the door and its session from the home, in one answer (XEP-0388, XEP-0386, XEP-0484)', async () => {
+  test('a log-in by SASL2 gets its token from the pre-authentication core and its session from the home, in one answer (XEP-0388, XEP-0386, XEP-0484)', async () => {
     const { world } = await apart();
     const stream = world.open({ secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [], tokenMechanisms: ['HT-SHA-256-NONE'] });
     const client = stranger(world, stream);

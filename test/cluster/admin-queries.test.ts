@@ -1,13 +1,13 @@
-/** Questions between members. @module */
+/** Admin queries between members. @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { AdminQueries } from '../../src/cluster/admin-queries.ts';
 
-test('a node that is dead, fails at a question or is too old to know it is silent, unless its next life answers', async () => {
+test('a node that is dead, fails at a question or is too old to know it is silent, unless its next incarnation answers', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const members = new Map<string, AdminQueries>();
   const join = (name: string): AdminQueries => {
-    const queries = new AdminQueries({ snapshot: () => ({ name, others: ['dead-1', 'failing-1', 'old-1', 'node-a-1'] }), send: (to, inquiry) => members.get(to)?.receive(name, inquiry) });
+    const queries = new AdminQueries({ snapshot: () => ({ name, others: ['dead-1', 'failing-1', 'old-1', 'node-a-1'] }), send: (to, query) => members.get(to)?.receive(name, query) });
     members.set(name, queries);
     return queries;
   };

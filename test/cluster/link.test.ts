@@ -1,4 +1,4 @@
-/** The line between two nodes, over a carrier that does its worst. @module */
+/** The link between two nodes, over a transport that does its worst. @module */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -18,7 +18,7 @@ function heal(a: Link, b: Link): Envelope[] {
   return arrived;
 }
 
-test('each parcel arrives once and in order, whichever frames are lost, doubled or overtaken (THEOREMS T11)', () => {
+test('each envelope arrives once and in order, whichever frames are lost, doubled or overtaken (THEOREMS T11)', () => {
   const deed = fc.tuple(fc.constantFrom('send', 'tick', 'carry', 'double', 'lose'), fc.nat());
   fc.assert(fc.property(fc.array(deed, { minLength: 20, maxLength: 80 }), (deeds) => {
     const [a, b] = [new Link(), new Link()];
@@ -42,7 +42,7 @@ test('each parcel arrives once and in order, whichever frames are lost, doubled 
   }), { seed: 198, numRuns: 200 });
 });
 
-test.each(['', 'x'])('a long parcel is cut between characters, so UTF-8 carries each frame (%j before them)', (shift) => {
+test.each(['', 'x'])('a long envelope is cut between characters, so UTF-8 carries each frame (%j before them)', (shift) => {
   const [a, b] = [new Link(), new Link()];
   const envelope = parcelOf(shift + '🌹'.repeat(150_000));
   a.send(envelope);
@@ -66,7 +66,7 @@ test.each(['', 'hello', '0 1 0 .[]'])('%j is refused in a sentence, and the line
   expect(link.receive('1 1 0 .[["taken",0,1]]')).toEqual([['taken', 0, 1]]);
 });
 
-test('what is unacknowledged is told in whole parcels', () => {
+test('what is unacknowledged is told in whole envelopes', () => {
   const [a, b] = [new Link(), new Link()];
   a.send(parcelOf('x'.repeat(100_000)));
   b.receive(a.flush()[0] ?? '');

@@ -55,7 +55,7 @@ class Town extends Clustered {
     while (this.clients.filter((client) => client.poll()).length > 0);
   }
 
-  /** All has been read, and is of no interest. */
+  /** Discards everything that the clients have received. */
   async forget(): Promise<void> {
     await this.rest();
     for (const client of this.clients) client.acknowledge();
@@ -88,7 +88,7 @@ class Town extends Clustered {
   }
 }
 
-/** Two who see each other and are in a temporary room, with their sockets at a node that has no shard. */
+/** Two people who see each other and are in a temporary room, with their sockets at a node that has no shard. */
 async function verona(config: Partial<CoreConfig> = {}): Promise<{ town: Town; she: Resuming; he: Resuming }> {
   const town = new Town(config);
   town.edge = 'n4';
@@ -104,7 +104,7 @@ async function verona(config: Partial<CoreConfig> = {}): Promise<{ town: Town; s
 
 const herAddresses = [`${juliet}@localhost/balcony`, `${room}/she`].sort();
 
-/** Answers the questions about what it can do. */
+/** Answers a client's service discovery requests. */
 function wantMoods(client: Resuming): void {
   const query = '<query xmlns="http://jabber.org/protocol/disco#info"><feature var="mood+notify"/></query>';
   for (const { attrs: { type, id, from } } of client.stanzas.splice(0)) if (type === 'get') client.send(`<iq type="result" id="${id}" to="${from}">${query}</iq>`);
@@ -301,7 +301,7 @@ describe('a move', () => {
 });
 
 describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
-  /** She has not read a message when her home begins to move. */
+  /** Juliet has not read a message when her home begins to move. */
   async function unread(): ReturnType<typeof verona> {
     const { town, she, he } = await verona();
     she.isDeaf = true;
@@ -309,7 +309,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
     return { town, she, he };
   }
 
-  /** Either nobody has noticed, or she was said goodbye for; she has her message in both cases. */
+  /** Either nobody has noticed the move, or Juliet's goodbye was sent; she has her message in both cases. */
   async function isResumed({ town, she, he }: Awaited<ReturnType<typeof verona>>): Promise<boolean> {
     await town.does(she);
     await town.does(she, '<presence/>');
@@ -336,7 +336,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
       await town.settle();
       if (which === 'new') town.give(1, victim);
       await town.settle();
-      // Its other shard is taken first, and has to try again.
+      // The node's other shard is taken first, and has to try again.
       await town.kill(victim);
       await town.pass(' open');
       outcomes.add(await isResumed(people));
@@ -365,7 +365,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
   test.each([
     ['is of a later release', '"version":1', '"version":2'], ['is no JSON', '"resumption":{', '"resumption":'],
     ['has an unknown state', '"available"', '"novel"'], ['lacks a field', '"waiting":', '"other":'], ['has counts that are wrong', '"sent":', '"sent":9'],
-  ])('the luggage %s', async (_, right, wrong) => {
+  ])('the handoff state %s', async (_, right, wrong) => {
     const people = await unread();
     const { town } = people;
     town.leave(1);
@@ -394,7 +394,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
   });
 });
 
-test('luggage of version 1 is read: the file is never written anew', async () => {
+test('handoff state of version 1 is read: the file is never written anew', async () => {
   const golden = JSON.parse(readFileSync(join(import.meta.dirname, 'handoff-state-1.json'), 'utf8')) as readonly { shard: number; owner: Note['owner']; luggage: { at: number } }[];
   const town = new Town({});
   for (const name of [nurse, juliet, romeo]) await town.account(name);
@@ -461,7 +461,7 @@ describe('moves at arbitrary points', () => {
     }
   }
 
-  /** For each deed, what each client hears; in the order in which each sender has said it. */
+  /** For each action, what each client hears; in the order in which each sender has said it. */
   async function play(seed: number, isMoving: boolean): Promise<unknown[]> {
     const [town, pick, fate] = [await crowd(), picker(seed), picker(-seed)];
     const senderOf = ({ name, attrs: { from = '' } }: Element): string => `${from} ${name}`;

@@ -209,7 +209,7 @@ describe('releases', () => {
     expect(['juliet@capulet.lit', 'romeo@montague.lit', 'jürgen@münchen.example'].map((bare) => shardOf(bare, 256))).toEqual([107, 232, 156]);
   });
 
-  test('a node skips the parcels and fields of a later one, fails its errands, and does the rest', () => {
+  test('a node skips the envelopes and fields of a later one, fails its requests, and does the rest', () => {
     const node = new Node({ shards: 1, coreOf: (home) => createCore({ ...worldConfig, home }, []) });
     node.step({ type: 'node.joined', name: 'old' }, 0);
     node.step({ type: 'nodes.met', names: ['old', 'new'] }, 0);

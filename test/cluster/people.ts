@@ -43,7 +43,7 @@ export const presenceIn = (heard: readonly Element[]): string[] => heard.filter(
 
 export const bodiesIn = (heard: readonly Element[]): string[] => heard.flatMap((stanza) => stanza.getChildText('body') ?? []);
 
-/** @returns the shards that have been sent errands of a kind since this call */
+/** @returns the shards that have been sent requests of a kind since this call */
 export function watchRequests(): (type: string) => number[] {
   const asked = vi.spyOn(RequestSender.prototype, 'ask');
   onTestFinished(() => asked.mockRestore());

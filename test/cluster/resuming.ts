@@ -9,11 +9,12 @@ const header = '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx
 
 export class Resuming {
   readonly jid: string;
-  /** The stanzas that it has read and nobody has asked for. */
+  /** The stanzas that the client has read and the test has not taken yet. */
   readonly stanzas: Element[] = [];
-  /** The answer to a resumption that has failed; it has begun a new session then. */
+  /** The answer to a resumption that has failed; the client has begun a new session then. */
   failure: Element | undefined;
-  /** It reads nothing, and does not come back. What was sent over a stream that ends meanwhile is lost on it. */
+  /** The client reads nothing, and does not come back. What was sent over a stream that ends meanwhile is lost on
+   *  it. */
   isDeaf = false;
   previd: string | undefined;
   readonly #world: Clustered;
@@ -35,7 +36,7 @@ export class Resuming {
     if (this.#isReady) this.say(stanzas.join(''));
   }
 
-  /** Writes what is not counted. */
+  /** Writes an element that stream management does not count. */
   say(xml: string): void {
     if (this.#stream !== undefined) this.#world.hear(this.#stream, xml);
   }
@@ -44,7 +45,7 @@ export class Resuming {
     if (this.#isReady) this.say(`<a ${sm} h="${this.#handled}"/>`);
   }
 
-  /** Its connection breaks, and it stays away. */
+  /** Breaks the client's connection; the client stays away. */
   drop(): void {
     if (this.#stream !== undefined) this.#world.lose(this.#stream);
     [this.#stream, this.#isReady, this.isDeaf] = [undefined, false, true];

@@ -7,7 +7,7 @@ export class Witness {
   readonly members: FakeMember[] = [];
   readonly epochs = new Map<number, number>();
   readonly faults: string[] = [];
-  /** Of all members, in their order. */
+  /** The events of all members, in order. */
   readonly steps: ('take' | 'move' | 'stop' | 'close' | 'depose')[] = [];
 }
 

@@ -8,7 +8,7 @@ import type { FakeMember } from './member.ts';
 import { Nats } from './nats.ts';
 import { eventually, sharesOf, withNodes } from './suite.ts';
 
-/** For a node that is to lose it. No test minds if a loaded machine has it do so once more. */
+/** The lease of a node that is to lose it. No test minds if a loaded machine has it do so once more. */
 const leaseMs = 1_500;
 
 const talk = (from: FakeMember, to: FakeMember, frame: string): Promise<void> => eventually(() => {
@@ -65,7 +65,7 @@ withNodes('membership', (nodes) => {
     expect([a.shards.size, b.shards.size, await database.sql('SELECT FROM life')]).toEqual([0, 0, []]);
   });
 
-  test('a restart of PostgreSQL and NATS costs no life, shard or request', async () => {
+  test('a restart of PostgreSQL and NATS costs no incarnation, shard or request', async () => {
     const [a, b] = await nodes.pair();
     nodes.witness.steps.length = 0;
     await Promise.all([database.stop('crash'), nats.stop()]);
@@ -76,7 +76,7 @@ withNodes('membership', (nodes) => {
     expect(nodes.witness.steps).toEqual([]);
   });
 
-  test('a node that is cut off from the database stops, and what it had asked is not done in its next life', async () => {
+  test('a node that is cut off from the database stops, and what it had asked is not done in its next incarnation', async () => {
     const line = await Line.to(database);
     const [a, b] = await nodes.pair({ leaseMs, database: { url: line.url } });
     const first = b.incarnation;
@@ -97,7 +97,7 @@ withNodes('membership', (nodes) => {
     await eventually(() => a.incarnations.length > 1 && a.shards.size).toBe(6);
   });
 
-  test('a node that hangs in a transaction loses it with its life, and its locks too', async () => {
+  test('a node that hangs in a transaction loses it with its incarnation, and its locks too', async () => {
     const line = await Line.to(database);
     const [a, b] = [await nodes.start('a'), await nodes.open('b', { database: { url: line.url } })];
     await new Promise<void>((locked) => void b.store.withLock(romeo, () => new Promise(() => locked())));

@@ -23,10 +23,10 @@ async function carrierTo(nats: readonly string[], { logged = [], ...more }: { lo
   return transport;
 }
 
-withNodes('carrier', (nodes) => {
+withNodes('NATS transport', (nodes) => {
   const { database } = nodes;
 
-  test('what is damaged, sealed with another secret or for another life, or sent by no member is dropped, with one line in the log', async () => {
+  test('what is damaged, sealed with another secret or for another incarnation, or sent by no member is dropped, with one line in the log', async () => {
     const [[a, b], transport] = [await nodes.pair(), await carrierTo([nodes.nats.url])];
     const sealed = (key: string, from: string, to: string, frame = 'bad'): Buffer => new FrameCipher(key, from).encrypt(to, `f${frame}`);
     for (const bytes of [Buffer.of(), Buffer.alloc(400, 255), sealed('other', b.incarnation, a.incarnation), sealed(secret, b.incarnation, b.incarnation), sealed(secret, 'dead-1', a.incarnation)]) transport.send(a.incarnation, bytes);

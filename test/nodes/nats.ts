@@ -12,7 +12,7 @@ export const isInstalled = program !== undefined;
 export class Nats {
   /** An address of its own, so that nobody takes its port during a restart. */
   readonly host: string;
-  /** Any free one, until it has started. */
+  /** The server's port: any free one, until it has started. */
   port = -1;
   #process: ChildProcess | undefined;
   readonly #abort = (): void => void this.#process?.kill('SIGKILL');

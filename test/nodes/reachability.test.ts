@@ -26,6 +26,6 @@ test.each([
   ['the smaller part gives way', ['a', 'bc'], '', 9 * lease, 'a'],
   ['of equal parts the oldest stays', ['a', 'b', 'c'], '', 9 * lease, 'bc'],
   ['nobody gives way to the dead', ['bc'], 'a', 9 * lease, ''],
-])('reach: %s', (_, parts, dead, forMs, wanted) => {
+])('reachability: %s', (_, parts, dead, forMs, wanted) => {
   expect(givingWay(parts, dead, forMs)).toBe(wanted);
 });

@@ -1,4 +1,4 @@
-/** Homes under watch: what a trace shows of errands and notes, and what monitors find. @module */
+/** Homes under watch: what a trace shows of requests and notes, and what monitors find. @module */
 import { expect, test } from 'vitest';
 import type { Core } from '../../src/core/server.ts';
 import { recorded } from '../../src/core/traces/recording.ts';
@@ -7,7 +7,7 @@ import { HomeMonitors } from '../../src/monitors/homes.ts';
 import { Clustered } from '../world/clustered.ts';
 import { juliet, romeo } from './pair.ts';
 
-/** One writes to the other, whose home then dies. */
+/** One person writes to the other, whose home then dies. */
 async function meet(around: (core: Core, shard: number) => Core): Promise<void> {
   const world = new Clustered({ nodes: 2, shards: 2, config: { archive: {} }, around });
   for (const name of [juliet, romeo]) await world.account(name);
@@ -19,7 +19,7 @@ async function meet(around: (core: Core, shard: number) => Core): Promise<void> 
   await world.dispose();
 }
 
-test('the trace of a home names errands and notes, and shows nothing that is in them', async () => {
+test('the trace of a home names requests and notes, and shows nothing that is in them', async () => {
   const steps: unknown[] = [];
   await meet((core) => recorded(core, (step) => steps.push(step) > 0, { keepBodies: false }));
   const text = JSON.stringify(steps).replaceAll('\\', '');

@@ -41,7 +41,7 @@ export class Served {
   constructor(settings: object = {}, program = main) {
     const ports = { c2s: 0, c2sTls: 0, http: 0, https: false };
     writeFileSync(this.config, JSON.stringify({ host: '127.0.0.1', ports, openRegistration: true, insecurePlain: true, drainTimeoutMs: 1_000, limits: { closeTimeoutMs: 500, stanzasPerSecond: 10_000 }, ...settings }));
-    // In a process group of its own.
+    // The server runs in a process group of its own.
     const child = spawn(process.execPath, [program, 'serve', '--config', this.config, '--workers', '2'], { detached: true, env: { ...process.env, TMPDIR: this.folder } });
     if (child.pid === undefined) throw new Error('the server has no process');
     this.pid = child.pid;
@@ -51,7 +51,7 @@ export class Served {
     this.addresses.catch(() => {});
   }
 
-  /** The directories that it has made for sockets. */
+  /** The directories that the server has made for sockets. */
   get directories(): readonly string[] {
     return readdirSync(this.folder).filter((name) => /^waystate-\w{6}$/.test(name)).map((name) => join(this.folder, name));
   }

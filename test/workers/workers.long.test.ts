@@ -56,7 +56,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     const names = await pair('friend');
     const [juliet, romeo] = [await server.online(names[0]), await server.online(names[1])];
     await subscribe(names, juliet, romeo);
-    // Longer than a frame, and than what a socket gives at a time.
+    // The message is longer than a frame, and than what a socket gives at a time.
     const letter = 'rose 🌹\n'.repeat(15_000);
     juliet.send(`<message to='${names[1]}@localhost' type='chat'><body>${letter}</body></message>`);
     expect((await until(romeo, '<body')).at(-1)?.getChildText('body')).toBe(letter);
@@ -116,7 +116,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
 
   test('tells a contact once that the sessions of a killed worker are gone', async () => {
     const names = await pair('cousin');
-    // One of these at least has its connection in the worker that stays.
+    // One of these clients at least has its connection in the worker that stays.
     const devices = [await server.online(names[0], 'a'), await server.online(names[0], 'b'), await server.online(names[0], 'c')] as const;
     await subscribe(names, devices[0], await server.online(names[1]));
     await server.replace(1, 'SIGKILL');

@@ -29,7 +29,7 @@ export const oneWriter: ClusterTheorem = {
 export const inEpochAndOrder: ClusterTheorem = {
   name: 'C3',
   title: 'A frame is taken in its epoch and its order only',
-  statement: 'A home takes the errands of another once and in their order, skips none that is unanswered, and takes none after one of that home\'s successor.',
+  statement: 'A home takes the requests of another once and in their order, skips none that is unanswered, and takes none after one of that home\'s successor.',
   watch({ tap }, demand) {
     const lasts = new Map<string, Asked>();
     return {
@@ -40,9 +40,9 @@ export const inEpochAndOrder: ClusterTheorem = {
         const last = lasts.get(pair);
         const next = last?.by === asked.by ? last.number + 1 : 0;
         lasts.set(pair, asked);
-        demand(asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0), () => `${nameOf(home)} has taken errand ${last?.number}, and now takes ${requestText(asked)}`);
+        demand(asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0), () => `${nameOf(home)} has taken request ${last?.number}, and now takes ${requestText(asked)}`);
         const skipped = tap.requests.slice(next, asked.number).find(({ by, shard, isAnswered }) => by === asked.by && shard === home.shard && !isAnswered);
-        demand(skipped === undefined, () => `${nameOf(home)} takes errand ${asked.number} before errand ${skipped?.number}`);
+        demand(skipped === undefined, () => `${nameOf(home)} takes request ${asked.number} before request ${skipped?.number}`);
       },
     };
   },
@@ -51,7 +51,7 @@ export const inEpochAndOrder: ClusterTheorem = {
 export const nothingForgotten: ClusterTheorem = {
   name: 'C4',
   title: 'Nothing unacknowledged is forgotten',
-  statement: 'No invariant breaks. Once the faults are over, every errand of a living home is answered, every client has a session, and all that it has sent is acknowledged.',
+  statement: 'No invariant breaks. Once the faults are over, every request of a living home is answered, every client has a session, and all that it has sent is acknowledged.',
   watch: ({ tap, database, clients }, demand) => ({
     see(event) {
       if (event.type === 'reported') demand(false, () => `a node reports ${String(event.error)}`);

@@ -11,9 +11,10 @@ const isChat = (event: Event): event is Event & { readonly who: string; readonly
 
 /** The messages for which one process does not answer either, by their `id`. */
 class Exempt {
-  /** Written to a client that did not acknowledge yet, or no more: they are lost if its connection breaks. */
+  /** Messages written to a client that did not acknowledge yet, or no more: they are lost if its connection breaks. */
   readonly uncounted = new Set<string>();
-  /** Written to a stream that its home has closed since: those that were not received are decided about once more, behind others (T4). */
+  /** Messages written to a stream that its home has closed since: those that were not received are decided about once
+   *  more, behind others (T4). */
   readonly returned = new Set<string>();
   readonly #streams = new Map<string, { readonly ids: string[]; isCounting: boolean; hasFailed: boolean }>();
 
@@ -30,7 +31,7 @@ class Exempt {
   }
 }
 
-/** Within this, homes find each other's times in the archive. */
+/** The clock skew within which homes find each other's times in the archive. */
 const skewMs = 60_000;
 
 export const durableFirst: ClusterTheorem = {

@@ -3,7 +3,7 @@ import type { Event } from '../event.ts';
 import type { World } from '../world.ts';
 
 /** Puts a theorem to the test once.
- *  @param fault what is wrong if it does not hold */
+ *  @param fault what is wrong if the theorem does not hold */
 export type Demand = (holds: boolean, fault: () => string) => void;
 
 export interface Watcher {

@@ -9,7 +9,8 @@ import { logIn } from './remote-server.ts';
 import { ClientStream, ServerFault } from './stream.ts';
 import type { Access } from './stream.ts';
 
-/** Who takes part, as it was typed: `a:secret,b:secret,c:secret`; accounts without a password, and none at all, are registered. */
+/** The accounts as they were typed: `a:secret,b:secret,c:secret`; accounts without a password, and none at all, are
+ *  registered. */
 export interface WantedAccounts {
   readonly accounts: readonly VerifyAccount[];
   readonly isRegistered: boolean;
@@ -17,7 +18,7 @@ export interface WantedAccounts {
 
 /** Reads the accounts.
  *  @param random letters and digits for the names of new accounts
- *  @returns a complaint when they are none */
+ *  @returns an error sentence when the text is not valid */
 export function readAccounts(text: string | undefined, isRegistered: boolean, random: () => string): WantedAccounts | string {
   if (text === undefined && !isRegistered) return 'name three accounts with --accounts a:secret,b:secret,c:secret, or use --register';
   const parts = text === undefined ? NAMES.map(() => 'test') : text.split(',');
@@ -30,7 +31,7 @@ export function readAccounts(text: string | undefined, isRegistered: boolean, ra
   return { isRegistered: isNew, accounts: accounts.map(({ username, password = '' }) => (isNew ? { username: `${username}-${random()}`.toLowerCase(), password: random() + random() } : { username, password })) };
 }
 
-/** Gives each a name of the histories. */
+/** Gives each account one of the names that histories use. */
 export const accountsByName = ([juliet, romeo, nurse]: readonly VerifyAccount[]): AccountsByName => ({ juliet, romeo, nurse }) as AccountsByName;
 
 /** Registers an account.

@@ -1,16 +1,17 @@
-/** Who is who: histories speak of juliet, romeo and nurse at `localhost`, and a server knows accounts of its own. Each history has
- *  resources and messages of its own names, so that nothing of another one is taken for its own. @module */
+/** Maps addresses: histories speak of juliet, romeo and nurse at `localhost`, and a server knows accounts of its own.
+ *  Each history has resources and messages of its own names, so that nothing of another one is taken for its
+ *  own. @module */
 import type { Element } from 'ltx';
 import { ELSEWHERE, NAMES, VISITED } from '../../../properties/arbitrary/history.ts';
 
 /** An account that plays one of the three. */
 export interface VerifyAccount {
-  /** Its localpart. */
+  /** The account's localpart. */
   readonly username: string;
   readonly password: string;
 }
 
-/** By the name that it has in histories. */
+/** The accounts, by their names in histories. */
 export type AccountsByName = Readonly<Record<typeof NAMES[number], VerifyAccount>>;
 
 /** The addresses of one history. */
@@ -32,7 +33,7 @@ export class Addresses {
     this.#theirs = new RegExp(`(?<![^"'>\\s])(${[...this.#bare.keys()].map(escaped).join('|')})(?:/(\\w+)-${tag})?(?=["'<])`, 'g');
   }
 
-  /** What the server is asked to call a resource. */
+  /** The resourcepart that is requested from the server. */
   resource(name: string): string {
     return `${name}-${this.#tag}`;
   }
@@ -67,7 +68,7 @@ export class Addresses {
     return element.name === 'message' ? xml.replace(` id="${this.#tag}-`, ' id="') : xml;
   }
 
-  /** Whether it is the address of an account, or of a resource that this history has. */
+  /** Whether a JID is the address of an account, or of a resource that this history has. */
   #isOurs(jid: string): boolean {
     const [bare = '', resource] = jid.split('/');
     return this.#renamed.has(jid) || (this.#bare.has(bare) && (resource === undefined || resource.endsWith(`-${this.#tag}`)));

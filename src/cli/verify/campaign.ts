@@ -11,18 +11,18 @@ import { RemoteServer } from './remote-server.ts';
 import type { ObservedBehaviour, PlayOptions } from './remote-server.ts';
 import { ServerFault } from './stream.ts';
 
-/** What is checked, and for how long. */
+/** The server, the theorems and the extent of a check. */
 export interface Campaign {
   readonly options: Omit<PlayOptions, 'tag' | 'observed' | keyof Timeouts>;
-  /** By whose theorems it is judged. */
+  /** The profiles whose theorems the server is judged by. */
   readonly profiles: readonly ProfileName[];
   readonly runs: number;
   readonly seed: number;
-  /** Begins the name of everything that a history makes. */
+  /** The prefix of every name that a history makes. */
   readonly tag: string;
-  /** Told of each history that was played, those that look for a shorter one included. */
+  /** Called for each history that was played, those that look for a shorter one included. */
   readonly progress?: (played: number) => void;
-  /** Told of each theorem as soon as it fails: a wrong server may take minutes for the rest. */
+  /** Called for each theorem as soon as it fails: a wrong server may take minutes for the rest. */
   readonly found?: (theorem: ServerTheorem) => void;
   /** Ends the check before its time. */
   readonly isOver?: () => boolean;
@@ -34,43 +34,43 @@ export interface Campaign {
 export interface Finding {
   readonly fault: string;
   readonly history: History;
-  /** Undefined when it came to no end. */
+  /** The history's run; undefined when it did not finish. */
   readonly run: Run | undefined;
-  /** How often it failed when it was played again, and how often that was. */
+  /** How often the history was replayed, and how often it failed then. */
   readonly again: { readonly failed: number; readonly played: number };
 }
 
-/** What came of a theorem. */
+/** The result for one theorem. */
 export interface Judgement {
   readonly theorem: ServerTheorem;
-  /** How often there was something to judge. */
+  /** How often the theorem's premise occurred. */
   readonly seen: number;
   readonly finding: Finding | undefined;
 }
 
-/** What came of a check. */
+/** The results of a check. */
 export interface Outcomes {
-  /** Undefined when the server did not come so far. */
+  /** What the server does where the RFCs leave a choice; undefined when the check ended before that was found. */
   readonly choices: Choices | undefined;
   readonly played: number;
   readonly judgements: readonly Judgement[];
 }
 
-/** What came of playing a history once. */
+/** The result of playing a history once. */
 interface Played {
-  /** Undefined when it came to no end. */
+  /** The history's run; undefined when it did not finish. */
   readonly run?: Run;
   /** The server did not serve its clients. */
   readonly failure?: string;
 }
 
-/** How long what is waited for. */
+/** The timeouts for playing a history. */
 type Timeouts = Pick<PlayOptions, 'quietMs' | 'endMs' | 'markMs'>;
 
 const usual: Timeouts = { endMs: 1_500, markMs: 4_500 };
 /** How long a server may take to close the stream of somebody who is in a room elsewhere (properties/server/elsewhere.ts). */
 const longestCloseMs = 10_000;
-/** What has failed is played again with more patience: so much silence after each act. */
+/** A failed history is replayed with this much silence after each act. */
 const patient: Timeouts = { ...usual, quietMs: 40 };
 /** A server that has been seen to fail is not waited for so long. */
 const hasty: Timeouts = { endMs: 300, markMs: 300 };
@@ -105,7 +105,7 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
   return { choices: choices as Choices, played, judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })) };
 }
 
-/** What two profiles have in common is judged once. */
+/** Removes duplicates, so that a theorem of two profiles is judged once. */
 const distinct = (theorems: readonly ServerTheorem[]): readonly ServerTheorem[] => theorems.filter((theorem, index) => theorems.findIndex((other) => isSame(theorem, other)) === index);
 
 function faultOf(theorem: ServerTheorem, { run, failure }: Played, history: History): string | undefined {
@@ -140,7 +140,7 @@ class Player {
     }
   }
 
-  /** Leaves out of a history all that it can spare: halves first, then single acts. */
+  /** Shrinks a failing history: it removes halves first, then single acts. */
   async smallest(theorem: ServerTheorem, found: Finding): Promise<Finding> {
     const again = { failed: 0, played: 0 };
     const judge = async (history: History, timeouts: Timeouts): Promise<Finding | undefined> => {
@@ -170,11 +170,11 @@ class Player {
         else best = smaller;
       }
       if (this.#played >= until || this.#campaign.isOver?.() === true) break;
-      // What could not be spared before may be now.
+      // An act that was needed before may be removable now.
       if (size > 1) size = Math.floor(size / 2);
       else if (best.history.length === before) break;
     }
-    // What was found in haste has to happen in patience, too.
+    // A failure found with short timeouts must also occur with long ones.
     return best === whole ? whole : (await judge(best.history, patient)) ?? whole;
   }
 }

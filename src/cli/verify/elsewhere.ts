@@ -1,5 +1,6 @@
-/** What is on the other server in one history: rooms, each with its own manner of taking it that somebody leaves, and one user. A room is as much of XEP-0045 as
- *  one occupant sees of it: it answers who enters (§7.2) and who leaves (§7.14). Not here: how stanzas get there (other-server.ts). @module */
+/** The other server's entities in one history: rooms, each of which answers a leaving occupant differently, and one
+ *  user. A room is as much of XEP-0045 as one occupant sees of it: it answers who enters (§7.2) and who leaves (§7.14).
+ *  Not here: how stanzas get there (other-server.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { ELSEWHERE, VISITED } from '../../../properties/arbitrary/history.ts';
@@ -13,7 +14,7 @@ const manners: readonly RoomManner[] = ['answers', 'silent', 'dies'];
 
 /** The rooms, and the way to the user. */
 export class Elsewhere {
-  /** What each room has heard of who comes and goes. */
+  /** The joins and leaves that each room has received. */
   readonly rooms: readonly (Session & { readonly heard: Element[] })[] = manners.map((manner) => ({ jid: `${manner}@${ELSEWHERE}`, heard: [] }));
   /** The connections are broken, and nobody has seen to it that there are new ones. */
   isCut = false;
@@ -22,7 +23,7 @@ export class Elsewhere {
   readonly #other: OtherServer;
   readonly #addresses: Addresses;
 
-  /** @param hear is told of each stanza for the user */
+  /** @param hear is called with each stanza for the user */
   constructor(other: OtherServer, addresses: Addresses, hear: (stanza: Element) => void) {
     this.#other = other;
     this.#addresses = addresses;

@@ -19,32 +19,32 @@ import { Relay } from './relay.ts';
 import type { Place } from './relay.ts';
 import { ServerFault, within } from './stream.ts';
 
-/** Who the other server is, and whom it speaks with. */
+/** The other server's identity and addresses. */
 export interface OtherServerOptions {
   readonly domain: string;
-  /** Where the server that is checked finds it. */
+  /** The address at which the checked server finds the other server. */
   readonly listen: Place;
   /** The server that is checked, where it takes streams of servers. */
   readonly tested: Place & { readonly domain: string };
-  /** Its certificate; one of its own making unless given, so that it proves itself by dialback. */
+  /** The other server's certificate; self-signed unless given, so that it proves itself by dialback. */
   readonly certificate?: KeyAndCertificate;
-  /** Who vouches for the certificate of the server that is checked, as PEM. */
+  /** The authorities that vouch for the checked server's certificate, as PEM. */
   readonly ca?: string;
-  /** How long the two may take to find each other; 20 seconds unless given. */
+  /** How long the two servers may take to find each other; 20 seconds unless given. */
   readonly patienceMs?: number;
 }
 
-/** After this time the question is put again. */
+/** The interval at which the test request is repeated. */
 const askMs = 1_000;
-/** What our own core says when it does not get through. */
+/** The error conditions of our own core when it can't reach the checked server. */
 const unreached = ['remote-server-not-found', 'remote-server-timeout', 'resource-constraint'];
 const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 const here = '127.0.0.1';
 
-/** A server that runs. */
+/** The other server, running. */
 export class OtherServer {
   readonly domain: string;
-  /** Told of each stanza that arrives, one after the other. */
+  /** Called with each stanza that arrives, one after the other. */
   hear: (stanza: Element) => void = () => {};
   readonly #options: OtherServerOptions;
   readonly #inward: Relay;
@@ -60,7 +60,7 @@ export class OtherServer {
     [this.#inward, this.#outward] = relays;
   }
 
-  /** Starts it.
+  /** Starts the other server.
    *  @throws (rejects) ServerFault when it can't listen */
   static async start(options: OtherServerOptions): Promise<OtherServer> {
     const { domain, listen, tested, certificate, ca } = options;
@@ -69,9 +69,9 @@ export class OtherServer {
     const ended: (() => Promise<void>)[] = [() => outward.stop()];
     try {
       let receive: (stanza: Element) => void = () => {};
-      // What is said in answer is another input of the core.
+      // An answer is another input of the core.
       const served: Feature = { name: 'other-server', service: () => ({ domain, receive: (stanza) => queueMicrotask(() => receive(stanza)) }) };
-      // Its own domain has no part in this: nobody is told of it.
+      // The core's own domain is unused, and never shown to the checked server.
       const own = `core.${domain}`;
       const server = await startServer({
         core: createCore({ ...defaultConfig, domain: own, secret: makeSecret(), federation: { ...defaultFederation, allow: [tested.domain] } }, [served]),
@@ -126,7 +126,7 @@ export class OtherServer {
     else this.hear(stanza);
   }
 
-  /** What keeps the two apart, as far as it can be seen from here. */
+  /** Why the two servers don't reach each other, as far as it can be seen from here. */
   #complaint(): string {
     const { listen, tested } = this.#options;
     const at = `${listen.host}:${listen.port}`;

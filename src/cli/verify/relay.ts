@@ -10,7 +10,7 @@ export interface Place {
   readonly port: number;
 }
 
-/** Carries connections on. */
+/** Forwards TCP connections. */
 export class Relay {
   /** How many connections have come so far, and how many of them found nobody at the other end. */
   readonly count = { come: 0, lost: 0 };
@@ -35,8 +35,8 @@ export class Relay {
     });
   }
 
-  /** Listens.
-   *  @param target where connections are carried on to
+  /** Opens the relay's port.
+   *  @param target where connections are forwarded to
    *  @throws (rejects) when the port can't be opened */
   static async open({ host, port }: Place, target: Place): Promise<Relay> {
     const relay = new Relay(target);
@@ -48,7 +48,7 @@ export class Relay {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Breaks what is connected. Whoever connects again is carried on. */
+  /** Breaks the open connections. New ones are still forwarded. */
   cut(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }

@@ -24,7 +24,7 @@ export interface PlayOptions {
   readonly tag: string;
   /** Milliseconds between two stanzas of a client, on average. */
   readonly paceMs: number;
-  /** Beside the barriers, waits until nothing has come for so long: for a second look at what has failed. */
+  /** The silence that is awaited beside the barriers, for the replay of a failed history. */
   readonly quietMs?: number;
   /** How long others may take to hear of the end of a stream. */
   readonly endMs: number;
@@ -37,9 +37,9 @@ export interface PlayOptions {
   readonly other?: OtherServer;
 }
 
-/** So much silence counts as the end of it where no mark gets through. */
+/** The silence that ends an act where no mark gets through. */
 const deafQuietMs = 40;
-/** How long a mark may take at least, and what is much time: a busy server may need more than the one. */
+/** The least timeout for a mark, and the timeout that counts as ample: a busy server may need more than the least. */
 const [leastMarkMs, muchMs] = [150, 1_000];
 
 /** What a server has been seen to do, in any history. */
@@ -47,7 +47,8 @@ export interface ObservedBehaviour {
   /** Whether requests to resources that are gone come back (RFC 6121 §8.5.3.2.3); undefined until there was one. A server that has returned one is waited for
    *  from then on: it may be busy. */
   returnsLost: boolean | undefined;
-  /** In how many histories it has lost a mark for which there was much time. Each time the next one is waited for half as long. */
+  /** The number of histories in which the server has lost a mark despite ample time. Each time the next one is waited
+   *  for half as long. */
   losses: number;
 }
 
@@ -59,10 +60,10 @@ interface ClientConnection {
   isOver: boolean;
 }
 
-/** What was done since everything was quiet. */
+/** The acts since the last barrier. */
 interface PendingAct {
   readonly by: ClientConnection;
-  /** It changes who knows of whom: each may tell each. */
+  /** The act changes who sees whom, so any client may send to any other. */
   readonly isSocial: boolean;
 }
 
@@ -78,12 +79,12 @@ export class RemoteServer implements TestedServer {
   #changed = (): void => {};
   /** Clients that no mark has reached: there is nothing to wait for until they send presence. */
   readonly #deaf = new Set<ClientConnection>();
-  /** What became of the first mark that was lost. The history goes on: other theorems may say more of it. */
+  /** The fault of the first mark that was lost. The history goes on: other theorems may say more of it. */
   fault: string | undefined;
   /** Somebody has asked for a subscription, or changed a roster: there is something to clean up. */
   isMarked = false;
   readonly #elsewhere: Elsewhere | undefined;
-  /** Who is on the other server: always there for marks, and for messages once the history says so. */
+  /** The user on the other server: always there for marks, and for messages once the history says so. */
   readonly #visited: ClientConnection;
 
   constructor(options: PlayOptions) {
@@ -150,7 +151,7 @@ export class RemoteServer implements TestedServer {
     const others = this.#live.filter((line) => line !== by);
     const beside = isSocial ? others.filter(({ jid }) => jid.split('/')[0] === pending.by.jid.split('/')[0]) : [];
     await this.#reach([by, ...others].map((to) => [by, to]));
-    // What it has heard of may have made its account's other resources speak, or others answer.
+    // The stanzas that a client received may have made its other resources send, or other clients answer.
     await this.#reach([...beside.flatMap((from) => others.filter((to) => to !== from).map((to) => [from, to] as const)), ...others.map((from) => [from, by] as const)]);
     await this.#quiet();
     const stanzas = 2 * (others.length + 1);
@@ -172,7 +173,7 @@ export class RemoteServer implements TestedServer {
     await Promise.all(ways.filter(([, to]) => !this.#deaf.has(to)).map(async ([from, to]) => {
       const id = `${this.#options.tag}.${(this.#marked += 1)}`;
       const passed = new Promise<void>((resolve) => this.#marks.set(id, resolve));
-      // What one sends to itself, the server may take for its own: it is asked instead.
+      // The server may take a client's mark to itself for its own, so the server is asked instead.
       from.stream.send(from === to
         ? `<iq id="${id}" type="get" to="${this.#options.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
         : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`);

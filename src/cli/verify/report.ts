@@ -1,4 +1,4 @@
-/** What a check has found, for people, for CI and for the inspector. Not here: how it is found (campaign.ts). @module */
+/** The report of a check, for people, for CI and for the inspector. Not here: how it is found (campaign.ts). @module */
 import { escapeXML } from 'ltx';
 import { dialogueOf, labelsOf } from '../../../properties/arbitrary/history.ts';
 import { partakersOf } from '../../../properties/server/play.ts';
@@ -8,16 +8,16 @@ import type { Trace } from '../../core/traces/trace.ts';
 import { printable } from '../printable.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
 
-/** What every history ends with (properties/server/play.ts). */
+/** The last step of every history (properties/server/play.ts). */
 const ending = 'each account connects as collector and sends presence; then every stream is closed, one after the other';
 
 /** The dialogue of a fault, as a person reads it. */
 export const dialogueIn = ({ history }: Finding): string => [...(history.length > 0 ? [dialogueOf(history)] : []), `  then  ${ending}`].join('\n');
 
-/** What holds of a theorem, in one word. */
+/** The verdict on a theorem, in one word. */
 export const verdictOf = ({ finding, seen }: Judgement): 'holds' | 'fails' | 'not seen' => (finding !== undefined ? 'fails' : seen > 0 ? 'holds' : 'not seen');
 
-/** The whole, as text. */
+/** The report as text. */
 export function textOf({ choices, judgements, played }: Outcomes): string {
   const counts = (['holds', 'fails', 'not seen'] as const).map((verdict) => `${judgements.filter((each) => verdictOf(each) === verdict).length} ${verdict === 'holds' ? 'hold' : verdict === 'fails' ? 'fail' : 'not seen'}`);
   return [
@@ -36,7 +36,7 @@ function paragraphOf(judgement: Judgement): readonly string[] {
 
 const isSteady = ({ again: { failed, played } }: Finding): boolean => failed === played;
 
-/** The whole in the format of JUnit, which most CI systems show. */
+/** The report in the format of JUnit, which most CI systems show. */
 export function junitOf({ judgements }: Outcomes, server: string): string {
   const cases = judgements.map((judgement) => {
     const { theorem: { name, spec, statement, premise = '' }, finding } = judgement;

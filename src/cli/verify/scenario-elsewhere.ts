@@ -13,15 +13,16 @@ interface Client {
   isAvailable: boolean;
 }
 
-/** Writes a fault down.
+/** Writes a fault as a scenario.
  *  @param fault what the other server does
- *  @returns undefined for what a scenario has no line for: a room that is silent or dies, a message to somebody who is away, two clients of one user */
+ *  @returns undefined for what a scenario has no line for: a room that is silent or dies, a message to somebody who is
+ *  away, two clients of one user */
 export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement' | 'spec'>, fault: string, history: History): string | undefined {
   const clients = new Map<string, Client>();
   const lines: string[] = [];
   let messages = 0;
   for (const act of history) {
-    const [jid, pending] = [jidOf(act.by), deedOf(act)];
+    const [jid, deed] = [jidOf(act.by), deedOf(act)];
     const client = clients.get(jid);
     if (client === undefined) {
       if ([...clients.values()].some(({ name }) => name === act.by.name)) return undefined;
@@ -30,11 +31,11 @@ export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement'
       lines.push(`${who} connects`);
       continue;
     }
-    if (pending.do === 'message') messages += 1;
-    const said = pending.do === 'message' ? messageLines(client, pending, messages, clients) : linesOf(client, pending);
+    if (deed.do === 'message') messages += 1;
+    const said = deed.do === 'message' ? messageLines(client, deed, messages, clients) : linesOf(client, deed);
     if (said === undefined) return undefined;
     lines.push(...said);
-    if (pending.do === 'close' || pending.do === 'cut') clients.delete(jid);
+    if (deed.do === 'close' || deed.do === 'cut') clients.delete(jid);
   }
   for (const client of clients.values()) lines.push(...(linesOf(client, { do: 'close' }) ?? []));
   const accounts = [...new Set(history.map(({ by: { name } }) => name))].map((name) => `account ${name} at ${name === VISITED ? 'there' : 'here'}`);
@@ -42,21 +43,21 @@ export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement'
 }
 
 /** What a client hears when it becomes unavailable.
- *  @param isTold it hears its own unavailable presence */
+ *  @param isTold whether the client hears its own unavailable presence */
 const goodbyes = ({ who, name, rooms }: Client, isTold: boolean): readonly string[] => {
   const said = [...(isTold ? [`  <presence from="{${who}}" type="unavailable"/>`] : []), ...[...rooms].map((room) => `  <presence from="${room}/${name}" type="unavailable"/>`)];
   rooms.clear();
   return said.length === 0 ? [] : [`${who} receives in any order`, ...said];
 };
 
-function linesOf(client: Client, pending: AnyDeed): readonly string[] | undefined {
+function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
   const { who, name, rooms } = client;
-  // A room of its own for each: nobody else is heard there.
+  // Each client gets a room of its own: nobody else is heard there.
   const room = `${name}@{rooms.there}`;
-  const sends = [`${who} sends`, ...stanzaOf(pending, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`)];
-  switch (pending.do) {
+  const sends = [`${who} sends`, ...stanzaOf(deed, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`)];
+  switch (deed.do) {
     case 'enter':
-      if (pending.room !== 'answers' || rooms.has(room)) return undefined;
+      if (deed.room !== 'answers' || rooms.has(room)) return undefined;
       rooms.add(room);
       return [...sends, `${who} receives`, `  <presence from="${room}/${name}"/>`, `  <message from="${room}" type="groupchat"/>`];
     case 'leave':
@@ -66,7 +67,7 @@ function linesOf(client: Client, pending: AnyDeed): readonly string[] | undefine
       return [...sends, `${who} receives`, `  <presence from="{${who}}"/>`];
     case 'unavailable':
       client.isAvailable = false;
-      // Whoever says so is told so, also one that was not available.
+      // Unavailable presence is echoed, even to a client that was not available.
       return [...sends, ...goodbyes(client, true)];
     case 'close': return [`${who} closes`, ...goodbyes(client, client.isAvailable), `${who} is closed`];
     case 'cut': return [`${who} is cut off`];
@@ -74,9 +75,9 @@ function linesOf(client: Client, pending: AnyDeed): readonly string[] | undefine
   }
 }
 
-function messageLines({ who }: Client, pending: Extract<AnyDeed, { do: 'message' }>, id: number, clients: ReadonlyMap<string, Client>): readonly string[] | undefined {
-  const [, to] = [...clients].find(([jid]) => jid === pending.to || jid.startsWith(`${pending.to}/`)) ?? [];
+function messageLines({ who }: Client, deed: Extract<AnyDeed, { do: 'message' }>, id: number, clients: ReadonlyMap<string, Client>): readonly string[] | undefined {
+  const [, to] = [...clients].find(([jid]) => jid === deed.to || jid.startsWith(`${deed.to}/`)) ?? [];
   if (to === undefined) return undefined;
-  const address = pending.to.includes('/') ? `{${to.who}}` : `${to.name}@{${to.name === VISITED ? 'there' : 'here'}}`;
-  return [`${who} sends`, ...stanzaOf(pending, id).map((xml) => `  ${xml.replace(pending.to, address)}`), `${to.who} receives`, `  <message from="{${who}}" id="${id}"/>`];
+  const address = deed.to.includes('/') ? `{${to.who}}` : `${to.name}@{${to.name === VISITED ? 'there' : 'here'}}`;
+  return [`${who} sends`, ...stanzaOf(deed, id).map((xml) => `  ${xml.replace(deed.to, address)}`), `${to.who} receives`, `  <message from="{${who}}" id="${id}"/>`];
 }

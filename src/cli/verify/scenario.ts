@@ -11,7 +11,7 @@ import { play } from '../../../properties/world/world.ts';
 
 const nameOf = ({ by: { name, resource } }: Act): string => `${name}/${resource}`;
 
-/** Writes a fault down.
+/** Writes a fault as a scenario.
  *  @param fault what the other server does */
 export function scenarioOf({ statement, spec }: Pick<Theorem, 'statement' | 'spec'>, fault: string, found: History): string {
   const history = [...found, ...closing(found)];
@@ -42,7 +42,7 @@ function closing(history: History): History {
   return [...connected.values()].map(({ by }) => ({ by, deed: { do: 'close' } }));
 }
 
-/** What comes of one act, by who hears it. */
+/** The stanzas that follow one act, by recipient. */
 function heard(shown: readonly Shown[]): readonly string[] {
   return [...new Set(shown.map(({ to }) => to))].flatMap((jid) => {
     const who = jid.replace('@localhost', '');
@@ -55,7 +55,7 @@ function heard(shown: readonly Shown[]): readonly string[] {
   });
 }
 
-/** Without what each server makes up for itself: identifiers, versions, times. */
+/** A stanza without the values that each server makes up: identifiers, versions, times. */
 function expected(element: Element): Element {
   const strip = (each: Element, names: readonly string[]): void => {
     for (const name of names) delete each.attrs[name];

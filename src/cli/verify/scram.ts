@@ -17,10 +17,10 @@ export interface ScramExchange {
   accepts(serverFinal: string): boolean;
 }
 
-/** More than any server asks for: a client would sit there for minutes. */
+/** The limit on iterations, above what any server asks for: a higher count could take minutes. */
 const maxIterations = 10_000_000;
 
-/** A password that has been salted takes long: each history logs in many times with the same. */
+/** Salted passwords are cached: salting is slow, and each history logs in many times. */
 const salted = new Map<string, Promise<Buffer>>();
 
 function saltedOf(hash: HashName, password: string, salt: string, iterations: number): Promise<Buffer> {

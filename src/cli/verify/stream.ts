@@ -14,7 +14,7 @@ import type { VerifyTarget } from './target.ts';
 /** How a server is reached. */
 export interface Access {
   readonly target: VerifyTarget;
-  /** What the server serves. */
+  /** The server's domain. */
   readonly domain: string;
   /** TLS from the first byte (XEP-0368). */
   readonly isDirect: boolean;
@@ -27,9 +27,9 @@ const sessions = new WeakMap<Access, Buffer>();
 /** A server that writes twice may wait for the acknowledgement of what it has written first, and this machine acknowledges after 40 ms, or with what it says
  *  itself (RFC 1122 §4.2.3.2, §4.2.3.4): so it says a space (RFC 6120 §4.6.1). */
 const keepalive = ' ';
-/** After this time without an answer. */
+/** The silence after which the keepalive is sent. */
 const keepaliveMs = 4;
-/** What the server may take to answer. */
+/** The time that the server may take to answer. */
 const patienceMs = 10_000;
 const limits = { maxStanzaBytes: 4_000_000, maxDepth: 200, maxAttributes: 200 };
 
@@ -38,14 +38,14 @@ export const lookUpHere: LookupFunction = (_host, { all }, done) => (all === tru
   ? done(null, [{ address: '127.0.0.1', family: 4 }, { address: '::1', family: 6 }])
   : done(null, '127.0.0.1', 4));
 
-/** Says what has gone wrong with a server, for whoever runs it. */
+/** An error that tells a server's operator what has gone wrong. */
 export class ServerFault extends Error {
   override readonly name = 'ServerFault';
 }
 
 /** A stream, from its opening on. */
 export class ClientStream {
-  /** Told of everything that comes once it is set. */
+  /** Called with every element that arrives, once it is set. */
   hear: ((item: Element | 'closed') => void) | undefined;
   /** Resolves when the server has ended the connection. */
   readonly gone: Promise<void>;
@@ -87,7 +87,7 @@ export class ClientStream {
     return stream;
   }
 
-  /** What the server offers at the moment. */
+  /** The stream features that the server offers at the moment. */
   features: Element | undefined;
 
   /** Opens the stream, or opens it anew, and waits for the features. */
@@ -149,7 +149,7 @@ export class ClientStream {
 
   #asked = 0;
 
-  /** Says something, and waits for the next element, which must have this name. */
+  /** Sends an element, and waits for the next element, which must have this name. */
   async ask(xml: string, name: string): Promise<Element> {
     this.send(xml);
     const answer = await this.#next(xml);
@@ -176,7 +176,7 @@ export class ClientStream {
   #next(question: string): Promise<Element> {
     const next = this.#waiting.shift();
     if (next !== undefined) return Promise.resolve(next);
-    // What is inside may be a password.
+    // The element's content may be a password.
     const asked = nameIn(question);
     if (this.#fault !== undefined) return Promise.reject(new ServerFault(`${this.#fault}, asked for <${asked}>`));
     return new Promise((resolve, reject) => {
@@ -228,8 +228,8 @@ export class ClientStream {
   }
 }
 
-/** Waits for something, but not for ever.
- *  @returns whether it has come */
+/** Waits for a promise, up to a timeout.
+ *  @returns whether the promise has settled */
 export async function within(event: Promise<unknown>, ms: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<boolean>((resolve) => (timer = setTimeout(() => resolve(false), ms)));

@@ -9,7 +9,7 @@ export interface VerifyTarget {
   /** An address, or a name. */
   readonly host: string;
   readonly port: number;
-  /** It is this machine, whatever any name server says. */
+  /** The host is this machine, whatever any name server says. */
   readonly isHere: boolean;
 }
 
@@ -33,7 +33,7 @@ export function refusalOf({ host, isHere }: VerifyTarget, isOwned: boolean): str
   return `${host} is not this machine. If you run that server, add --i-run-this-server. Don't check servers of others.`;
 }
 
-/** What was typed of the other server. */
+/** The options for the other server, as they were typed. */
 export interface OtherServerText {
   readonly asServer?: string;
   readonly listen?: string;
@@ -47,7 +47,7 @@ export interface OtherTarget {
   readonly tested: VerifyTarget;
 }
 
-/** Where a server is sought that no SRV record tells of (RFC 6120 §3.2.2). */
+/** The default port of a server without an SRV record (RFC 6120 §3.2.2). */
 const serverPort = 5269;
 /** An address of this machine that no server uses unless it is told to: one that is checked has the port on 127.0.0.1. */
 const otherHost = '127.0.0.2';

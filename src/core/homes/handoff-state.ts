@@ -1,7 +1,8 @@
-/** What a home that moves hands to the next one: a note for each account with sessions, for each room, and for the rest. Each holds by itself, since the home does
- *  nothing after it has packed. The notes of goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add
- *  fields that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading the last. Not here: how a home
- *  comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
+/** The handoff state, which a home that moves writes for the next one: a note for each account with sessions, for each
+ *  room, and for the rest. Each note is valid by itself, since the home does nothing after writing them. The notes of
+ *  goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add fields
+ *  that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading
+ *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { askNode } from '../home.ts';
@@ -32,11 +33,11 @@ interface Contents {
   readonly shard?: MovedShard;
 }
 
-/** The text of a note. */
+/** The content of a handoff note. */
 interface HandoffState extends Contents {
   readonly version: number;
   readonly shards: number;
-  /** When it was packed, in milliseconds since the epoch. */
+  /** When the note was written, in milliseconds since the epoch. */
   readonly at: number;
 }
 
@@ -44,7 +45,7 @@ interface OwnedState extends HandoffState {
   readonly owner: BareJid;
 }
 
-/** The last thing that a home does. */
+/** Writes the handoff state. This is the last thing that a home does. */
 export function writeHandoffState(kernel: Kernel, home: Home): void {
   const { shard, shards } = home.config;
   const write = (owner: BareJid, contents: () => Contents): void => attempt(kernel, owner, () => {
@@ -56,7 +57,8 @@ export function writeHandoffState(kernel: Kernel, home: Home): void {
   for (const room of roomsOf(kernel)?.loaded.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
 }
 
-/** The notes are removed before anything is made of them: the home after this one must not go back to counts that are out of date. */
+/** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are
+ *  out of date. */
 export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly Note[]): Task {
   const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(home, note)) ?? []);
   const accounts: Account[] = [];
@@ -68,7 +70,7 @@ export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly
   try {
     yield* kernel.all(states.filter(({ account }) => account !== undefined).map(load));
     const rooms = roomsOf(kernel);
-    // Only so many stanzas may wait for the list, and all that was said during the move comes at once.
+    // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
     yield* kernel.all(notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: home.config.shard, owner, key })));
     restore(kernel, states);
@@ -83,7 +85,7 @@ function read(home: Home, { owner, text }: Note): OwnedState {
   return { ...state, owner };
 }
 
-/** In one step, and nothing is delivered before all are there. */
+/** Restores everything in one step, and delivers nothing before all sessions and rooms are there. */
 function restore(kernel: Kernel, states: readonly OwnedState[]): void {
   const rooms = roomsOf(kernel);
   const fresh = states.filter(({ at }) => kernel.at - at < staleMs);
@@ -96,7 +98,7 @@ function restore(kernel: Kernel, states: readonly OwnedState[]): void {
   for (const proceed of waiting) proceed?.();
 }
 
-/** The cause is left out: it may quote what people have written, or the name by which a session is resumed. */
+/** Runs the work, and reports a failure without its cause, which may quote a message or a resumption id. */
 function attempt<R>(kernel: Kernel, owner: BareJid, work: () => R): R | undefined {
   try {
     return work();

@@ -1,18 +1,19 @@
-/** A home that moves lets go of its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120 §4.9.3.20. Not here: when it does what
- *  (machines/home.ts), what it takes along (handoff-state.ts). @module */
+/** A home that moves ends its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120
+ *  §4.9.3.20. Not here: the order of these steps (machines/home.ts), what it hands over (handoff-state.ts). @module */
 import type { Home } from '../home.ts';
 import type { Kernel } from '../kernel.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';
 
-/** Who has a session to resume, or may be about to ask for one, gets no error: at that it would forget the session. */
+/** Ends the clients' streams. A client that has a resumable session, or may be about to resume one, gets no stream
+ *  error: at an error it would forget the session. */
 export function detachClients(kernel: Kernel, home: Home): void {
   home.isMoving = true;
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;
     if (!stream.state.matches('negotiating') && resource?.session.value !== 'resumable') enqueue(kernel, stream, { type: 'stream.broken', stream: id, condition: 'system-shutdown' });
-    // Who has closed its stream sends nothing again. All others do, with what nobody has begun with.
+    // A client that has closed its stream resends nothing. Any other resends the stanzas that are dropped here.
     else if (!stream.isBound || !queue.some(({ type }) => type === 'stream.ended')) {
       stream.queue = queue.filter(({ type }) => type !== 'stream.element');
       kernel.effects.push({ type: 'disconnect', stream: id });
@@ -21,13 +22,13 @@ export function detachClients(kernel: Kernel, home: Home): void {
   }
 }
 
-/** Every client has been told to go, or has gone; its closing tag is not waited for. Other servers and components are told at the end of the step. */
+/** Stops waiting for the clients' closing tags. Other servers and components are told at the end of the step. */
 export function closePeers(kernel: Kernel): void {
   for (const stream of [...kernel.streams.values()]) if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
   kernel.isStopping = true;
 }
 
-/** Rooms have had their time for a last word (DESIGN D5). */
+/** Stops waiting for the goodbyes of rooms (DESIGN D5). */
 export function expireDrains(kernel: Kernel): void {
   for (const resource of [...kernel.draining]) kernel.wiring.route(resource, { type: 'route.displaced' });
 }

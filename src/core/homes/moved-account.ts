@@ -24,7 +24,7 @@ export interface MovedAccount {
   readonly resources: readonly MovedSession[];
   readonly backlog: readonly MovedHeld[];
   readonly messages: readonly MovedMessage[];
-  /** Absent where nobody has needed it. */
+  /** The roster's state; absent where the roster was never loaded. */
   readonly roster: { readonly isBehind: boolean } | undefined;
   readonly copied: Entries<true> | undefined;
   /** `Account.privateMessages`, under the name that the handoff format has for them. */
@@ -54,9 +54,9 @@ function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedH
   return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
 }
 
-/** All of the sessions are there afterwards; none, if it throws.
- *  @param account at hand, with its roster if it had that
- *  @returns lets what has waited go on, which may concern others that move */
+/** Restores all sessions of an account, or none if it throws.
+ *  @param account loaded, with its roster if the former home had loaded it
+ *  @returns a function that releases the held stanzas, to be called once all accounts are restored */
 export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAccount, now: number): () => void {
   const stanzas = new StanzaUnpacker(kernel, moved.messages);
   const sessions = moved.resources.map((session) => unpackSession(kernel, account, session, { stanzas, now }));

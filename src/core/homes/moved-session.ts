@@ -65,13 +65,13 @@ export interface MovedSession extends Plain {
 
 type WorkedOut = 'jid' | 'account' | 'generation' | 'nextRequestId' | 'priority' | 'hearsPresence' | 'hasOptedOut' | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'claim' | 'awaited' | 'page';
-/** Without them the store is asked once more. */
+/** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
 export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | Savings>>;
 type OfOneStream = 'asked' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
 
-/** The session is of no use here afterwards. */
+/** Turns a detached session into plain data. The session is unusable afterwards. */
 export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaPacker): MovedSession {
   const { resourcepart, client, outbox, unanswered, lastPresence, directed, parted, neighbours, stream: { origin, lang, repeatsUntil, tasks } } = resource;
   invariant(outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0, 'a session moves when nothing of its stream is left');
@@ -92,8 +92,8 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
   };
 }
 
-/** Nobody finds the session before `admit` is called.
- *  @param now the time, and no earlier than when it was packed */
+/** Restores a session. Nothing can find it before `admit` is called.
+ *  @param now the time, and no earlier than when the session was packed */
 export function unpackSession(kernel: Kernel, account: Account, moved: MovedSession, { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number }): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
@@ -134,7 +134,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   return resource;
 }
 
-/** Stands for the one that the session had at its former home. */
+/** A closed stream that stands for the one that the session had at its former home. */
 function lostStream(id: string, { jid }: Account, { client, stream: { origin, lang, repeatsUntil } }: MovedSession): Stream {
   const stream = new Stream(id, { secure: false, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [] }, { origin });
   return Object.assign(stream, { state: stepStream(stream.state, { type: 'stream.lost' }).state, isEnded: true, account: jid, client, lang, repeatsUntil } satisfies Partial<Stream>);

@@ -1,4 +1,5 @@
-/** What a home remembers beside its sessions and rooms, on its way to the next one. Not here: how the format may change (handoff-state.ts). @module */
+/** The handoff state that belongs to no session or room. Not here: how the format may change
+ *  (handoff-state.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel.ts';
 import { refill } from '../moved.ts';
@@ -16,8 +17,8 @@ export interface MovedShard {
 export const packShard = (kernel: Kernel): MovedShard =>
   ({ lastUnavailable: kernel.lastUnavailable.entries(), lastLogin: kernel.lastLogin.entries(), departures: kernel.departures.accounts, audience: audienceOf(kernel).pack() });
 
-/** Behind the sessions.
- *  @param isFresh little can have happened since it was packed */
+/** Restores the shard's state, after its sessions.
+ *  @param isFresh whether the state was written recently */
 export function unpackShard(kernel: Kernel, { lastUnavailable, lastLogin, departures, audience }: MovedShard, isFresh: boolean): void {
   refill(kernel.lastUnavailable, lastUnavailable);
   refill(kernel.lastLogin, lastLogin);

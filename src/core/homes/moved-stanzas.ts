@@ -13,7 +13,7 @@ import type { Account, Resource } from '../resources.ts';
 export interface MovedStanza {
   readonly xml: string;
   readonly isRead?: true;
-  /** The place among the account's messages of the one that this is, or is a copy of. */
+  /** The index, in the account's messages, of the message that this stanza is or copies. */
   readonly message?: number;
 }
 
@@ -52,7 +52,7 @@ export class StanzaUnpacker {
     this.#messages = messages.map((message) => ({ message, copies: new Map() }));
   }
 
-  /** One of a message has no receipt before {@link finish}. */
+  /** Restores an unacknowledged stanza. A message gets its receipt only in {@link finish}. */
   unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
     const unacknowledged = { xml, receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined, ...(isRead && { isRead }) };
     if (message === undefined) return unacknowledged;

@@ -1,5 +1,7 @@
-/** A new home settles what the former one has left in its notes, before it serves anybody: it takes in the sessions and rooms that have moved. For those that are gone
- *  it stores the messages that may not have been received, and says goodbye. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes (../home.ts). @module */
+/** Recovery: before it serves anybody, a new home reads the former home's notes and restores the sessions and rooms
+ *  that were handed over. For the others it stores the messages that may not have been received, and sends their
+ *  goodbyes. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes
+ *  (../home.ts). @module */
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
@@ -30,18 +32,18 @@ export function* recover(kernel: Kernel, home: Home): Task {
     notes.push(note);
   }
   yield* kernel.all([...byOwner].map(([owner, notes]) => settle(kernel, home, owner, notes)));
-  // Before anything new comes for them, which would overtake what they leave.
+  // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached]) if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
 }
 
-/** @returns false when whoever has owed the note has not moved here */
+/** @returns false when the note's debtor was not handed over */
 function inherit(kernel: Kernel, home: Home, note: Note): boolean {
   const [debtor, name = ''] = debtorOf(kernel, home, note.owner, JSON.parse(note.text) as RecoveryNote) ?? [];
   if (debtor !== undefined) home.inherit(debtor, name, note);
   return debtor !== undefined;
 }
 
-/** With the name under which it owes this. */
+/** The restored resource, room or account that owes a note, and its name for the note. */
 function debtorOf(kernel: Kernel, home: Home, owner: BareJid, content: RecoveryNote): readonly [object, string] | undefined {
   const resources = kernel.accounts.get(owner)?.resources;
   const resource = 'from' in content ? resources?.get(content.from.slice(owner.length + 1)) : undefined;

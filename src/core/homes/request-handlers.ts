@@ -1,4 +1,5 @@
-/** What a home does for each kind of errand. Not here: what they mean (../shard-request.ts), their order (request-queue.ts). @module */
+/** A home's handler for each kind of shard request. Not here: what the requests mean (../shard-request.ts), their order
+ *  (request-queue.ts). @module */
 import { exists } from '../accounts/account.ts';
 import { route } from '../destination.ts';
 import type { ShardRequest, ShardRequests } from '../shard-request.ts';
@@ -41,10 +42,10 @@ function jidOf(address = ''): Jid {
   return jid;
 }
 
-/** An errand for several addresses. */
+/** A request for several addresses. */
 export type Copying = Extract<ShardRequest, { readonly recipients: readonly string[] }>;
 
-/** Does it for those of one bare JID. */
+/** Carries out such a request for the recipients that share one bare JID. */
 export type Copier = (recipients: readonly Jid[]) => Task | undefined;
 
 export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, request: ShardRequest<K>) => Copier } = {
@@ -53,7 +54,8 @@ export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, reques
   'node.tell': (kernel, request) => nodesOf(kernel).copier(request),
 };
 
-/** One with a `to` must not wait for another with a `to`: two homes would wait for each other. */
+/** The handlers. A request with a `to` must not wait for another request with a `to`: two homes would wait for each
+ *  other. */
 export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['type']>]: (kernel: Kernel, request: ShardRequest<K>, home: Home) => Result<ShardRequests[K]['reply']> } = {
   'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
     const to = parseJid(address);
@@ -68,7 +70,7 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
   'rooms.survey': (_, { creator }, { rooms }) => rooms?.survey(creator) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {
-    // The former home may have died between the store's removal and its word to the others.
+    // The former home may have died between the store's removal and telling the other homes.
     const isDone = doubtedSince !== undefined && !(yield* ask({ op: 'account.read', account })).exists;
     const isRemoved = isDone || (yield* removeAccount(kernel, account));
     if (isRemoved) kernel.expel(account);

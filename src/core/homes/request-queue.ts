@@ -1,5 +1,6 @@
-/** Where errands come in. Those for one bare JID are done in their order, as the stanzas of a stream are: messages for the store may follow each other, and
- *  anything else waits for what came before. Spec: RFC 6120 §10.1. Not here: what is done (request-handlers.ts). @module */
+/** A home's queue of incoming shard requests. Those for one bare JID are carried out in order, like the stanzas of a
+ *  stream: messages for the store may overlap, and any other request waits for the earlier ones. Spec: RFC 6120 §10.1.
+ *  Not here: what each request does (request-handlers.ts). @module */
 import type { ShardRequest } from '../shard-request.ts';
 import type { Home } from '../home.ts';
 import type { Input, Order } from '../input.ts';
@@ -23,11 +24,11 @@ interface Arrival {
   readonly errand: ShardRequest;
 }
 
-/** An errand, or that part of it which is for one bare JID. */
+/** A request, or the part of it that is for one bare JID. */
 interface Job {
   readonly request: ShardRequest;
   readonly work: () => unknown;
-  /** Told nothing if it has failed. */
+  /** Called with the reply, or without one if the job has failed. */
   readonly answer: (reply?: unknown) => void;
 }
 
@@ -52,7 +53,7 @@ export class RequestQueue {
     this.#home = home;
   }
 
-  /** @returns false for what any core does by itself */
+  /** @returns false for an input that the core handles as it does outside a cluster */
   take(input: Input | Order): boolean {
     if (input.type !== 'errand.arrived') return this.#home.config.shard === PRE_AUTH && this.#forwardToHome(input);
     const { id, errand: request } = input as Arrival;
@@ -60,14 +61,14 @@ export class RequestQueue {
     const work = handlers[request.type as keyof typeof handlers] as ((kernel: Kernel, request: ShardRequest, home: Home) => unknown) | undefined;
     const job = { request, answer, work: () => work?.(this.#kernel, request, this.#home) };
     if ('recipients' in request && request.type in copiers) this.#fanOut(request, answer);
-    // Only a later release knows it.
+    // An unknown kind of request comes from a later release, and fails.
     else if (work === undefined) answer();
     else if ('to' in request) this.#enqueue(request.to.split('/', 1)[0] ?? '', job);
     else this.#begin(job, () => {});
     return true;
   }
 
-  /** What concerns an account goes from the door to its home. */
+  /** Forwards an input about an account from the pre-authentication core to the account's home. */
   #forwardToHome(input: Input | Order): boolean {
     const [kernel, home] = [this.#kernel, this.#home];
     const { shards } = home.config;
@@ -77,7 +78,7 @@ export class RequestQueue {
     } else if (input.type === 'account.removing') {
       const { account } = input;
       const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
-      // The home tells every door what has come of it, unless the errand can't be sent.
+      // The home tells every node the outcome, unless the request can't be sent.
       kernel.run(removal, () => {}, () => kernel.onRemoval?.({ account, outcome: 'failed' }));
     } else if (input.type === 'password.changed') kernel.run(home.ask(shardOf(input.account, shards), { type: 'account.bar', account: input.account }));
     else if (input.type === 'groups.changed' && input.groups === undefined) regroupAll(kernel);
@@ -120,7 +121,7 @@ export class RequestQueue {
     return request.type === 'stanza.route' && request.doubtedSince === undefined && keepsItsOrder(this.#kernel, unpack(request.stanza));
   }
 
-  /** An errand at which an invariant breaks has failed; the others go on. */
+  /** Begins a job. One that breaks an invariant fails, and the others go on. */
   #begin(job: Job, done: () => void): void {
     const kernel = this.#kernel;
     let isAnswered = false;

@@ -1,5 +1,6 @@
-/** A client negotiates with the door of the process that has its socket. When SASL has succeeded, and before the client hears so, its stream goes on at the home of
- *  its account. Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster). @module */
+/** Transfers a stream to its home. A client negotiates with the pre-authentication core of the process that has its
+ *  socket. When SASL has succeeded, and before the client hears so, its stream goes on at the home of its account.
+ *  Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster). @module */
 import { stepStream } from '../../../machines/stream.ts';
 import type { AuthenticatedStream } from '../shard-request.ts';
 import type { Home } from '../home.ts';
@@ -10,26 +11,26 @@ import { advanceStream, beginStream, receiveSuccess, successFault } from '../str
 import { enqueue } from '../streams/queue.ts';
 import { pack, unpack } from '../xml/packed.ts';
 
-/** At a door. */
+/** Ends the stream at the pre-authentication core, and passes it on. */
 export function transferStream(kernel: Kernel, home: Home, stream: Stream, success: Extract<Input, { type: 'sasl.succeeded' }>): void {
   if (!stream.state.matches({ negotiating: 'authenticating' }) || successFault(kernel, stream, success.account) !== undefined) return receiveSuccess(kernel, stream, success);
   const { id, channel, origin, entropy, lang, peer, version, queue } = stream;
   const request = stream.login?.request;
   if (request !== undefined) request.children = request.children.filter((child) => typeof child === 'string' || child.name !== 'initial-response');
   advanceStream(kernel, stream, { type: 'stream.lost' });
-  // It is lost to this core alone.
+  // The stream ends only in this core, so nothing is written to the client.
   kernel.effects = kernel.effects.filter(({ type }) => type === 'cancelTimer');
   kernel.reading.forget(id);
   home.tell({ op: 'home.pass', stream: id, queue, newcomer: { channel, origin, entropy, lang, peer, version, success, login: request && pack(request) } });
 }
 
-/** At the home. */
+/** Continues a transferred stream at its home. */
 export function admitStream(kernel: Kernel, id: StreamId, { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream): void {
   const stream = new Stream(id, channel, opening);
   kernel.streams.set(id, stream);
   kernel.concerned = id;
   beginStream(kernel, stream);
-  // The door has carried out what follows from these.
+  // The pre-authentication core has carried out the effects of these events.
   for (const event of [{ type: 'header.received', secure: channel.secure }, { type: 'auth.requested', mechanism: '', permitted: true }] as const) {
     stream.state = kernel.transit('stream', id, stepStream, stream.state, event).state;
   }
@@ -39,7 +40,8 @@ export function admitStream(kernel: Kernel, id: StreamId, { channel, lang, peer,
   else receiveSuccess(kernel, stream, { ...success, stream: id });
 }
 
-/** A client that can resume its session does so at another node; at an error it would forget the session (XEP-0198 §5). */
+/** Ends a stream whose node stops. A client that can resume its session does so at another node; at an error it would
+ *  forget the session (XEP-0198 §5). */
 export function evict(kernel: Kernel, id: StreamId): void {
   const stream = kernel.streams.get(id);
   const shutdown = { type: 'stream.broken', stream: id, condition: 'system-shutdown' } as const;

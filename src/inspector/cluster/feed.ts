@@ -1,4 +1,5 @@
-/** What the pages of a cluster are told: for each, all nodes are asked again and again while it is open. Not here: the same for one core (../feed.ts). @module */
+/** The feed of a cluster's pages: all nodes are polled for each page while it is open. Not here: the same for one core
+ *  (../feed.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AskAll } from '../../cluster/admin-queries.ts';
 import type { Line } from '../line.ts';
@@ -10,7 +11,7 @@ import type { ViewQuery } from './views.ts';
 
 const intervalMs = 400;
 const mostPages = 16;
-/** How far a page can turn: each node sends all rows up to there. */
+/** The deepest row that a page can show: each node sends all rows up to it. */
 const mostRows = 1_000;
 
 export class ClusterFeed {
@@ -25,7 +26,7 @@ export class ClusterFeed {
     return this.#lines.size < mostPages;
   }
 
-  /** Tells a page until it leaves. */
+  /** Sends updates to a page until it is closed. */
   join(line: Line, query: Query): void {
     this.#lines.add(line);
     line.whenLeft(() => this.#lines.delete(line));

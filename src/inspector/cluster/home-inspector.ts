@@ -1,4 +1,5 @@
-/** One home as the pages of all nodes see it. A node that looks may die without a word, so each question holds for a while only; afterwards nothing is recorded. @module */
+/** One home as the pages of all nodes see it. A querying node may die unnoticed, so each query keeps the recording on
+ *  only for a while. @module */
 import { PRE_AUTH } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
 import type { MessageRow } from '../message.ts';
@@ -13,9 +14,9 @@ const lingerMs = 10_000;
 export class HomeInspector {
   readonly recorder: Recorder;
   readonly home: HomeConfig;
-  /** Where it is, in words. */
+  /** The home's location, in words. */
   readonly #place: string;
-  /** Behind each of its keys, which tells them from those of any other home. */
+  /** The suffix that distinguishes this home's keys from those of other homes. */
   readonly #mark: string;
   readonly #held = new Map<string, NodeJS.Timeout>();
 
@@ -49,7 +50,7 @@ export class HomeInspector {
     return this.recorder.roll.get(this.#ownKey(key) ?? '');
   }
 
-  /** What the recorder calls something of this home. */
+  /** The recorder's key for a page's key; undefined where the key is another home's. */
   #ownKey(key: string): string | undefined {
     const { shard, shards } = this.home;
     const number = Number(/^message (\d{1,12})$/.exec(key)?.[1]);
@@ -66,7 +67,8 @@ export class HomeInspector {
     return { ...message, stops, n: message.n * this.home.shards + this.home.shard, place: this.#place };
   }
 
-  /** @param begin gives what ends it */
+  /** Begins something, or prolongs it, until it has not been asked for in a while.
+   *  @param begin returns the function that ends it */
   #hold(name: string, begin: () => () => void): void {
     if (this.#held.get(name)?.refresh() !== undefined) return;
     const end = begin();

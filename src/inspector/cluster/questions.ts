@@ -1,4 +1,5 @@
-/** What the inspector of one node asks all nodes, and how each answers for its homes. Only what a recorder has redacted leaves a node. @module */
+/** The inspector's admin queries, and how each node answers them for its homes. Only what a recorder has redacted
+ *  leaves a node. @module */
 import { peopleLike, peersOf, sighted } from '../people.ts';
 import type { Sighted } from '../people.ts';
 import { scenarioOf } from '../scenario.ts';
@@ -21,7 +22,7 @@ export interface Verdicts {
   readonly violations: readonly { readonly at: number }[];
 }
 
-/** A node that has nothing to say gives an empty list. */
+/** The queries. A node that has nothing to say gives an empty list. */
 export interface Questions {
   'inspector.view'(asked: ViewQuery): View;
   'inspector.scenario'(key: string): readonly string[];
@@ -32,7 +33,7 @@ export interface Questions {
   'inspector.verdicts'(given: null): readonly Verdicts[];
 }
 
-/** @param inspectors those of the homes that the node has at the moment */
+/** @param inspectors gives the inspectors of the homes that the node has at the moment */
 export function answerersOf(inspectors: () => readonly HomeInspector[], verdicts: () => readonly Verdicts[]): Questions {
   const subjects = (key: string): readonly Subject[] => inspectors().flatMap((inspector) => inspector.subject(key) ?? []);
   return {

@@ -16,7 +16,7 @@ import type { Questions } from './questions.ts';
 import { seenAcross } from './sight.ts';
 import { summed } from './views.ts';
 
-/** The cluster that is looked at. */
+/** The inspected cluster. */
 export interface InspectedCluster {
   readonly ask: AskAll<Questions>;
   readonly status: () => Promise<Status>;
@@ -49,7 +49,7 @@ export function clusterInspector(gate: Gate, cluster: InspectedCluster): SharedI
   };
 }
 
-/** @returns undefined for what needs no other node */
+/** @returns undefined for a path that needs no other node */
 async function gather(cluster: InspectedCluster, path: string, param: (name: string) => string): Promise<Found | undefined> {
   const { ask } = cluster;
   switch (path) {

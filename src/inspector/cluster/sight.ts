@@ -1,4 +1,5 @@
-/** Whether one sees another online, where each of them has a home of its own. Not here: the words of the answer (../sight.ts). @module */
+/** Whether one address sees another online, where each of them has a home of its own. Not here: the words of the answer
+ *  (../sight.ts). @module */
 import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Party } from '../../core/watching/sight.ts';

@@ -1,4 +1,5 @@
-/** What a page sees of several homes as one list: each gives the beginning of its own, and the beginning of all is among those. @module */
+/** Merges the lists of several homes into one. Each home gives its first rows, and the first rows of the whole are
+ *  among them. @module */
 import type { MessageRow } from '../message.ts';
 import type { Subject } from '../subject.ts';
 import { most, orderOf } from '../view.ts';
@@ -6,14 +7,14 @@ import type { List, Opened, Query, Row } from '../view.ts';
 
 export interface ViewQuery {
   readonly query: Query;
-  /** Who is open: what it sends has its fate at the homes of others. */
+  /** The subject that is open on the page: its messages have their fates at other homes. */
   readonly about: Pick<Subject, 'name' | 'kind'> | undefined;
 }
 
 export interface View {
   readonly list: List;
   readonly opened: Opened | undefined;
-  /** The messages of who is open. */
+  /** The messages of the subject that is open. */
   readonly concerned: readonly MessageRow[];
 }
 

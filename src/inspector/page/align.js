@@ -7,7 +7,7 @@
 /** Beyond so many differences steps are laid side by side by their numbers: nobody reads on from there. */
 const mostChanges = 800;
 
-/** Lays two lists side by side.
+/** Aligns two lists of steps.
  *  @param {readonly string[]} left
  *  @param {readonly string[]} right
  *  @returns {readonly Pair[]} */
@@ -32,7 +32,7 @@ export function align(left, right) {
   return pairs;
 }
 
-/** The indices of what both have, in order.
+/** The indices of the steps that both lists have, in order.
  *  @param {readonly string[]} left
  *  @param {readonly string[]} right
  *  @returns {readonly (readonly [number, number])[]} */

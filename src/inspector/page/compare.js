@@ -15,7 +15,7 @@ import { addressOf, comparisonOf, examples, keep, read, titleOf } from './trace-
 /** More differences are not listed, and more equal steps not unfolded at once. */
 const most = 300;
 
-/** What differs from run to run although the same happens. */
+/** The values that differ between runs of the same history. */
 const passing = /\s(?:id|stamp|ver)=(?:"[^"]*"|'[^']*')/gi;
 const without = (/** @type {string} */ text) => text.replace(passing, '');
 
@@ -44,7 +44,7 @@ export function comparePage(left, right, tell) {
   }
 }
 
-/** One of the two: from the list, or a file.
+/** The chooser of one of the two traces: from the list, or a file.
  *  @param {string} side
  *  @param {string} id
  *  @param {(id: string) => string} next the address with another */
@@ -86,7 +86,7 @@ function differences(stories, ids, sheets) {
  *  @returns {[T, T]} */
 const bothOf = ([left, right], make) => [make(left), make(right)];
 
-/** Neighbours that are equal, and neighbours that differ.
+/** Groups the pairs into runs of equal steps and runs of different ones.
  *  @param {readonly Pair[]} pairs */
 function runsOf(pairs) {
   /** @type {Pair[][]} */
@@ -120,7 +120,7 @@ const labelsOf = ({ left, right }, stories) => [left, right].map((step, side) =>
 function differentItem(pair, stories, ids, sheets, isFirst) {
   const fill = () => {
     if (!folded.open || folded.childElementCount > 1) return;
-    // What happens stands above already.
+    // The step's title is shown above already.
     const sides = [pair.left, pair.right].map((step, side) => h('div.moment', {}, ...(step === 0 ? [] : momentOf(/** @type {Story} */ (stories[side]), step, sheets).slice(1).filter((part) => part !== false && part !== undefined)),
       step > 0 && h('p', {}, h('a', { href: `${addressOf(ids[side] ?? '')}/${step}` }, 'View this step'))));
     mark(sides, '.done, .out, .queue, .breach');

@@ -1,4 +1,5 @@
-/** The lights of the theorems that are held against the server while it runs: `#/theorems/live`. Not here: what is watched (src/monitors). @module */
+/** The status of the theorems that are monitored on the server while it runs: `#/theorems/live`. Not here: what is
+ *  watched (src/monitors). @module */
 import { cites, clock, h } from './dom.js';
 
 /** @typedef {{ readonly name: string, readonly statement: string, readonly spec: readonly string[], readonly premises: number, readonly violations: number }} Light */
@@ -7,7 +8,7 @@ import { cites, clock, h } from './dom.js';
 const everyMs = 1_000;
 const times = (/** @type {number} */ count) => (count === 1 ? 'once' : `${count.toLocaleString('en-US')} times`);
 
-/** The page; it asks again as long as it is shown. */
+/** Makes the page, which polls as long as it is shown. */
 export function lightsPage() {
   const list = h('ul.lights', { 'aria-live': 'polite' });
   const violations = h('div.violations', {});
@@ -16,7 +17,7 @@ export function lightsPage() {
     const answer = await fetch('./monitors').catch(() => undefined);
     if (answer?.ok !== true) list.replaceChildren(h('li', {}, 'This server is not watched. Start it with "monitors": true.'));
     else fill(list, violations, await answer.json());
-    // It is put on the page after it was made.
+    // The element is attached to the page only after this function returns.
     setTimeout(() => page.isConnected && void ask(), everyMs);
   };
   void ask();

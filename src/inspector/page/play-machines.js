@@ -110,7 +110,7 @@ function guardsOf({ answers }, changed) {
   }));
 }
 
-/** Where a machine stands, and what that means.
+/** A machine's state, with its description.
  *  @param {Play} play
  *  @param {string} name */
 function stateView(play, name) {
@@ -132,7 +132,7 @@ function stateView(play, name) {
   };
 }
 
-/** What was done so far, the last first, with the way back and what can be kept of it.
+/** The steps so far, the last first, with buttons to step back and to save them.
  *  @param {Play} play
  *  @param {() => void} changed
  *  @param {(() => string) | undefined} test of machines that a test can import

@@ -1,16 +1,16 @@
-/** What was played, as a text to be kept: it is copied, or saved as a file. @module */
+/** A played session as text, which is copied, or saved as a file. @module */
 import { h, setText } from './dom.js';
 
 /** One text: `text` makes it when it is wanted.
- *  @typedef {{ readonly title: string, readonly file: () => string, readonly text: () => string }} Keepsake */
+ *  @typedef {{ readonly title: string, readonly file: () => string, readonly text: () => string }} SavableText */
 
 /** Makes the buttons.
- *  @param {readonly Keepsake[]} keepsakes
+ *  @param {readonly SavableText[]} savables
  *  @param {...HTMLElement} others */
-export function saving(keepsakes, ...others) {
+export function saving(savables, ...others) {
   const told = h('span.hint', { role: 'status' });
   const shown = h('textarea.scenario', { readonly: true, rows: 14, hidden: true, spellcheck: 'false', 'aria-label': 'What was played' });
-  const buttons = keepsakes.flatMap(({ title, file, text }) => [
+  const buttons = savables.flatMap(({ title, file, text }) => [
     h('button', { type: 'button', click: () => copy(text()) }, `Copy as a ${title}`),
     h('button', { type: 'button', click: () => download(file(), text()) }, `Save as a ${title}`),
   ]);
@@ -33,7 +33,7 @@ export function saving(keepsakes, ...others) {
       await navigator.clipboard.writeText(text);
       setText(told, 'Copied.');
     } catch {
-      // A browser may forbid it; then it is there to be copied by hand.
+      // A browser may forbid copying; then the text is shown, to be copied by hand.
       shown.focus();
       shown.select();
       setText(told, 'Copy it from here.');
@@ -47,6 +47,6 @@ export function saving(keepsakes, ...others) {
 function download(name, text) {
   const address = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
   h('a', { href: address, download: name }).click();
-  // The browser reads it after the click.
+  // The browser reads the URL after the click.
   setTimeout(() => URL.revokeObjectURL(address), 10_000);
 }

@@ -59,13 +59,13 @@ export async function wholeServer() {
     h('p.lead', {}, 'This is the server\'s core itself, with clients in memory. Both are connected, and neither has sent presence. The clock stands still until you move it.'),
     h('div.play-bar', {}, tools, clock, joining), note, fault, h('div.play-board', {}, clients, h('section.play-history', {}, save.element, turns))) };
 
-  /** Does one thing after what was asked for before.
+  /** Queues an act behind the earlier ones.
    *  @param {Act} wanted */
   function act(wanted) {
     return after(async () => void await server.act(wanted));
   }
 
-  /** Begins anew, and does all of it at once.
+  /** Starts a new server, and plays the acts at once.
    *  @param {readonly Act[]} acts
    *  @param {string} [about] what is to be seen in it */
   function replay(acts, about = '') {
@@ -109,7 +109,7 @@ export async function wholeServer() {
   }
 }
 
-/** What came of one act: its messages with the reasons, and the transitions.
+/** The result of one act: its messages with the reasons, and the transitions.
  *  @param {Turn} turn
  *  @param {boolean} isLast */
 function turnItem({ number, act, taken, messages }, isLast) {

@@ -5,7 +5,7 @@ import { eventName } from './sheets.js';
 
 /** @import { Ordered, Taken } from '../play/play.ts' */
 
-/** What followed from one event.
+/** The transitions that followed from one event.
  *  @param {number} number of the event
  *  @param {readonly Taken[]} taken */
 export const stepItem = (number, taken) => h('li.play-step', {}, h('span.number', {}, number), h('ol', {}, ...taken.map(takenItem)));

@@ -7,10 +7,10 @@ import { h } from './dom.js';
 
 const boards = /** @type {const} */ ([['', 'One machine'], ['together', 'Machines together'], ['server', 'The whole server']]);
 
-/** Shows one of them.
+/** Shows one of the boards.
  *  @type {View} */
 export function showPlay(main, part) {
-  /** Counts what was asked for: what comes late is not shown. */
+  /** Numbers the requests for boards, so that a late one is not shown. */
   let turn = 0;
   /** @type {Board | undefined} */
   let board;

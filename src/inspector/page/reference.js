@@ -23,7 +23,7 @@ async function load(machine) {
 /** @param {string} text
  *  @param {string} machine */
 function blocksOf(text, machine) {
-  // The title and what it is stand above already, and a comment is for whoever edits the file.
+  // The title and the summary are shown above already, and a comment is for whoever edits the file.
   const blocks = text.split(/^(```[^]*?^```)$|\n{2,}/m).filter((block) => block !== undefined && block.trim() !== '' && !/^\s*(# |<!--)|\. Specification: /.test(block));
   return blocks.map((block) => blockOf(block.trim(), machine));
 }

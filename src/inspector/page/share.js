@@ -7,9 +7,9 @@ import { h, setText } from './dom.js';
 /** Whether there is a server that has the file: a page that is one file itself has none. */
 export const canShare = () => document.documentElement.dataset['shared'] === undefined;
 
-/** Makes the button, and beside it what has come of it.
- *  @param {{ readonly text: () => string | undefined | Promise<string | undefined>, readonly name: () => string }} trace
- *    `name`: of the file, without its ending */
+/** Makes the button, and the status text beside it.
+ *  @param {{ readonly text: () => string | undefined | Promise<string | undefined>, readonly name: () => string }}
+ *    trace `name`: of the file, without its ending */
 export function shareButton({ text, name }) {
   const told = h('span.hint', { role: 'status' });
   const button = h('button', { type: 'button', click: share }, 'Share as a web page');
@@ -35,7 +35,7 @@ async function pageWithout() {
 function save(file, text) {
   const address = URL.createObjectURL(new Blob([text], { type: 'text/html' }));
   h('a', { href: address, download: file }).click();
-  // The browser must have begun to read it.
+  // The browser must have begun to read the URL.
   setTimeout(() => URL.revokeObjectURL(address), 60_000);
 }
 

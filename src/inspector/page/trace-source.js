@@ -4,7 +4,7 @@ import { ask } from './answers.js';
 import { storyOf } from './story.js';
 import { TraceFault } from './trace.js';
 
-/** Those that are there to try. */
+/** The example traces. */
 export const examples = [
   { id: 'example:article', title: 'Presence opens and closes nothing', question: 'Why does somebody without presence get messages, and what happens to a route when the stream ends? Played on a real server.' },
   { id: 'example:openfire-no-route', title: 'Openfire: no route before presence', question: 'What goes wrong when only presence opens a route? The shortest way to a message that is stored although its reader is connected.' },
@@ -32,7 +32,7 @@ export const titleOf = (id) => fileNameOf(id) ?? examples.find((each) => each.id
 /** Reads a trace.
  *  @param {string} id
  *  @param {(progress: string) => void} told
- *  @throws {TraceFault} when there is none of that id, or it is none */
+ *  @throws {TraceFault} when no trace has that id, or the text is no trace */
 export async function read(id, told) {
   const { stream, size } = await sourceOf(id);
   return storyOf(stream, (bytes) => told(`reading: ${size > 0 ? `${Math.round((100 * bytes) / size)} %` : `${Math.round(bytes / 1e6)} MB`}`));

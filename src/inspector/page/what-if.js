@@ -22,7 +22,8 @@ export function whatIf({ name, transitions }, transition) {
   return element;
 }
 
-/** What the mutants of a transition are listed under: a timer that is missing stands beside those that do something else.
+/** The places under which the mutants of a transition are listed: a timer that is missing stands beside those that do
+ *  something else.
  *  @param {TransitionSheet} transition
  *  @param {readonly TransitionSheet[]} all */
 function placesOf({ id, source, event }, all) {

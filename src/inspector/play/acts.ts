@@ -1,10 +1,10 @@
-/** What a visitor does with a whole server, and what comes of it: data. Not here: who does it (server.ts). @module */
+/** A visitor's acts on a whole server, and their results, as data. Not here: who does it (server.ts). @module */
 import type { Reason } from '../reason.ts';
 import type { Taken } from './play.ts';
 
-/** What the visitor does; `who` is a client, such as `juliet/balcony`. */
+/** An act of the visitor; `who` is a client, such as `juliet/balcony`. */
 export type Act =
-  /** `mayReturn`: its session outlives its line (XEP-0198). */
+  /** `mayReturn`: its session outlives its connection (XEP-0198). */
   | { readonly do: 'connect'; readonly who: string; readonly mayReturn: boolean }
   | { readonly do: 'send'; readonly who: string; readonly xml: string }
   /** Enters the room; who makes it takes it as it is, so that others can enter. */
@@ -14,7 +14,7 @@ export type Act =
   | { readonly do: 'return'; readonly who: string }
   | { readonly do: 'wait'; readonly ms: number };
 
-/** What a client has said or heard; `</stream:stream>` at the end. */
+/** A stanza that a client has sent or received; `</stream:stream>` at the end. */
 export interface Line {
   readonly turn: number;
   readonly way: 'said' | 'heard';
@@ -25,10 +25,10 @@ export interface Line {
 export interface Client {
   readonly who: string;
   readonly isHere: boolean;
-  /** Its session outlives its line, for a while. */
+  /** The client's session outlives its connection for a while. */
   readonly isResumable: boolean;
   readonly lines: readonly Line[];
-  /** Where its machines stand, by machine. */
+  /** The states of the client's machines, by machine. */
   readonly states: Readonly<Record<string, string>>;
 }
 
@@ -40,7 +40,7 @@ export interface Explained {
   readonly why: readonly Reason[];
 }
 
-/** What came of one act. */
+/** The result of one act. */
 export interface Turn {
   readonly number: number;
   readonly act: Act;

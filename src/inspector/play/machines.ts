@@ -1,4 +1,4 @@
-/** What the page loads to play with machines: all of it, under one address. @module */
+/** The exports that the page needs to play with machines, in one module. @module */
 export { sheets } from '../sheets.ts';
 export { playableOf } from './own.ts';
 export { binding, isTimer, joined, Play, playables } from './play.ts';

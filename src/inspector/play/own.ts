@@ -7,13 +7,13 @@ import type { OwnMachine } from '../own.ts';
 import { statesOf } from '../sheets.ts';
 import type { Playable } from './play.ts';
 
-/** Such a machine, and what its guards answer. */
+/** A playable machine of the embedding program, with the answers of its guards. */
 export interface OwnPlayable extends Playable {
-  /** By name; all of them say no until they are told otherwise. */
+  /** The guards' answers by name; all are false at first. */
   readonly answers: Map<string, boolean>;
 }
 
-/** Makes it playable. */
+/** Makes a machine of the embedding program playable. */
 export function playableOf({ name, config }: OwnMachine): OwnPlayable {
   const answers = new Map(guardsIn(config).map((guard) => [guard, false]));
   const guards = Object.fromEntries([...answers.keys()].map((guard) => [guard, () => answers.get(guard)]));

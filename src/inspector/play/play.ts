@@ -17,7 +17,7 @@ export interface Playable {
   readonly name: string;
   readonly step: Stepper<AnyStateMachine>;
   readonly alphabet: readonly Sent[];
-  /** Of a machine that is not of the house: nobody else knows them. */
+  /** The states of a machine that is not in the catalogue. */
   readonly states?: readonly StateSheet[];
 }
 
@@ -27,10 +27,10 @@ export interface Ordered {
   readonly params?: unknown;
 }
 
-/** What one machine did about one event. */
+/** One machine's transition on one event. */
 export interface Taken {
   readonly machine: string;
-  /** Whose it is, where there are several. */
+  /** Whose machine it is, where there are several of its kind. */
   readonly of?: string;
   readonly event: Sent;
   readonly from: string;
@@ -38,17 +38,17 @@ export interface Taken {
   readonly effects: readonly Ordered[];
   readonly ignored: boolean;
   readonly context: unknown;
-  /** As the machine's definition has it; undefined where nothing is known of it. */
+  /** The context, as the machine's definition has it; undefined where nothing is known of it. */
   readonly transition: TransitionSheet | undefined;
   /** The machine and its effect that this event was; undefined for what the visitor has sent. */
   readonly by?: { readonly machine: string; readonly effect: string };
-  /** How many machines it came through. */
+  /** How many machines the event came through. */
   readonly depth: number;
 }
 
 type Snapshot = Stepper<AnyStateMachine>['initial'];
 
-/** Where all machines stand, and what led there. */
+/** The states of all machines, and the transitions that led there. */
 export interface Moment {
   readonly states: ReadonlyMap<string, Snapshot>;
   /** Timers that run, by machine and event: `route xstate.after.drainTimeout.route.draining`. */
@@ -57,10 +57,10 @@ export interface Moment {
   readonly taken: readonly Taken[];
 }
 
-/** The machines of the house. */
+/** The machines of the catalogue. */
 export const playables: readonly Playable[] = catalogue.map(({ name, step, alphabet }) => ({ name, step, alphabet: alphabet as readonly Sent[] }));
 
-/** Those that the wires join, in the order of a resource's life. */
+/** The machines that the wires join, in the order of a resource's life. */
 export const joined: readonly string[] = ['stream', 'session', 'presence', 'route', 'farewell'];
 
 /** How a client comes to have a session, presence and a route. */
@@ -72,9 +72,9 @@ export const binding: readonly Sent[] = [
 export class Play {
   readonly machines: ReadonlyMap<string, Playable>;
   readonly #isWired: boolean;
-  /** The first is the beginning. */
+  /** The moments so far; the first is the beginning. */
   #moments: Moment[];
-  /** What was stepped back from. */
+  /** The moments that were undone. */
   #undone: Moment[] = [];
 
   /** @param before events that the first machine takes before the visitor's first */
@@ -93,12 +93,12 @@ export class Play {
     return this.#moments.at(-1) as Moment;
   }
 
-  /** The visitor's way: what each of the events has done. */
+  /** The transitions of each of the visitor's events. */
   get way(): readonly Moment[] {
     return this.#moments.slice(1);
   }
 
-  /** What was done before the visitor came. */
+  /** The transitions before the visitor's first event. */
   get before(): readonly Taken[] {
     return this.#moments[0]?.taken ?? [];
   }
@@ -107,7 +107,7 @@ export class Play {
     return this.#undone.length > 0;
   }
 
-  /** Where a machine stands, and what that means. */
+  /** A machine's state, with its description. */
   stateOf(machine: string): Pick<StateSheet, 'path' | 'description' | 'spec'> {
     const [playable, { value }] = this.#at(machine);
     const path = statePath(value);
@@ -152,7 +152,7 @@ export class Play {
     if (last !== undefined) this.#undone.push(last);
   }
 
-  /** Takes a step back again that was taken back. */
+  /** Redoes a step that was undone. */
   again(): void {
     const next = this.#undone.pop();
     if (next !== undefined) this.#moments.push(next);

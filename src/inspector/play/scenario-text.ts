@@ -9,10 +9,10 @@ import type { Act, Client, Line, Turn } from './acts.ts';
 /** Elements whose names the server makes anew each time. */
 const passing: ReadonlySet<string> = new Set(['urn:xmpp:sid:0', 'urn:xmpp:occupant-id:0']);
 
-/** Those who have connected, in their order. */
+/** The clients that have connected, in order. */
 export const clientsOf = (turns: readonly Pick<Turn, 'act'>[]): readonly string[] => [...new Set(turns.flatMap(({ act }) => (act.do === 'connect' ? [act.who] : [])))];
 
-/** The scenario. */
+/** The text of the scenario. */
 export function scenarioOf(turns: readonly Pick<Turn, 'act' | 'number'>[], clients: readonly Client[]): string {
   const cast = new Cast('localhost');
   const names = new Map(clients.flatMap(({ who }) => {
@@ -30,7 +30,7 @@ export function scenarioOf(turns: readonly Pick<Turn, 'act' | 'number'>[], clien
 
 const isBy = (act: Act, { who }: Client): boolean => 'who' in act && act.who === who;
 
-/** What an act is beside what is said in it. */
+/** The scenario's lines for an act, apart from its stanzas. */
 function openingOf(act: Act, names: Map<string, string>): readonly string[] {
   if (act.do === 'wait') return [`# ${act.ms / 1000} s pass here. A scenario has no line for that.`];
   const name = names.get(act.who) ?? act.who;
@@ -66,7 +66,7 @@ function dialogueOf(name: string, lines: readonly Line[], expected: (xml: string
   return written;
 }
 
-/** What a client is asked about the stanzas that it has, and what it answers. */
+/** Whether an element is a request for an acknowledgement, or an acknowledgement. */
 const isCounting = ({ way, xml }: Line): boolean => xml.startsWith(way === 'heard' ? '<r ' : '<a ');
 
 /** Stanzas of several senders come in whatever order. */
@@ -76,12 +76,12 @@ function orderOf(lines: readonly Line[]): string {
   return senders.size > 1 ? 'receives in any order' : 'receives';
 }
 
-/** The name of a session differs from run to run. */
+/** A resumption id differs from run to run. */
 const resuming = (name: string, xml: string): string => xml.replace(/previd="[^"]*"/, `previd="{session of ${name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`))}}"`);
 
 const idsIn = (xml: string): readonly string[] => [...xml.matchAll(/ id=(["'])(.*?)\1/g)].map(([, , id = '']) => id);
 
-/** What is the same in each run.
+/** A stanza without the values that differ from run to run.
  *  @param given the ids that clients have given; the server's own are others each time */
 function lasting(element: Element, given: ReadonlySet<string>): Element {
   const copy = new Element(element.name, { ...element.attrs });

@@ -34,12 +34,12 @@ interface SimulatedClient {
   stream: StreamId;
   reader: StreamReader;
   isHere: boolean;
-  /** The name under which its session can be resumed. */
+  /** The id by which the client's session can be resumed. */
   session: string | undefined;
-  /** Stanzas that it has handled since then. */
+  /** The number of stanzas that the client has handled since it enabled acknowledgements. */
   handled: number;
   isBound: boolean;
-  /** It has closed its stream first. */
+  /** The client has closed its stream first. */
   isClosing: boolean;
   readonly lines: Line[];
 }
@@ -51,7 +51,7 @@ const keys = { salt: '', iterations: 4096, storedKey: '', serverKey: '' };
 
 export class PlayServer {
   readonly turns: Turn[] = [];
-  /** Milliseconds since the epoch. */
+  /** The simulated time, in milliseconds since the epoch. */
   now: number;
   readonly #store: Store;
   readonly #core: Core;
@@ -88,8 +88,8 @@ export class PlayServer {
     return first && { name: first[0], inMs: Math.max(0, first[1] - this.now) };
   }
 
-  /** Does something, and waits until everything has come of it.
-   *  @throws Error when it can't be done, such as for a client that is not there */
+  /** Plays an act, and waits for all its consequences.
+   *  @throws Error when the act is not possible, such as for a client that is not there */
   async act(act: Act): Promise<Turn> {
     const [steps, fates] = [this.#steps.length, this.#fates.ring.last];
     await this.#do(act);
@@ -102,18 +102,18 @@ export class PlayServer {
     return turn;
   }
 
-  /** The way so far, to be looked at and played again (docs/reference/trace.md). */
+  /** The history so far, as a trace (docs/reference/trace.md). */
   trace(): string {
     const made = sessionHeader({ config, features: standardFeatures, keepBodies: true });
     return encodeTrace({ header: { ...made, title: `Played by hand: ${clientsOf(this.turns).join(', ') || 'nobody'}` }, steps: this.#steps });
   }
 
-  /** The way so far as a scenario (docs/guides/scenarios.md). */
+  /** The history so far, as a scenario (docs/guides/scenarios.md). */
   scenario(): string {
     return scenarioOf(this.turns, this.clients);
   }
 
-  /** Forgets the way so far, and goes on. */
+  /** Forgets the history so far, and goes on. */
   forget(): void {
     this.turns.length = 0;
     this.#steps.length = 0;
@@ -170,7 +170,8 @@ export class PlayServer {
     return party;
   }
 
-  /** Asks for its session over a new line; where that is gone it binds its resource anew. */
+  /** Resumes a client's session over a new connection; where the session is gone, the client binds its resource
+   *  anew. */
   async #return({ session, handled }: SimulatedClient, who: string): Promise<void> {
     if (session === undefined) return this.#connect(who, false);
     const party = await this.#logIn(who, who.split('/')[0] ?? '');
@@ -274,13 +275,13 @@ export class PlayServer {
     const answer = answerTo(xml, party);
     if (answer === undefined) return;
     party.lines.push({ turn: this.#number, way: 'said', xml: answer });
-    // After what the core is in the middle of.
+    // The client answers after the core's present step.
     this.#answers.push(Promise.resolve().then(() => ({ type: 'stream.element', stream: party.stream, element: parse(answer) })));
   }
 }
 
-/** Counts what it has handled, says so when it is asked and after each message, and accepts changes of the roster. What became of a
- *  message is known only then. */
+/** Counts a client's handled stanzas, acknowledges them on request and after each message, and accepts roster pushes. A
+ *  message's fate is known only after the acknowledgement. */
 function answerTo(xml: string, party: SimulatedClient): string | undefined {
   const element = elementOf(xml);
   if (element === undefined) return undefined;
@@ -292,7 +293,7 @@ function answerTo(xml: string, party: SimulatedClient): string | undefined {
   return name === 'iq' && type === 'set' && element.getChild('query', 'jabber:iq:roster') !== undefined ? `<iq type="result" id="${id}"/>` : undefined;
 }
 
-/** What goes out to a client has the prefix of its stream. */
+/** Parses a client's output, which may use the stream's namespace prefix. */
 function elementOf(xml: string): Element | undefined {
   try {
     return parse(xml);

@@ -3,7 +3,7 @@
 import { stateValue } from '../sheets.ts';
 import type { Play, Taken } from './play.ts';
 
-/** The test.
+/** The text of the test.
  *  @param play in which something has happened */
 export function testOf(play: Play): string {
   const taken = [...play.before, ...play.way.flatMap((moment) => moment.taken)];

@@ -1,14 +1,15 @@
-/** What the HTTP side of files says: the header fields of each answer, and refusals. Spec: XEP-0363 §8, §9.1, Fetch §3.2 (CORS). @module */
+/** The header fields and the refusals of HTTP responses for files. Spec: XEP-0363 §8, §9.1, Fetch §3.2
+ *  (CORS). @module */
 import type { IncomingMessage } from 'node:http';
 import { ServerResponse } from '../../node-http.ts';
 
-/** For pages of other origins, which see no answer without them, errors included. */
+/** The CORS fields, without which pages of other origins see no response, errors included. */
 export const corsHeaders = {
   'Access-Control-Allow-Origin': '*',
   'Access-Control-Expose-Headers': 'Content-Length, Content-Range, ETag',
 } as const;
 
-/** The answer to a browser that asks first. */
+/** The header fields of the response to a CORS preflight request. */
 export const preflightHeaders = {
   ...corsHeaders,
   'Access-Control-Allow-Methods': 'GET, HEAD, OPTIONS, PUT',
@@ -16,7 +17,7 @@ export const preflightHeaders = {
   'Access-Control-Max-Age': '86400',
 } as const;
 
-/** Whatever a file holds, a browser runs nothing of it, and shows it in no page but its own. */
+/** With these fields, whatever a file holds, a browser runs nothing of it, and shows it in no page but its own. */
 export const securityHeaders = {
   'X-Content-Type-Options': 'nosniff',
   'Content-Security-Policy': "default-src 'none'; img-src 'self'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox",

@@ -7,7 +7,7 @@ import type { FileStorage, KeptFile, NewFile } from './storage.ts';
 
 /** Where files are kept, and how much of the disk they leave to others. */
 export interface DiskFilesOptions {
-  /** Made when it isn't there; its user alone can read it. */
+  /** The directory, which is made if it is missing; only its user can read it. */
   readonly directory: string;
   /** Bytes that stay free. A twentieth of the disk unless given, and no more than 1 GiB: the store may be on it, too. */
   readonly reserveBytes?: number;
@@ -16,11 +16,11 @@ export interface DiskFilesOptions {
 }
 
 const mostReserved = 1_073_741_824;
-/** What is read at a time. */
+/** The size of one read, in bytes. */
 const pieceBytes = 262_144;
-/** The list of a day: a name and an account on each line. No file has this name. */
+/** The name of a day's list of owners: a name and an account on each line. No file has this name. */
 const ownersFile = 'owners';
-/** The folder of what isn't whole yet. No day has this name. */
+/** The folder of unfinished uploads. No day has this name. */
 const unfinished = 'unfinished';
 
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT';
@@ -55,7 +55,7 @@ class DiskFiles implements FileStorage {
     try {
       await fill(beside, content);
       const made = await mkdir(folder, { recursive: true, mode: 0o700 });
-      // First, so that no file is without an owner.
+      // The owner is written first, so that no file is without one.
       await appendFile(join(folder, ownersFile), `${id} ${account}\n`, { mode: 0o600, flush: true });
       await rename(beside, join(folder, id));
       await syncDirectory(folder);
@@ -88,7 +88,7 @@ class DiskFiles implements FileStorage {
     }
   }
 
-  /** One after the other: the removal of a large file keeps a thread busy, and the store needs some, too. */
+  /** Removes files one at a time: the removal of a large file keeps a thread busy, and the store needs some, too. */
   async tidy(day: number): Promise<void> {
     for (const old of (await this.#days()).filter((each) => each <= day)) {
       const folder = this.#folderOf(old);
@@ -108,7 +108,7 @@ class DiskFiles implements FileStorage {
     return bavail * bsize - (this.#reserveBytes ?? Math.min(mostReserved, (blocks * bsize) / 20));
   }
 
-  /** What a process has left that was killed is nobody's. */
+  /** Makes the folders, and removes the unfinished uploads of a killed process. */
   #prepare(): Promise<void> {
     this.#ready ??= (async () => {
       const folder = this.#unfinished;
@@ -170,7 +170,8 @@ async function syncDirectory(folder: string): Promise<void> {
   }
 }
 
-/** Gives memory back at once. Otherwise each gigabyte has the garbage collector go through the whole heap some eighty times, and everybody waits for it. */
+/** Frees a buffer's memory at once. Otherwise each gigabyte has the garbage collector go through the whole heap some
+ *  eighty times, and everybody waits for it. */
 function release({ buffer, byteLength }: Uint8Array): void {
   if (byteLength > 0 && buffer instanceof ArrayBuffer && buffer.byteLength === byteLength) buffer.transfer?.(0);
 }

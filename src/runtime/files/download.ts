@@ -6,15 +6,16 @@ import { Pace } from './pace.ts';
 import { partOf } from './range.ts';
 import type { KeptFile } from './storage.ts';
 
-/** In which a download has to move a little (pace.ts). What is sent waits in the system's buffers, and goes on in jumps. */
+/** The period in which a download must make progress (pace.ts). Sent data waits in the system's buffers, and goes on in
+ *  jumps. */
 const paceMs = 300_000;
 
-/** What else there is to say of a file. */
+/** The details of a download, beside the file. */
 interface Download {
   readonly id: string;
-  /** How long it is kept from now on. */
+  /** How much longer the file is kept. */
   readonly leftMs: number;
-  /** Told how many bytes have gone, piece by piece. */
+  /** Called with the number of bytes sent, piece by piece. */
   readonly moved: (bytes: number) => void;
 }
 

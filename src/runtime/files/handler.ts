@@ -1,5 +1,5 @@
-/** Files over HTTP: whose request is for which file, and how long files stay. Spec: XEP-0363 §7, §8. Not here: how one is taken in (uploads.ts) and given
- *  (download.ts), where files are kept (storage.ts). @module */
+/** The HTTP handler for files: it routes requests to uploads and downloads, and removes old files. Spec: XEP-0363 §7,
+ *  §8. Not here: uploads (uploads.ts), downloads (download.ts), where files are kept (storage.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { filesOf } from '../../core/config.ts';
@@ -25,7 +25,7 @@ export interface FilesOptions extends Pick<FilesConfig, 'maxBytes' | 'accountByt
   readonly path?: string;
 }
 
-/** What a door works with. */
+/** The dependencies of the handler. */
 interface Dependencies {
   readonly store: Store;
   readonly log: Log;
@@ -33,13 +33,13 @@ interface Dependencies {
   readonly clock?: () => number;
 }
 
-/** Between two removals of old files. */
+/** The interval between two removals of old files. */
 const tidyMs = 3_600_000;
 
-/** Answers for files.
+/** Handles HTTP requests for files.
  *  @example
- *  const door = new FileDoor({ storage: memoryFiles(), secret }, { store, log });
- *  createServer((request, response) => door.answer(request, response) || response.writeHead(404).end()); */
+ *  const handler = new FileHandler({ storage: memoryFiles(), secret }, { store, log });
+ *  createServer((request, response) => handler.answer(request, response) || response.writeHead(404).end()); */
 export class FileHandler {
   readonly #storage: FileStorage;
   readonly #allowance: Allowance;
@@ -65,7 +65,7 @@ export class FileHandler {
   /** Answers a request for a file.
    *  @param path of the request
    *  @param proceed tells a client that waits for it to send the body (RFC 9110 §10.1.1)
-   *  @returns false, with nothing done, when it is for something else */
+   *  @returns false, with nothing done, when the request is for something else */
   answer(request: IncomingMessage, response: ServerResponse, path: string, proceed?: () => void): boolean {
     const [id = '', name, ...more] = path.startsWith(`${this.#path}/`) ? path.slice(this.#path.length + 1).split('/') : [];
     const day = dayOf(id);
@@ -78,7 +78,7 @@ export class FileHandler {
     return true;
   }
 
-  /** Removes the files of an account, and what is on its way. A stop waits for that. */
+  /** Removes the files of an account, and its uploads in progress. A stop waits for that. */
   forget(account: BareJid): Promise<void> {
     const work = this.#forget(account).finally(() => this.#forgetting.delete(work));
     this.#forgetting.add(work);
@@ -90,12 +90,12 @@ export class FileHandler {
     await this.#attempt(() => this.#storage.forget(account), 'the files of a removed account could not be removed');
   }
 
-  /** Removes what is older than files may be. */
+  /** Removes the files that have expired. */
   tidy(): Promise<void> {
     return this.#attempt(() => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time)), 'old files could not be removed');
   }
 
-  /** Breaks off what is under way, and takes nothing more. */
+  /** Aborts the transfers in progress, and accepts no more. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     clearInterval(this.#timer);

@@ -14,7 +14,7 @@ interface Held extends Pick<NewFile, 'account' | 'day'> {
  *  @public */
 export function memoryFiles(maxBytes = 67_108_864): FileStorage {
   const files = new Map<string, Held>();
-  /** Bytes that have come of files that aren't whole yet. */
+  /** The bytes received of unfinished uploads. */
   let arrived = 0;
   const room = (): number => [...files.values()].reduce((left, { content }) => left - content.length, maxBytes - arrived);
   const removeWhere = (isGone: (file: Held) => boolean): void => {

@@ -1,6 +1,6 @@
 /** How slow a transfer may be. A phone on a bad line is slow for hours and gets through; who sends a byte now and then only holds a connection. @module */
 
-/** How much has to move in a while: 64 KiB, or whatever is left. */
+/** The least that a transfer must move in each period: 64 KiB, or whatever is left. */
 export const leastBytes = 65_536;
 
 /** Ends a transfer that is too slow.

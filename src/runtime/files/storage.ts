@@ -1,18 +1,18 @@
-/** Where the files are that people send each other: what a storage has to do. Yours may keep them on another disk, or elsewhere. Not here: the two that there
- *  are (disk.ts, memory.ts), who may put and get what (handler.ts). @module */
+/** The interface of a storage for the files that people send each other. Yours may keep them on another disk, or
+ *  elsewhere. Not here: the two that there are (disk.ts, memory.ts), who may put and get what (handler.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** A file on its way in.
  *  @public */
 export interface NewFile {
-  /** 36 letters and digits, and a secret: whoever knows them can read the file. */
+  /** The file's id: 36 letters and digits, and a secret: whoever knows them can read the file. */
   readonly id: string;
-  /** The day it belongs to, counted from 1970-01-01 (UTC). */
+  /** The day that the file belongs to, counted from 1970-01-01 (UTC). */
   readonly day: number;
   readonly account: BareJid;
-  /** In bytes; exactly so many come. */
+  /** The file's size in bytes; exactly so many arrive. */
   readonly size: number;
-  /** Its name and media type, as the client has said them; the type may be empty. */
+  /** The file's name and media type, as the client has said them; the type may be empty. */
   readonly name: string;
   readonly type: string;
 }
@@ -21,7 +21,7 @@ export interface NewFile {
  *  @public */
 export interface KeptFile {
   readonly size: number;
-  /** Gives a part of it. Each piece is done with when the next one is asked for: it may be the same memory.
+  /** Reads a part of the file. Each piece is done with when the next one is asked for: it may be the same memory.
    *  @param first the first byte, from 0
    *  @param last the last one, which is included; less than `first` for nothing */
   read(first: number, last: number): AsyncIterable<Uint8Array>;
@@ -37,12 +37,12 @@ export interface FileStorage {
    *  room for it. Of one `id` several attempts may be under way, when a client has lost one of them.
    *  @param content in pieces, which belong to the storage; it rejects when the upload breaks off */
   write(file: NewFile, content: AsyncIterable<Uint8Array>): Promise<void>;
-  /** @returns undefined when there is none */
+  /** @returns undefined when there is no such file */
   find(id: string, day: number): Promise<KeptFile | undefined>;
   /** Removes all files of an account. */
   forget(account: BareJid): Promise<void>;
   /** Removes the files of a day and of those before it, without keeping others from their work. */
   tidy(day: number): Promise<void>;
-  /** How many bytes more there is room for; without it, nobody looks before a file comes. */
+  /** The free space in bytes. Without this method, space is not checked before an upload. */
   room?(): Promise<number>;
 }

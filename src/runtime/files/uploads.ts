@@ -12,10 +12,10 @@ import { Pace } from './pace.ts';
 import type { FileStorage } from './storage.ts';
 import { Usage } from './usage.ts';
 
-/** In which an upload has to move a little (pace.ts). */
+/** The period in which an upload must make progress (pace.ts). */
 const paceMs = 60_000;
 
-/** What uploads work with. */
+/** The dependencies of uploads. */
 export interface UploadDependencies {
   readonly storage: FileStorage;
   readonly tokens: SlotTokens;
@@ -26,7 +26,7 @@ export interface UploadDependencies {
   readonly clock: () => number;
 }
 
-/** A file, by its name. */
+/** The key of a stored file. */
 export interface FileKey {
   readonly id: string;
   readonly day: number;
@@ -51,7 +51,7 @@ interface Running {
   readonly request: IncomingMessage;
   /** Bytes that are yet to come. */
   left: number;
-  /** Settles when nothing is left to do for it. */
+  /** Settles when the upload has ended and is cleaned up. */
   ended: Promise<void>;
 }
 
@@ -66,7 +66,7 @@ export class Uploads {
     this.#usage = new Usage(dependencies.store, dependencies.allowance, dependencies.clock);
   }
 
-  /** Breaks off those of an account, or all, and waits until nothing is left to do for them. */
+  /** Aborts the uploads of an account, or all, and waits until they are cleaned up. */
   async breakOff(account?: BareJid): Promise<void> {
     const running = [...this.#running.values()].filter(({ slot }) => account === undefined || slot.account === account);
     for (const { request } of running) request.destroy();
@@ -109,8 +109,8 @@ export class Uploads {
     return outcome;
   }
 
-  /** What is wrong with the request. Its content type may be another than was announced: what is told to browsers is decided already, and some clients
-   *  encrypt a file between the two. */
+  /** The fault of a request, if it has one. Its content type may be another than was announced: what is told to
+   *  browsers is decided already, and some clients encrypt a file between the two. */
   #refusalOf({ slot: { size, until }, request }: Running): Fault | undefined {
     if (this.#dependencies.clock() > until) return { status: 403, sentence: 'The address for the upload has expired. Send the file again.' };
     const length = lengthOf(request);
@@ -118,7 +118,7 @@ export class Uploads {
     return { status: length > size ? 413 : 400, sentence: `The file was announced with ${size} bytes, and has ${length}.` };
   }
 
-  /** What the server can't do. When it can, the file counts. */
+  /** Checks the free space and the account's quota. If both suffice, the file is counted. */
   async #lack({ slot: { id, size, account }, day, request }: Running): Promise<Fault | undefined> {
     if (await this.#dependencies.storage.find(id, day) !== undefined) return { status: 409, sentence: 'The file is there already.' };
     const others = [...this.#running.values()].filter((running) => running.request !== request);
@@ -132,7 +132,7 @@ export class Uploads {
     return refusal && { status: 507, sentence: `Your files take up all the space that you have. The maximum is ${this.#dependencies.allowance.accountBytes} bytes.` };
   }
 
-  /** Has a file written. */
+  /** Writes a file to the storage. */
   async #keep(running: Running): Promise<Fault | undefined> {
     const { slot: { id, account, size, name, type }, day, request } = running;
     const { log, metrics, storage } = this.#dependencies;
@@ -172,7 +172,7 @@ function lengthOf({ headers }: IncomingMessage): number | undefined {
   return headers['transfer-encoding'] === undefined ? Number(headers['content-length'] ?? 0) : undefined;
 }
 
-/** More came than was announced, or less. */
+/** The body was longer or shorter than announced. */
 class WrongSize extends Error {
   readonly isMore: boolean;
 

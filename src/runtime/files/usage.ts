@@ -6,7 +6,7 @@ import type { Allowance } from '../../core/features/upload-usage.ts';
 import type { Store } from '../../core/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 
-/** What counts. */
+/** A file, as it counts towards its account's quota. */
 interface Counted {
   readonly account: BareJid;
   readonly size: number;
@@ -27,8 +27,8 @@ export class Usage {
     this.#clock = clock;
   }
 
-  /** Counts a file in.
-   *  @returns why it can't be, if it can't */
+  /** Adds a file to its account's usage.
+   *  @returns the reason, if the file can't be added */
   add(file: Counted): Promise<'no account' | 'full' | undefined> {
     return this.#changes.run(file.account, async () => {
       const { account, size } = file;
@@ -40,11 +40,11 @@ export class Usage {
     });
   }
 
-  /** Counts out what hasn't come after all. */
+  /** Subtracts a file whose upload has failed. */
   remove(file: Counted): Promise<void> {
     return this.#changes.run(file.account, async () => {
       const document = await this.#store.perform({ op: 'document.read', account: file.account, ...usageDocument });
-      // An account that was removed meanwhile has none.
+      // An account that was removed meanwhile has no usage.
       if (document !== null) await this.#write(file, document, -file.size);
     });
   }

@@ -44,12 +44,14 @@ export async function raiseEpoch(connection: Connection, holder: string): Promis
   return (await connection.row<{ epoch: number }>(raise, holder)).epoch;
 }
 
-/** What `pg_stat_activity` calls a connection of a life. It has room for 63 characters, and the end of a life's name is random.
+/** What `pg_stat_activity` calls a connection of an incarnation. It has room for 63 characters, and the end of an
+ *  incarnation's name is random.
  *  @internal */
 export const connectionName = (incarnation: string, purpose: 'store' | 'lease'): string => `waystate ${incarnation.slice(-40)} ${purpose}`;
 
-/** Ends lives, which frees their shards. Their fences go with them, so this waits for a transaction that is under way; and since a node that is paused or cut off
- *  would never finish it, their connections are ended first. Those of another user end by their time-out.
+/** Ends incarnations, which frees their shards. Their fences go with them, so this waits for a transaction that is
+ *  under way; and since a node that is paused or cut off would never finish it, their connections are ended first.
+ *  Those of another user end by their time-out.
  *  @internal */
 export async function endIncarnations(connection: Connection, condition: string, ...values: unknown[]): Promise<void> {
   await connection.rows(`

@@ -39,7 +39,7 @@ const script = fenceFunction('_life text', 'fence', 'life = _life') + functionsO
 /** @internal */
 export const digest = hash('sha256', script).slice(0, 12);
 
-/** The function that carries out a group.
+/** The name of the function that carries out a group of requests.
  *  @internal */
 export const fencedFunction = `fenced_${digest}`;
 

@@ -1,4 +1,5 @@
-/** The fence of one life of a node. Not here: how a life begins (join.ts) and is kept (membership-table.ts). @module */
+/** The fence of one incarnation of a node. Not here: how an incarnation begins (join.ts) and is kept
+ *  (membership-table.ts). @module */
 import type { Connection } from '../connection.ts';
 import { DatabaseFailure } from '../failure.ts';
 import { Fence } from '../fence.ts';
@@ -10,7 +11,8 @@ import { fencedFunction } from './functions.ts';
  *  @internal */
 export const silenceWithin = (leaseMs: number): number => Math.min(15_000, Math.max(1_000, Math.round(leaseMs / 3)));
 
-/** A node that is paused in a transaction loses it, since others may need its locks. To give up on a lock ends a deadlock sooner than PostgreSQL looks for one.
+/** The timeouts of a connection. A node that is paused in a transaction loses it, since others may need its locks. To
+ *  give up on a lock ends a deadlock sooner than PostgreSQL looks for one.
  *  @internal */
 export const timeouts = (leaseMs: number): string =>
   `SET idle_in_transaction_session_timeout = ${silenceWithin(leaseMs)}; SET lock_timeout = ${Math.min(250, Math.ceil(leaseMs / 5))}`;

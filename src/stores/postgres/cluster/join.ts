@@ -1,5 +1,5 @@
-/** Begins a life of a node, in one transaction: a node that is not let in has changed nothing. Nodes enter one after the other. Not here: who may live beside
- *  whom (src/nodes/compatibility.ts). @module */
+/** Begins an incarnation of a node, in one transaction: a node that is refused has changed nothing. Nodes join one at a
+ *  time. Not here: which nodes are compatible (src/nodes/compatibility.ts). @module */
 import { shardOf } from '../../../core/shards.ts';
 import { startNumbers } from '../archive.ts';
 import type { Connection } from '../connection.ts';
@@ -12,7 +12,7 @@ import { GroupedStore } from '../store.ts';
 import { digest, installFunctions } from './functions.ts';
 import { IncarnationFence, timeouts } from './incarnation-fence.ts';
 
-/** A life of another process.
+/** An incarnation of another process.
  *  @internal */
 export interface OtherIncarnation<Settings> {
   readonly id: string;
@@ -27,13 +27,13 @@ export interface OtherIncarnation<Settings> {
 export interface JoinRequest<Settings> {
   readonly incarnation: string;
   readonly node: string;
-  /** The same for all lives of a process: a new one ends those before it. */
+  /** The process's id, the same for all its incarnations: a new incarnation ends the earlier ones. */
   readonly run: string;
   readonly shards: number;
   readonly leaseMs: number;
-  /** JSON, for those who come later. */
+  /** The node's shared settings as JSON, for nodes that join later. */
   readonly terms: Settings;
-  /** Whether it can enter now. Those whose leases have lapsed are ended if it does.
+  /** Whether the node can join now. If it does, incarnations whose leases have lapsed are ended.
    *  @param aheadMs by how much this machine's clock is ahead of the database's at least; below 0, behind */
   accepts(others: readonly OtherIncarnation<Settings>[], aheadMs: number): boolean;
 }
@@ -41,7 +41,7 @@ export interface JoinRequest<Settings> {
 /** A migration may rightly take long. */
 const migrationMs = 600_000;
 
-/** @returns the store of the new life; undefined where it has not entered, and may try again
+/** @returns the store of the new incarnation; undefined where the node has not joined, and may try again
  *  @throws (rejects) DatabaseFailure
  *  @internal */
 export function join<Settings>(options: PostgresStoreOptions, request: JoinRequest<Settings>): Promise<GroupedStore | undefined> {
@@ -66,7 +66,7 @@ async function register<Settings>(connection: Connection, request: JoinRequest<S
   const aheadMs = await clockAhead(connection);
   if (!request.accepts(await others(), aheadMs)) return false;
   await endIncarnations(connection, `run = $1 OR ${hasLapsed}`, run);
-  // One may have renewed its lease at the last moment.
+  // An incarnation may have renewed its lease at the last moment.
   const living = (await others()).map((other) => ({ ...other, hasLapsed: false }));
   if (!request.accepts(living, aheadMs)) return false;
   if (living.length === 0) await initializeCluster(connection, shards);

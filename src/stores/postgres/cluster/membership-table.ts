@@ -1,12 +1,15 @@
-/** The roll of a cluster: who lives, and who has which shard. A life renews its lease and reads the roll over a connection of its own, so that it never waits
- *  behind the store. All times are by the database's clock, in milliseconds. Not here: what follows from a roll (src/nodes). @module */
+/** The membership table of a cluster: its incarnations (the SQL table `life`), and the owner of each shard. An
+ *  incarnation renews its lease and reads the table over a connection of its own, so that it never waits behind the
+ *  store. All times are by the database's clock, in milliseconds. Not here: what a node does about the table
+ *  (src/nodes). @module */
 import { Connection } from '../connection.ts';
 import { failureOf, isContention } from '../failure.ts';
 import type { PostgresStoreOptions } from '../options.ts';
 import { connectionName, endIncarnations, hasLapsed, now } from '../ownership.ts';
 import { silenceWithin, timeouts } from './incarnation-fence.ts';
 
-/** In this order. `starting`: not a member yet. `drained`: the whole cluster stops, and its homes only wait for those of others.
+/** The states of an incarnation, in order. `starting`: not a member yet. `drained`: the whole cluster stops, and its
+ *  homes only wait for those of others.
  *  @internal */
 export type IncarnationState = 'starting' | 'serving' | 'leaving' | 'drained';
 
@@ -14,7 +17,7 @@ export type IncarnationState = 'starting' | 'serving' | 'leaving' | 'drained';
 export interface IncarnationRow {
   readonly id: string;
   readonly state: IncarnationState;
-  /** How many members answer it, itself included. */
+  /** The number of members that answer this incarnation, itself included. */
   readonly reach: number;
   readonly born: number;
   readonly renewed: number;
@@ -24,9 +27,9 @@ export interface IncarnationRow {
 /** @internal */
 export interface MembershipTable {
   readonly now: number;
-  /** The oldest first. */
+  /** The incarnations, the oldest first. */
   readonly incarnations: readonly IncarnationRow[];
-  /** By shard. */
+  /** The owning incarnation and the epoch, by shard. */
   readonly homes: readonly { readonly life: string | null; readonly epoch: number }[];
 }
 
@@ -35,7 +38,8 @@ const read = `
     to_json(ARRAY(SELECT one FROM (SELECT id, state, reach, born, renewed, lease FROM life) AS one ORDER BY born, id)) AS incarnations,
     to_json(ARRAY(SELECT home FROM home ORDER BY shard)) AS homes`;
 
-/** Its methods reject with a DatabaseFailure, and connect again when they are next called.
+/** Renews an incarnation's lease. The methods reject with a DatabaseFailure, and connect again when they are next
+ *  called.
  *  @internal */
 export class LeaseKeeper {
   readonly #options: PostgresStoreOptions;
@@ -49,7 +53,7 @@ export class LeaseKeeper {
     this.#leaseMs = leaseMs;
   }
 
-  /** @returns a roll without this life where that has been ended */
+  /** @returns the table, which lacks this incarnation if another node has ended it */
   renew(state: IncarnationState, reach: number): Promise<MembershipTable> {
     return this.#with(async (connection) => {
       const renewal = connection.rows(`UPDATE life SET renewed = ${now}, state = $2, reach = $3 WHERE id = $1`, this.#incarnation, state, reach);
@@ -57,12 +61,12 @@ export class LeaseKeeper {
     });
   }
 
-  /** Ends the lives of others whose leases are over. */
+  /** Ends other incarnations whose leases have lapsed. */
   endLapsed(): Promise<void> {
     return this.#with((connection) => endIncarnations(connection, `${hasLapsed} AND id <> $1`, this.#incarnation));
   }
 
-  /** Ends this life, and lets go of the database. */
+  /** Ends this incarnation, and closes the connection. */
   async end(): Promise<void> {
     await this.#with(async (connection) => {
       // There is no lease any more that waiting could cost.
