@@ -58,6 +58,7 @@ export class ArchiveNumbers {
         const [outcomes, wanted] = [reply, expected] as [Reply<'archive.append'>, Reply<'archive.append'>];
         return outcomes.map((outcome, index) => {
           const [mine, owner] = [wanted[index], request.entries[index]?.owner];
+          if (typeof mine === 'object' && mine.id === 0) return outcome;
           return typeof outcome === 'string' || typeof mine !== 'object' || owner === undefined ? outcome : { ...outcome, id: this.#learn({ owner, mine: mine.id, theirs: outcome.id }) };
         });
       }

@@ -81,8 +81,9 @@ async function faultOf(store: Store, groups: readonly (readonly AnyRequest[])[])
     for (const group of groups) {
       const asked = group.map((request) => ask(setsAside ? request : withoutAside(request)));
       const replies = await Promise.all(asked.map((request) => perform.call(store, request.store).catch((): typeof rejected => rejected)));
-      for (const [index, request] of asked.entries()) {
+      for (const [index, sent] of asked.entries()) {
         const reply = replies[index] ?? null;
+        const request = { ...sent, model: asUnderstood(sent.model, reply) };
         const expected = asFarAsSaid(reply, knownTo(setsAside, replyTo(past, request.model)));
         const read = reply === rejected || expected === rejected ? reply : numbers.read(request.model, archived.read(request.model, reply, expected), expected);
         const plain = (each: Reply | typeof rejected): string => canonical(each, request.model);
@@ -95,6 +96,17 @@ async function faultOf(store: Store, groups: readonly (readonly AnyRequest[])[])
   }
   const late = await store.perform({ op: 'room.list', domain: 'd.example' }).catch((): typeof rejected => rejected);
   return late === rejected ? undefined : 'after it was closed it answered still';
+}
+
+/** A store may ignore `offline.required`; its reply tells whether it has. */
+function asUnderstood(request: AnyRequest, reply: unknown): AnyRequest {
+  if (request.op !== 'archive.append' || !Array.isArray(reply)) return request;
+  const isRefused = (index: number): boolean => (reply[index] as { readonly id?: unknown } | undefined)?.id === 0;
+  const entries = request.entries.map((entry, index) => {
+    const { offline } = entry;
+    return offline === undefined || isRefused(index) ? entry : { ...entry, offline: without(offline, 'required') };
+  });
+  return { ...request, entries };
 }
 
 const nobody = 'nobody@d.example' as BareJid;

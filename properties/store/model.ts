@@ -95,7 +95,10 @@ function outcomeOf(history: History, entry: ArchiveEntry): ArchiveOutcome {
   const id = archivedIn(history).length + 1;
   if (entry.offline === undefined) return { id };
   const { offline, ...message } = entry;
-  return { id, waits: replyTo([...history, { op: 'archive.append', entries: [message] }], waitingFor(entry.owner, entry.at, id, offline)) === 'stored' };
+  const archived: History = [...history, { op: 'archive.append', entries: [message] }];
+  const reply = replyTo(archived, waitingFor(entry.owner, entry.at, id, offline));
+  if (reply === 'full' && offline.required === true) return { id: 0, waits: false };
+  return { id, waits: reply === 'stored' };
 }
 
 const waitingFor = (account: BareJid, at: number, archived: number, offline: NonNullable<ArchiveEntry['offline']>): Request<'offline.append'> =>
@@ -104,7 +107,7 @@ const waitingFor = (account: BareJid, at: number, archived: number, offline: Non
 /** To archive what waits is to archive it, and to let it wait. */
 function withEntry(history: History, entry: ArchiveEntry): History {
   const outcome = outcomeOf(history, entry);
-  if (typeof outcome === 'string') return history;
+  if (typeof outcome === 'string' || outcome.id === 0) return history;
   const { offline, ...message } = entry;
   return [...history, { op: 'archive.append', entries: [message] }, ...(offline ? [waitingFor(entry.owner, entry.at, outcome.id, offline)] : [])];
 }

@@ -49,7 +49,10 @@ const request: fc.Arbitrary<StoreRequest> = fc.oneof(
 
 const owner = fc.oneof({ weight: 5, arbitrary: fc.constant(jid('a@d.example')) }, { weight: 1, arbitrary: account }, { weight: 1, arbitrary: room });
 const peer = fc.constantFrom('c@f.example', 'c@f.example/x', 'c@f.example/y', 'a@d.example');
-const offline = fc.record({ limit: small, screened: fc.boolean(), aside }, { requiredKeys: ['limit'] });
+const offline = fc.record(
+  { limit: small, screened: fc.boolean(), aside, required: fc.boolean() },
+  { requiredKeys: ['limit'] },
+);
 const entry = fc.record({ owner, peer, at: small, xml: text, sender: contact, offline }, { requiredKeys: ['owner', 'peer', 'at', 'xml'] });
 const page = fc.record({ op: op('archive.read'), owner, isLast: fc.boolean(), limit: small, maxLength: fc.nat({ max: 20 }) });
 const condition = fc.oneof(

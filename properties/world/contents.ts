@@ -109,6 +109,8 @@ function appendToArchive({ all, rooms, archives }: Places, { offline, ...entry }
   if (kept === undefined && !rooms.has(entry.owner)) return 'no-owner';
   if (offline === undefined) return { id: archives.append(entry).id };
   if (kept !== undefined && kept.privacy !== null && offline.screened !== true) return 'guarded';
+  const isFull = kept !== undefined && offline.aside === undefined && waiting(kept.offline).length >= offline.limit;
+  if (isFull && offline.required === true) return { id: 0, waits: false };
   const { id, at, xml } = archives.append(entry);
   return { id, waits: append(kept, { at, xml, ...offline, archived: id }) === 'stored' };
 }

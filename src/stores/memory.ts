@@ -168,12 +168,15 @@ type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'a
 function append(account: Account | undefined, { at, xml, limit, screened, aside }: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
   if (account === undefined) return 'no-account';
   if (account.privacy !== null && screened !== true) return 'guarded';
-  if (aside === undefined && account.offline.length - account.aside >= limit) return 'full';
+  if (isFull(account, { limit, ...(aside && { aside }) })) return 'full';
   const message = { sequence: ++account.offlineSequence, at, xml, ...(kept && { kept }) };
   account.offline.push(aside === undefined ? message : setAside(message, aside));
   if (aside !== undefined) tidy(account, aside);
   return 'stored';
 }
+
+const isFull = (account: Account, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
+  aside === undefined && account.offline.length - account.aside >= limit;
 
 const read = ({ kept, ...message }: Waiting): OfflineMessage =>
   (kept === undefined ? message : { ...message, xml: kept.xml, ...(!kept.isExpired && { archived: kept.id }) });
@@ -233,6 +236,8 @@ function archiveOperations({ accounts, rooms, archives }: Memory): OperationsOf<
       if (account === undefined && !rooms.has(entry.owner)) return 'no-owner';
       if (offline === undefined) return { id: archives.append(entry).id };
       if (account !== undefined && account.privacy !== null && offline.screened !== true) return 'guarded';
+      const isRefused = offline.required === true && account !== undefined && isFull(account, offline);
+      if (isRefused) return { id: 0, waits: false };
       const kept = archives.append(entry);
       return { id: kept.id, waits: append(account, { at: entry.at, xml: '', ...offline }, kept) === 'stored' };
     }),

@@ -30,6 +30,7 @@ function appending(database: DatabaseSync, queue: OfflineQueue, known: IdCache):
     if (owner === undefined) return 'no-owner';
     const place = offline && queue.reserve({ account: jid, ...offline });
     if (place === 'guarded') return place;
+    if (place === 'full' && offline?.required === true) return { id: 0, waits: false };
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
     insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml);

@@ -180,6 +180,14 @@ export function waitingContract(perform: Perform): void {
     expect([(await waiting()).map(({ xml }) => xml), await texts()]).toEqual([['2'], ['1', '2', '3', '4']]);
   });
 
+  test('archive and offline: an entry that is required to wait is not archived beyond the limit', async () => {
+    const offline = { limit: 1, required: true };
+    await fill({ offline });
+    const outcomes = await append({ at: 2, xml: '2', offline }, { at: 3, xml: '3' });
+    expect(outcomes).toEqual([{ id: 0, waits: false }, { id: expect.any(Number) }]);
+    expect([(await waiting()).map(({ xml }) => xml), await texts()]).toEqual([['1'], ['1', '3']]);
+  });
+
   test('archive and offline: a message is archived first and waits afterwards', async () => {
     const [id = 0] = await fill({ xml: '<message/>' });
     const wait = (archived: number, account = juliet) => perform({ op: 'offline.append', account, at: 5, xml: '', limit: 9, archived });

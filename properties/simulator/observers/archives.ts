@@ -41,7 +41,7 @@ class ArchivesWatch implements Watch {
   performed(request: StoreRequest, reply: StoreReply): string | undefined {
     for (const [index, { owner, xml }] of entriesOf(request).entries()) {
       const outcome = (reply as unknown as readonly ArchiveOutcome[])[index];
-      if (typeof outcome !== 'object') continue;
+      if (typeof outcome !== 'object' || outcome.id === 0) continue;
       const { id = '' } = parse(xml).attrs;
       if (this.#owned.has(`${owner} ${id}`) && isLasting(undefined, id) && !this.#knowledge.repeated.has(id)) return `message ${id} is in the archive of ${owner} twice`;
       this.#owned.add(`${owner} ${id}`);

@@ -14,12 +14,19 @@ export interface ArchiveEntry {
   readonly xml: string;
   /** Who has really said it in a room; kept apart from the text, since not everybody may see it. */
   readonly sender?: BareJid;
-  /** It waits for the account as well, as `offline.append` has it. Its text is kept once. */
-  readonly offline?: { readonly limit: number; readonly screened?: boolean; readonly aside?: Aside };
+  /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
+   *  is not archived either when `limit` messages wait already. A store may ignore `required`: the core then lets the
+   *  message wait beyond the limit. */
+  readonly offline?: {
+    readonly limit: number;
+    readonly screened?: boolean;
+    readonly aside?: Aside;
+    readonly required?: boolean;
+  };
 }
 
 /** What became of an entry: its number, and whether it waits for the account where that was asked for; or why it was not kept. One that finds too many
- *  waiting is archived all the same. */
+ *  waiting is archived all the same, unless it has `offline.required`: then its `id` is 0, which no message has. */
 export type ArchiveOutcome = { readonly id: number; readonly waits?: boolean } | 'no-owner' | 'guarded';
 
 /** Which messages of an archive are wanted. All conditions hold together. */

@@ -105,7 +105,8 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): Archi
   if (reach !== 'store') return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(account, message, to, { reach }));
-  return { ...entry, offline: { limit: kernel.config.offlineLimit, screened: account?.exists !== undefined } };
+  const screened = account?.exists !== undefined;
+  return { ...entry, offline: { limit: kernel.config.offlineLimit, screened, required: true } };
 }
 
 interface Sides {
@@ -161,8 +162,10 @@ function* hasArrived(kernel: Kernel, message: Element, to: Jid, xml: string, { o
     return account?.exists === false && account.resources.size > 0 ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn }) : refuseUnknown(kernel, message, to);
   }
   if (outcome === 'guarded') return yield* acceptAtHand(kernel, message, to);
+  if (outcome?.id === 0) return bounce(kernel, message, to); // over the offline limit, and not archived
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
-  if (outcome?.waits !== undefined) return hasBeenStored(kernel, message, to);
+  // A store that has archived it without letting it wait has not stored it (DESIGN D15).
+  if (outcome?.waits === true) return hasBeenStored(kernel, message, to);
   const task = onward(kernel, message, to, text, turn);
   if (task !== undefined) yield* task;
 }

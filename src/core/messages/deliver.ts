@@ -48,6 +48,8 @@ export function deliverArchived(kernel: Kernel, message: Element, to: Jid, xml: 
   return inTurn(kernel, account, message, turn, () => (isAwaited(account, message) ? wait(kernel, account, message, to) : decide(kernel, message, to, xml)));
 }
 
+const blockedSince = 'XEP-0191 §3.3: its sender was blocked after it was accepted';
+
 function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task | undefined {
   const reach = reachOf(kernel, message, to);
   kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, reach));
@@ -61,8 +63,11 @@ function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task |
     case 'store':
       return store(kernel, message, to);
     case 'bounce':
-      // Its sender was blocked while the archive took it: the user has it there, and an error would say otherwise.
-      return idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true ? settle(kernel, message, to, { fate: 'stored' }) : bounce(kernel, message, to);
+      // The archive has it, so an error would be false. It shares the fate of a stored message whose sender is blocked.
+      if (idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true) {
+        return settle(kernel, message, to, { fate: 'dropped', rule: blockedSince });
+      }
+      return bounce(kernel, message, to);
     case 'drop':
       return settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
   }

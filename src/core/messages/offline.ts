@@ -33,6 +33,10 @@ const RETRY_AFTER = 10_000;
 /** Messages of which a resource remembers that they come to it by another way than the store. */
 export const MOST_LATER = 100;
 
+/** The limit for a message that the recipient's archive has. An error would tell its sender that it has not arrived,
+ *  and to wait it needs only a reference to its text. */
+export const NO_LIMIT = 2 ** 31 - 1;
+
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
@@ -45,7 +49,9 @@ export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<
   try {
     // Whoever decides about a message for an account that is at hand has asked its lists.
     const screened = present?.exists !== undefined;
-    return yield* ask({ op: 'offline.append', account, at: sinceOf(kernel, message), xml, limit: kernel.config.offlineLimit, ...(screened && { screened }), ...(archived !== undefined && { archived }) });
+    const limit = archived === undefined ? kernel.config.offlineLimit : NO_LIMIT;
+    const optional = { ...(screened && { screened }), ...(archived !== undefined && { archived }) };
+    return yield* ask({ op: 'offline.append', account, at: sinceOf(kernel, message), xml, limit, ...optional });
   } catch (failure) {
     if (failure instanceof StoreFailure) return 'failed';
     throw failure;

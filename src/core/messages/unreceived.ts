@@ -11,6 +11,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { whenReceived } from '../write.ts';
+import { NO_LIMIT } from './offline.ts';
 
 const TIMER = 'unreceived';
 const PAUSE = 500;
@@ -82,7 +83,7 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, afte
     const page: ArchivePage | null = yield* ask({ op: 'archive.read', owner: account, start: since, ...(last !== undefined && { after: last }), isLast: false, limit: PAGE, maxLength: pageLengthOf(config) });
     const owed = (page?.messages ?? []).filter(({ id, xml }) => id > after && !stored.has(id) && parseJid(parse(xml).attrs.to ?? account)?.bare === account);
     // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
-    const requests = owed.map(({ id, at }) => ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: 2 ** 31 - 1, screened: true }));
+    const requests = owed.map(({ id, at }) => ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }));
     yield* kernel.all(requests);
     last = page?.more === true ? page.messages.at(-1)?.id : undefined;
   } while (last !== undefined);

@@ -92,6 +92,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       ${ifShared(use, drawNumber)}
       IF r ? 'offline' THEN _queued := enqueue(_jid, (r->'at')::bigint, '', _id, r->'offline'); END IF;
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
+      IF _queued = 'full' AND (r->'offline'->'required')::boolean THEN RETURN '{"id": 0, "waits": false}'; END IF;
       IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
       INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml');
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
