@@ -3,6 +3,7 @@
 import type { AnyStateMachine, EventFrom } from 'xstate';
 import { stepAcknowledged } from './acknowledged.ts';
 import { stepComponent } from './component.ts';
+import { stepDelivery } from './delivery.ts';
 import { stepDirectedPresence } from './directed-presence.ts';
 import { stepFarewell } from './farewell.ts';
 import { stepHome } from './home.ts';
@@ -105,6 +106,15 @@ export const catalogue: readonly CatalogueEntry[] = [
     alphabet: [
       { type: 'answer.owed' }, { type: 'answer.settled' }, { type: 'drain.begun' }, { type: 'route.abandoned' }, { type: 'route.displaced' }, { type: 'route.retired' },
       { type: 'session.detached' }, { type: 'session.attached' }, { type: 'xstate.after.drainTimeout.route.draining' },
+    ],
+  }),
+  entry({
+    name: 'delivery', about: 'Whether stanzas for one resource are written at once or held back.',
+    spec: 'RFC 6120 §10.1, XEP-0160 §2, DESIGN D7, D8', step: stepDelivery,
+    alphabet: [
+      { type: 'messages.stored' }, { type: 'page.sent' }, { type: 'page.outdated' }, { type: 'page.confirmed' },
+      { type: 'reading.ended' }, { type: 'socket.congested' }, { type: 'socket.drained', isBehind: false },
+      { type: 'socket.drained', isBehind: true }, { type: 'route.closed' },
     ],
   }),
   entry({

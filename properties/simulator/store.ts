@@ -41,7 +41,7 @@ export class SimulatedStore {
   #failsUntil = 0;
   #isHealed = false;
   /** Accounts whose messages could not be read or forgotten since they last could: nobody tries again before
-   *  another message, or another presence, gives the occasion (src/core/messages/offline.ts). */
+   *  another message, or another presence, gives the occasion (src/core/messages/delivery.ts). */
   readonly owing = new Set<BareJid>();
 
   constructor(parts: StoreParts) {

@@ -2,6 +2,7 @@
  *  these belong to. Data, and what a delivery decision may know of a route. Not here: what happens to
  *  them (the other modules of the core); what an account has stored (store.ts). @module */
 import type { Element } from 'ltx';
+import { stepDelivery } from '../../machines/delivery.ts';
 import type { stepDirectedPresence } from '../../machines/directed-presence.ts';
 import type { stepFarewell } from '../../machines/farewell.ts';
 import type { stepIq } from '../../machines/iq.ts';
@@ -14,7 +15,6 @@ import { viewOf } from '../../machines/view.ts';
 import type { BareJid, FullJid } from '../../machines/vocabulary.ts';
 import type { Eligibility } from '../../machines/whether.ts';
 import type { PresenceView } from '../../machines/which.ts';
-import type { Fetched } from './archive/fetched.ts';
 import type { ArchiveIds } from './archive/ids.ts';
 import type { RecentPrivateMessages } from './archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
@@ -26,6 +26,7 @@ import type { Collection, Node } from './pubsub/nodes.ts';
 import type { Recent } from './recent.ts';
 import type { ResourceView } from './resource-view.ts';
 import type { Jid } from './stanzas/jid.ts';
+import { StoreCursor } from './store-cursor.ts';
 import type { RosterRecord } from './store.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
@@ -286,6 +287,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   presence = stepPresence.initial;
   roster = stepRoster.initial;
   route = stepRoute.initial;
+  delivery = stepDelivery.initial;
+  readonly cursor = new StoreCursor();
   /** What the server has asked the client, by the request's `id`. */
   readonly requests = new Map<string, typeof stepIq.initial>();
   lastRequest = 0;
@@ -298,27 +301,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** While the resource is about to become available, and something waits for that: the presence that it is to get then
    *  (messages/coming.ts). */
   awaited: AwaitedPresence | undefined;
-  /** While what is stored goes out on this route: whether the store is asked for it, or a part of it has been
-   *  sent and is to leave the process. What comes after is held back. */
-  flush: 'reading' | 'leaving' | 'congested' | undefined;
-  /** Stored messages that were sent here, and are still in the store. */
-  page: ReadonlySet<string> | undefined;
-  /** Until when the store is not asked again; in milliseconds since the epoch. */
-  retryAt = 0;
-  /** The number of the last stored message that was sent here. */
-  seen = 0;
   /** Requests of others that it has neither answered nor acknowledged. */
   unanswered: Set<string> | undefined;
-  /** What comes to it by another way than the store, where it was set aside for others. */
-  had: Recent<true> | undefined;
-  /** The stored messages of which it has had copies while it took none itself. */
-  copied: Recent<true> | undefined;
-  /** What it has read of the archive. */
-  fetched: Fetched | undefined;
-  /** The number of the first stored message that it is to have by that other way and may not have had yet: the store keeps it, and what is behind it. */
-  coming: number | undefined;
-  /** What `kept` of the account was when all that was stored had been sent here. */
-  upTo = 0;
   /** The last presence without `to`, `from` stamped: what is shown of the resource. Undefined while it is not
    *  available, and while it is in invisible mode (XEP-0186). */
   lastPresence: Element | undefined;
@@ -349,6 +333,18 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
 
   get isDraining(): boolean {
     return viewOf(this.route.value, this.presence.value).isDraining;
+  }
+
+  /** Stanzas for it are held back (messages/held.ts). */
+  get isHeldBack(): boolean {
+    const { value } = this.delivery;
+    return value !== 'live' && value !== 'closed';
+  }
+
+  /** The state of `delivery` under the names that extensions and other cluster nodes know. */
+  get flush(): ResourceView['flush'] {
+    const { value } = this.delivery;
+    return value === 'confirming' ? 'leaving' : value === 'reading' || value === 'congested' ? value : undefined;
   }
 
   /** Its stream is lost, and may be resumed. */

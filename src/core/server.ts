@@ -244,9 +244,9 @@ function dispatch(kernel: Kernel, federation: Federation, input: Input | Order):
     case 'stream.silent':
       return askPeer(kernel, input.stream);
     case 'stream.congested':
-      return congest(kernel, input.stream);
+      return congest(kernel, kernel.streams.get(input.stream)?.resource);
     case 'stream.relieved':
-      return relieve(kernel, input.stream);
+      return relieve(kernel, kernel.streams.get(input.stream)?.resource);
     case 'stream.unsent':
       return takeBack(kernel, input.stream, input.stanzas);
     case 'account.removing':

@@ -116,6 +116,10 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     guards: { isOwed: { '>': [context('owed'), 0] }, isLast: { '<=': [context('owed'), 1] } },
     updates: { noteOwed: { owed: more('owed') }, noteSettled: { owed: { max: [0, less('owed')] } } },
   },
+  delivery: {
+    guards: { isCongested: context('isCongested'), isBehind: all(on('socket.drained'), event('isBehind')) },
+    updates: { noteCongested: { isCongested: true }, noteDrained: { isCongested: false } },
+  },
   acknowledged: {
     guards: {
       isTooHigh: all(on('ack.received'), { or: [

@@ -2,6 +2,7 @@
 import type { Check } from '../check.ts';
 import { acknowledgedCheck } from './acknowledged.ts';
 import { componentCheck } from './component.ts';
+import { deliveryCheck } from './delivery.ts';
 import { directedPresenceCheck } from './directed-presence.ts';
 import { farewellCheck } from './farewell.ts';
 import { homeCheck } from './home.ts';
@@ -19,7 +20,7 @@ import { transportCheck } from './transport.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
+export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];

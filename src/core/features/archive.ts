@@ -56,7 +56,7 @@ function noteRead(resource: Resource, { query: { with: peer, ids, start, end, af
   if (peer !== undefined || ids !== undefined || first === undefined || last === undefined) return;
   const isBehind = !isLast && after !== undefined && start === undefined;
   const isBefore = isLast && before !== undefined && end === undefined;
-  (resource.fetched ??= new Fetched()).add(isBehind ? after : first - 1, isBefore ? before - 1 : last);
+  (resource.cursor.fetched ??= new Fetched()).add(isBehind ? after : first - 1, isBefore ? before - 1 : last);
 }
 
 function* metadata(host: Host, { resource }: CoreRequest): Task<IqAnswer> {

@@ -7,7 +7,7 @@ import type { Kernel } from '../kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
 import { wait } from '../messages/deliver.ts';
 import { hold, resume } from '../messages/held.ts';
-import { awaitStored } from '../messages/offline.ts';
+import { awaitStored } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../moved.ts';
 import type { Entries, NoneUndecided } from '../moved.ts';
 import { holdProbe } from '../presence/probe.ts';

@@ -1,6 +1,7 @@
 /** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions of an account share (moved-account.ts),
  *  how the format may change (handoff-state.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
+import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
 import { stepFarewell } from '../../../machines/farewell.ts';
 import { stepIq } from '../../../machines/iq.ts';
@@ -23,13 +24,14 @@ import { Resource, Stream } from '../resources.ts';
 import type { Account, Farewell, Parting } from '../resources.ts';
 import { awaitReturn } from '../sessions/end.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
+import type { StoreCursor } from '../store-cursor.ts';
 import { countWaiting } from '../write.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
 import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
 
 /** Fields that are plain data already. */
-const plain = ['hasCarbons', 'activeList', 'knowsLists', 'knowsBlocked', 'lastRequest', 'flush', 'seen', 'coming'] as const;
+const plain = ['hasCarbons', 'activeList', 'knowsLists', 'knowsBlocked', 'lastRequest'] as const;
 type Plain = Pick<Resource, (typeof plain)[number]>;
 const plainOf = (source: Plain): Plain => Object.fromEntries(plain.flatMap((name) => (source[name] === undefined ? [] : [[name, source[name]]]))) as Plain;
 
@@ -58,16 +60,23 @@ export interface MovedSession extends Plain {
   readonly parted: Entries<Parting> | undefined;
   readonly neighbours: Entries<boolean> | undefined;
   readonly farewells: Entries<Omit<Farewell, 'state'> & { readonly state: MovedState }, BareJid>;
+  /** The state of the delivery machine. */
+  readonly flush?: Resource['flush'];
+  readonly seen: number;
+  readonly coming?: number | undefined;
   readonly had: Entries<true> | undefined;
   readonly copied: Entries<true> | undefined;
   readonly fetched: Fetched['range'];
 }
 
 type WorkedOut = 'jid' | 'account' | 'generation' | 'nextRequestId' | 'priority' | 'hearsPresence' | 'hasOptedOut' | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited' | 'page';
+type NothingWithoutStream = 'claim' | 'awaited';
+/** As `flush`, and field by field. */
+type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
-export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | Savings>>;
+export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>>;
+export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'page'>>;
 type OfOneStream = 'asked' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
 
@@ -76,6 +85,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
   const { resourcepart, client, outbox, unanswered, lastPresence, directed, parted, neighbours, stream: { origin, lang, repeatsUntil, tasks } } = resource;
   invariant(outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0, 'a session moves when nothing of its stream is left');
   const { state, written, waiting, resumption, expiresAt } = outbox;
+  const { seen, coming, had, copied, fetched } = resource.cursor;
   return {
     ...plainOf(resource), resourcepart, client, stream: { origin, lang, repeatsUntil },
     session: packState(resource.session), presence: packState(resource.presence), roster: packState(resource.roster), route: packState(resource.route),
@@ -88,7 +98,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     parted: parted && [...parted],
     neighbours: neighbours && [...neighbours],
     farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({ ...farewell, state: packState(farewell.state) })),
-    had: resource.had?.entries(), copied: resource.copied?.entries(), fetched: resource.fetched?.range,
+    flush: resource.flush, seen, coming, had: had?.entries(), copied: copied?.entries(), fetched: fetched?.range,
   };
 }
 
@@ -124,13 +134,18 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
     parted: parted && new Map(parted),
     neighbours: neighbours && new Map(neighbours),
+    // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
+    delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),
+  } satisfies Partial<Resource>);
+  Object.assign(resource.cursor, {
+    seen: moved.seen, coming: moved.coming,
     had: had && refill(new Recent(MOST_LATER), had),
     copied: copied && refill(new Recent(kernel.config.offlineLimit), copied),
-  } satisfies Partial<Resource>);
+  } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();
   for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid);
   for (const id of moved.requests) resource.requests.set(id, stepIq.initial);
-  if (fetched !== undefined) (resource.fetched = new Fetched()).add(...fetched);
+  if (fetched !== undefined) (resource.cursor.fetched = new Fetched()).add(...fetched);
   return resource;
 }
 

@@ -10,24 +10,23 @@ import type { HeldMessage, Resource } from '../resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { aboutOf, decideAgain, reachOf } from './deliver.ts';
-import { holdFirst, resume, sendersOf } from './held.ts';
-import { flush } from './offline.ts';
+import { advanceDelivery, isBehind } from './delivery.ts';
+import { holdFirst, sendersOf } from './held.ts';
 
-/** The client does not take what was written to it. */
-export function congest(kernel: Kernel, stream: StreamId): void {
-  const resource = kernel.streams.get(stream)?.resource;
-  if (resource === undefined || resource.outbox !== undefined || resource.flush !== undefined || resource.isDraining) return;
-  resource.flush = 'congested';
+/** Whether the delivery machine knows that the socket of a resource takes no more. */
+const isCongested = ({ delivery }: Resource): boolean => delivery.value === 'congested' || delivery.context.isCongested;
+
+/** The socket of a client takes no more: it is full, or dead. */
+export function congest(kernel: Kernel, resource: Resource | undefined): void {
+  if (resource === undefined || resource.outbox !== undefined || resource.isDraining || isCongested(resource)) return;
+  advanceDelivery(kernel, resource, { type: 'socket.congested' });
 }
 
-/** It has taken all of it. */
-export function relieve(kernel: Kernel, stream: StreamId): void {
-  const resource = kernel.streams.get(stream)?.resource;
-  if (resource?.flush !== 'congested') return;
-  resource.flush = undefined;
-  // It may have shown itself meanwhile, and is to have what is stored before what has waited.
-  if (!resource.hasOptedOut && !resource.isDraining) flush(kernel, resource);
-  resume(kernel, resource.account);
+/** The socket has drained; release the stanzas held for this client, behind what was stored meanwhile. */
+export function relieve(kernel: Kernel, resource: Resource | undefined): void {
+  if (resource === undefined || !isCongested(resource)) return;
+  const isDue = !resource.hasOptedOut && !resource.isDraining && isBehind(kernel, resource);
+  advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
 }
 
 /** Its connection is gone, and these stanzas were written and have not left. Messages among them are decided about once more when the route closes, before all
@@ -35,9 +34,9 @@ export function relieve(kernel: Kernel, stream: StreamId): void {
 export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly string[]): void {
   const resource = kernel.streams.get(stream)?.resource;
   if (resource === undefined || resource.outbox !== undefined) return;
-  const messages = stanzas.flatMap((xml) => (xml.startsWith('<message') && resource.page?.has(xml) !== true ? againOf(kernel, resource, xml) : []));
+  const messages = stanzas.flatMap((xml) => (xml.startsWith('<message') && resource.cursor.page?.has(xml) !== true ? againOf(kernel, resource, xml) : []));
   if (messages.length === 0) return;
-  resource.flush ??= 'congested';
+  congest(kernel, resource);
   holdFirst(kernel, resource.account, messages);
 }
 

@@ -18,7 +18,8 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Fate } from '../observer.ts';
 import type { OwedMessage, Receipt } from '../outbox.ts';
-import { copyFor, flush, keep, noteCopied, stamp } from './offline.ts';
+import { flush } from './delivery.ts';
+import { copyFor, keep, noteCopied, stamp } from './offline.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
@@ -80,7 +81,7 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
   const account = kernel.accounts.get(to.bare);
   const route = to.resource === undefined ? undefined : account?.resources.get(to.resource);
   const isReady = account !== undefined && account.privacy === undefined && account.kept === account.forgotten && account.arriving.size === 0 && !isAwaited(account, message);
-  if (route === undefined || route.isDraining || route.flush !== undefined || !isReady) {
+  if (route === undefined || route.isDraining || route.isHeldBack || !isReady) {
     return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
   }
   const settled = (isReceived: boolean): void => settle(kernel, message, to, isReceived ? { fate: 'delivered', routes: [route.jid] } : { fate: 'dropped', rule: forWhoHasGone });
@@ -173,7 +174,7 @@ export function isHandedOver(kernel: Kernel, element: Element): boolean {
  *  @param how `isForAnybody`: it is for the user, and not for the one resource that it names; `xml`: the same, where it is written already */
 function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[], message: Element, to: Jid, { isForAnybody = false, xml = serialize(message) }: { readonly isForAnybody?: boolean; readonly xml?: string | undefined }): undefined {
   if (account.kept !== account.forgotten) for (const route of routes) if (!route.hasOptedOut) flush(kernel, route);
-  const ready = routes.filter((route) => route.flush === undefined);
+  const ready = routes.filter((route) => !route.isHeldBack);
   if (ready.length === 0) return wait(kernel, account, message, to);
   const [first] = routes;
   kernel.extensions.hasReached(account.jid, message, isForAnybody || first === undefined || messageTypeOf(message) === 'chat' ? undefined : first);
@@ -193,7 +194,7 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   }
   for (const route of routes) put(kernel, route, xml);
   for (const each of copies) put(kernel, each.route, each.xml);
-  copy?.(holders.filter((route) => route.flush === undefined));
+  copy?.(holders.filter((route) => !route.isHeldBack));
   if (kernel.onFate !== undefined) settle(kernel, message, to, { fate: 'delivered', routes: ready.map((route) => route.jid) });
 }
 
@@ -245,7 +246,7 @@ function oneReceipt(routes: readonly Resource[], { received, noted, lost }: Outc
     open.delete(route);
     if (isReceived && by.push(route) === 1) received(route);
     if (by.length === 0 && open.size === 0) lost();
-    if (isNoted || by.length === 0 || [...open].some(({ outbox, flush }) => flush === undefined && outbox?.isDetached !== true)) return;
+    if (isNoted || by.length === 0 || [...open].some(({ outbox, isHeldBack }) => !isHeldBack && outbox?.isDetached !== true)) return;
     isNoted = true;
     noted(by);
   };

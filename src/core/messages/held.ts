@@ -21,7 +21,7 @@ const ALL_HELD_LENGTH = 67_108_864;
  *  @param done told whether it was received; a stanza is not sent to a route that drains by then */
 export function put(kernel: Kernel, resource: Resource, xml: string, done?: Receipt): void {
   // What is owed to a route that drains, such as a room's last word, waits for nothing.
-  if (resource.flush !== undefined && !(resource.isDraining && done === undefined)) return hold(kernel, resource.account, { resource, length: xml.length, xml, done });
+  if (resource.isHeldBack && !(resource.isDraining && done === undefined)) return hold(kernel, resource.account, { resource, length: xml.length, xml, done });
   write(kernel, resource, xml, done);
 }
 
@@ -121,8 +121,8 @@ function speedUp(kernel: Kernel): void {
 /** Ends the stream of the resource that has had a page for the longest time and has not taken it; when much
  *  waits for the store, of the one that came first. */
 function giveUp(kernel: Kernel, account: Account, { length }: Backlog): void {
-  const waiting = [...account.resources.values()].filter(({ flush, awaited, isDraining }) => (flush !== undefined || awaited !== undefined) && !isDraining);
-  const culprit = waiting.find(({ flush }) => flush === 'leaving' || flush === 'congested') ?? (length > 2 * HELD_LENGTH ? waiting[0] : undefined);
+  const waiting = [...account.resources.values()].filter(({ isHeldBack, awaited, isDraining }) => (isHeldBack || awaited !== undefined) && !isDraining);
+  const culprit = waiting.find(({ delivery: { value } }) => value === 'confirming' || value === 'congested') ?? (length > 2 * HELD_LENGTH ? waiting[0] : undefined);
   if (culprit !== undefined) kernel.dismiss(culprit, { condition: 'resource-constraint', text: 'Too much waits to be read' });
 }
 
@@ -151,7 +151,7 @@ export function noteArrival(kernel: Kernel, account: Account): void {
 
 function resumeOnce(kernel: Kernel, { arrived }: Account, backlog: Backlog): void {
   for (const held of takeAll(kernel, backlog)) {
-    const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.flush !== undefined;
+    const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.isHeldBack;
     if (mustWait) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
     else if (held.done !== undefined && held.resource.isDraining) held.done(false);

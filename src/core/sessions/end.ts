@@ -14,8 +14,9 @@ import { forgetLater, speakForRooms } from '../presence/farewells.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
+import { relieve } from '../messages/congested.ts';
+import { advanceDelivery } from '../messages/delivery.ts';
 import { releasePresence } from '../messages/held.ts';
-import { finish } from '../messages/offline.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../write.ts';
 import type { Resource } from '../resources.ts';
@@ -121,6 +122,8 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
 function detach(kernel: Kernel, resource: Resource): void {
   const unread = !kernel.extensions.hasMessageHooks ? undefined : resource.outbox?.written.findLast(({ xml }) => xml.startsWith('<message') && xml.includes('<body'));
   keepForReturn(kernel, resource);
+  // The socket may have been full since before the client enabled acknowledgements, and will never drain.
+  relieve(kernel, resource);
   suspendRequests(kernel, resource);
   kernel.detached.add(resource);
   limitAway(kernel, resource.account);
@@ -147,7 +150,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
   }
   advanceOutbox(kernel, resource, { type: 'queue.released' });
   dropDeferred(resource);
-  finish(kernel, resource);
+  advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);
   forgetLater(kernel, resource.jid);
   letGo(kernel, account);

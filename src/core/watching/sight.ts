@@ -115,7 +115,7 @@ function inSight(kernel: Kernel, resource: Resource, other: Jid): ResourceInSigh
     priority: resource.priority,
     isShown: resource.isShown,
     hearsPresence: resource.hearsPresence,
-    isHeldBack: resource.flush !== undefined,
+    isHeldBack: resource.isHeldBack,
     deniedOut: denied('presence-out', { local, domain, bare, resource: undefined, full: undefined }),
     deniedIn: Object.fromEntries(senders.flatMap((sender) => {
       const denial = denied('presence-in', sender);

@@ -20,8 +20,11 @@ const most = 32;
 
 /** Where one stream stands. */
 export function standingOf({ id, state, resource }: Stream): Standing {
-  const { jid, session, presence, roster, route, outbox } = resource ?? {};
-  const ofResource = { session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }) };
+  const { jid, session, presence, roster, route, delivery, outbox } = resource ?? {};
+  const ofResource = {
+    session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
+    delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
+  };
   return { stream: id, jid, states: { stream: state.value, ...(resource !== undefined && ofResource) } };
 }
 
@@ -71,7 +74,7 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
 /** A message that is held back for the account waits for each resource to which what is stored is going out, or which is about to become
  *  available. */
 function heldFor(resource: Resource): number {
-  const { account: { backlog }, flush, awaited } = resource;
-  const isWaitedFor = flush !== undefined || awaited !== undefined;
+  const { account: { backlog }, isHeldBack, awaited } = resource;
+  const isWaitedFor = isHeldBack || awaited !== undefined;
   return (awaited?.presence.length ?? 0) + (backlog?.entries.filter((held) => ('senders' in held ? isWaitedFor : held.resource === resource)).length ?? 0);
 }

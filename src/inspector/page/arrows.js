@@ -24,7 +24,7 @@ import { openingOf, stanzaWords } from './stanza.js';
 /** @typedef {ReadonlyMap<string, MachineSheet>} Sheets */
 
 const always = ['stream', 'session', 'presence', 'route'];
-const sometimes = ['farewell', 'roster', 'iq', 'directed-presence'];
+const sometimes = ['farewell', 'roster', 'iq', 'directed-presence', 'delivery'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
 /** Effects by which somebody else hears of it: contacts, rooms, other resources, other servers. */

@@ -1,0 +1,79 @@
+/** The delivery to one resource, alone: T3 and T4 for what is held back. Spec: RFC 6120 §10.1, XEP-0160 §2, DESIGN D7,
+ *  D8. Not here: the held stanzas themselves, which the schedules of the core follow. @module */
+import type { DeliveryEvent } from '../../../machines/delivery.ts';
+import { checkAlone, nothing } from './alone.ts';
+import type { Memory, Occurrence, Setting } from './alone.ts';
+
+/** `isAsked`: the store owes a page. `isUnconfirmed`: a page is on its way. `isFull`: the socket takes no more. */
+type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed';
+
+const statements = {
+  'T4 stored first': 'Stored messages are read as soon as they are due and the socket takes them, before anything that '
+    + 'was held back (RFC 6120 §10.1, DESIGN D8).',
+  'one page at a time': 'The next page is read when the one before it has arrived, or was the last and is outdated '
+    + '(XEP-0160 §2).',
+  'T3 released': 'What was held back is released when stored messages end, the socket drains or the route closes '
+    + '(DESIGN D7).',
+  'T3 nothing stranded': 'Stanzas are held back exactly while a reply of the store, the confirmation of a page or the '
+    + 'draining of the socket is pending (DESIGN D7).',
+  'delivery closes once': 'Nothing is ordered for a route that has closed (DESIGN D1).',
+} as const;
+
+const isReading = ({ isAsked, isUnconfirmed }: Memory<Field>): boolean => isAsked + isUnconfirmed > 0;
+const isPending = (memory: Memory<Field>): boolean => isReading(memory) || memory.isFull === 1;
+
+const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> =>
+  ({ label, event, ...(may && { may }) });
+
+const [read, release] = [[['readPage']], [['releaseHeld']]];
+
+const setting: Setting<Field, keyof typeof statements> = {
+  machine: 'delivery',
+  about: 'The delivery to one resource, while its store is read and its socket fills and drains in any order.',
+  statements,
+  bounds: 'one resource; the store answers only when asked, and only a page that was sent is confirmed',
+  pinned: [9, 55, 4],
+  memory: { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 0 },
+  occurrences: [
+    occurs('stored messages are due', { type: 'messages.stored' }),
+    occurs('a page is sent, and more follow', { type: 'page.sent' }, ({ isAsked }) => isAsked === 1),
+    occurs('the last page is outdated', { type: 'page.outdated' }, ({ isAsked }) => isAsked === 1),
+    occurs('the page arrives', { type: 'page.confirmed' }, ({ isUnconfirmed }) => isUnconfirmed === 1),
+    occurs('no page follows', { type: 'reading.ended' }),
+    occurs('the socket fills', { type: 'socket.congested' }),
+    occurs('the socket drains', { type: 'socket.drained', isBehind: false }),
+    occurs('the socket drains, and stored messages are due', { type: 'socket.drained', isBehind: true }),
+    occurs('the route closes', { type: 'route.closed' }),
+  ],
+  remember(memory, { event: { type } }, orders) {
+    if (memory.isClosed === 1) return;
+    if (type.startsWith('page.') || type === 'reading.ended') {
+      Object.assign(memory, { isAsked: 0, isUnconfirmed: type === 'page.sent' ? 1 : 0 });
+    }
+    if (type.startsWith('socket.')) memory.isFull = type === 'socket.congested' ? 1 : 0;
+    if (orders.includes('readPage')) memory.isAsked = 1;
+    if (type === 'route.closed') Object.assign(memory, { isAsked: 0, isUnconfirmed: 0, isFull: 0, isClosed: 1 });
+  },
+  due(occurrence, before) {
+    if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
+    const event = occurrence.event as DeliveryEvent;
+    switch (event.type) {
+      case 'messages.stored': return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };
+      case 'page.outdated': case 'page.confirmed': return { statement: 'one page at a time', oneOf: read };
+      case 'page.sent': return { statement: 'one page at a time', oneOf: nothing };
+      case 'reading.ended': return { statement: 'T3 released', oneOf: isReading(before) ? release : nothing };
+      case 'route.closed': return { statement: 'T3 released', oneOf: isPending(before) ? release : nothing };
+      case 'socket.congested': return { statement: 'T3 released', oneOf: nothing };
+      case 'socket.drained':
+        if (before.isFull === 0 || isReading(before)) return { statement: 'T4 stored first', oneOf: nothing };
+        return event.isBehind ? { statement: 'T4 stored first', oneOf: read } : { statement: 'T3 released', oneOf: release };
+    }
+  },
+  always: {
+    'T3 nothing stranded': ({ after, reads }) => reads === (isPending(after) ? 'holds back' : 'holds nothing'),
+  },
+  reads: ({ value }) => (value === 'live' || value === 'closed' ? 'holds nothing' : 'holds back'),
+};
+
+/** The delivery to a resource, alone. */
+export const deliveryCheck = checkAlone(setting);

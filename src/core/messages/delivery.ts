@@ -1,0 +1,163 @@
+/** Runs the delivery machine of a resource: sends it its stored messages page by page, and releases what was held back
+ *  behind them. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10. Not here: the states (machines/delivery.ts), storing
+ *  (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
+import { parse } from 'ltx';
+import { stepDelivery } from '../../../machines/delivery.ts';
+import type { DeliveryEvent } from '../../../machines/delivery.ts';
+import { release } from '../accounts/account.ts';
+import { textOf } from '../archive/marked.ts';
+import { pageLengthOf } from '../config.ts';
+import type { StreamId } from '../input.ts';
+import type { Kernel } from '../kernel.ts';
+import { admits } from '../privacy/filter.ts';
+import type { Resource } from '../resources.ts';
+import type { Aside, OfflineMessage, OfflinePage } from '../store.ts';
+import { whenReceived, write } from '../write.ts';
+import { resume } from './held.ts';
+
+/** Milliseconds before the store is asked again to forget what it could not. */
+const RETRY_AFTER = 10_000;
+
+/** Advances the delivery to a resource by one event and carries out what follows. */
+export function advanceDelivery(kernel: Kernel, resource: Resource, event: DeliveryEvent): void {
+  // The full JID may belong to another session by now, to which observers would attribute the step.
+  if (resource.delivery.value === 'closed') return;
+  const { state, effects } = kernel.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
+  resource.delivery = state;
+  for (const { type } of effects) {
+    if (type === 'readPage') readPage(kernel, resource);
+    if (type !== 'releaseHeld') continue;
+    resume(kernel, resource.account);
+    forgetComing(kernel, resource);
+  }
+}
+
+/** Whether the store may have messages that a resource has not had, and may be asked for them now. */
+export const isBehind = (kernel: Kernel, { account: { kept, forgotten }, cursor }: Resource): boolean =>
+  kept !== forgotten && kept !== cursor.upTo && kernel.at >= cursor.retryAt;
+
+/** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
+ *  the store by itself, so one that does not read is in nobody's way. */
+export function flush(kernel: Kernel, resource: Resource): void {
+  if (resource.isHeldBack || !isBehind(kernel, resource)) return;
+  advanceDelivery(kernel, resource, { type: 'messages.stored' });
+}
+
+/** A resource has become available: it gets what is stored, and what was set aside is forgotten once it has that. */
+export function takeOver(kernel: Kernel, resource: Resource): void {
+  if (resource.account.canSetAside) resource.cursor.upTo = 0;
+  flush(kernel, resource);
+}
+
+/** A session has come from another home: the stored messages that it was sent there are forgotten once it has them,
+ *  and the next page follows. */
+export function awaitStored(kernel: Kernel, resource: Resource): void {
+  const { account, cursor: { seen, coming = Infinity }, isHeldBack } = resource;
+  if (seen !== 0 && account.kept !== account.forgotten) {
+    forget(kernel, resource, Math.min(seen, coming - 1), isHeldBack ? undefined : 0);
+  } else if (isHeldBack) endReading(kernel, resource);
+}
+
+const endReading = (kernel: Kernel, resource: Resource): void =>
+  advanceDelivery(kernel, resource, { type: 'reading.ended' });
+
+/** Whether stored messages may go out on a route: it takes messages, and its client has not opted out. */
+const canFlush = (resource: Resource): boolean => !resource.isDraining && !resource.hasOptedOut && resource.isReachable;
+
+/** Reads the oldest messages. Only one page is on its way at a time, so a full store does not fill the memory. */
+function readPage(kernel: Kernel, resource: Resource): void {
+  const { account, cursor } = resource;
+  const asked = account.kept;
+  const replied = (page?: OfflinePage): void => {
+    if (page !== undefined && canFlush(resource)) sendPage(kernel, resource, page, asked);
+    else endReading(kernel, resource);
+    release(kernel, account);
+  };
+  account.users += 1;
+  const range = { maxBytes: pageLengthOf(kernel.config), ...(account.canSetAside && { after: cursor.seen }) };
+  kernel.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
+}
+
+/** @param asked what `kept` of the account was when the page was asked for */
+function sendPage(kernel: Kernel, resource: Resource, { messages, more }: OfflinePage, asked: number): void {
+  const { account, cursor } = resource;
+  const texts = messages.map((message) => textOf(kernel, account.jid, message));
+  cursor.page = new Set(texts);
+  for (const [at, message] of messages.entries()) {
+    if (isOwed(kernel, resource, message)) write(kernel, resource, texts[at] ?? '');
+    else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
+  }
+  // Nothing new: what was set aside when this resource had it is still there, and may be its own by now.
+  const upTo = messages.at(-1)?.sequence ?? (account.canSetAside ? cursor.seen : 0);
+  cursor.seen = Math.max(cursor.seen, upTo);
+  if (upTo === 0) account.forgotten = Math.max(account.forgotten, asked);
+  else if (cursor.coming === undefined) forget(kernel, resource, upTo, more ? undefined : asked);
+  else forget(kernel, resource, Math.min(upTo, cursor.coming - 1), more ? undefined : 0);
+  if (more) return advanceDelivery(kernel, resource, { type: 'page.sent' });
+  cursor.upTo = asked;
+  advanceDelivery(kernel, resource, { type: asked === account.kept ? 'reading.ended' : 'page.outdated' });
+}
+
+/** Whether a resource has not had a message yet, also when it was here before, and may have it. */
+function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): boolean {
+  const { sequence, xml, aside, archived } = message;
+  const { seen, had, copied, fetched } = resource.cursor;
+  if (sequence <= seen || fetched?.has(archived) === true) return false;
+  if (had?.has(nameOf(message)) === true || copied?.has(nameOf(message)) === true) return false;
+  if (aside !== undefined && (aside.at < oldest(kernel) || aside.had.includes(resource.resourcepart))) return false;
+  // What is stored is asked about once more: its sender may have been blocked since (XEP-0191 §3.3).
+  return resource.account.privacy === undefined || admits(kernel, resource, parse(xml));
+}
+
+/** Has the store forget messages once they have been received, or set them aside if the resource is not available.
+ *  If they do not leave, or are not forgotten, they are sent to another resource a second time rather than lost.
+ *  @param all what `kept` was when these were all there were; undefined when another page follows */
+function forget(kernel: Kernel, resource: Resource, upTo: number, all: number | undefined): void {
+  const { account, cursor } = resource;
+  let aside: Aside | undefined;
+  account.users += 1;
+  const turnPage = (goesOn: boolean): void =>
+    advanceDelivery(kernel, resource, { type: goesOn ? 'page.confirmed' : 'reading.ended' });
+  const forgotten = (): void => {
+    cursor.page = undefined;
+    if (all === undefined) turnPage(canFlush(resource));
+    else if (aside === undefined) account.forgotten = Math.max(account.forgotten, all);
+    release(kernel, account);
+  };
+  const failed = (): void => {
+    // On a full disk the store can still be read. The next resource that reads it has these messages forgotten.
+    cursor.upTo = 0;
+    const goesOn = all === undefined && account.canSetAside && canFlush(resource);
+    if (!goesOn) cursor.retryAt = kernel.at + RETRY_AFTER;
+    if (all === undefined) turnPage(goesOn);
+    release(kernel, account);
+  };
+  const remove = (after?: StreamId): void => {
+    aside = account.canSetAside && !resource.isAvailable ? asideOf(kernel, [resource]) : undefined;
+    kernel.ask({ op: 'offline.remove', account: account.jid, upTo, ...(aside && { aside }) }, forgotten, failed, after);
+  };
+  // A client that acknowledges has them when it says so; of others no more is known than that they were written.
+  if (resource.outbox === undefined) remove(resource.stream.id);
+  else whenReceived(resource, (isReceived) => (isReceived ? remove() : failed()));
+}
+
+/** The held stanzas have gone out to a resource, so the store need not keep their copies for it. */
+function forgetComing(kernel: Kernel, resource: Resource): void {
+  const { cursor } = resource;
+  if (cursor.coming === undefined || resource.isHeldBack || resource.isDraining || !resource.isReachable) return;
+  cursor.coming = undefined;
+  forget(kernel, resource, cursor.seen, cursor.upTo);
+}
+
+/** A stored message as a resource remembers it. */
+export const nameOf = ({ xml, archived }: { readonly xml: string; readonly archived?: number | undefined }): string =>
+  (archived === undefined ? xml : `archived ${archived}`);
+
+/** Who has had what is to be set aside, and how long it is kept. */
+export const asideOf = (kernel: Kernel, had: readonly Resource[]): Aside => ({
+  had: had.map(({ resourcepart }) => resourcepart), at: kernel.at, since: oldest(kernel),
+  limit: kernel.config.offlineLimit,
+});
+
+/** What was set aside before this time is out of date. */
+const oldest = ({ at, config: { asideTime = 0 } }: Kernel): number => at - asideTime;

@@ -1,0 +1,23 @@
+/** How far one resource has come in its account's offline store: data. Not here: the reading (messages/delivery.ts).
+ *  @module */
+import type { Fetched } from './archive/fetched.ts';
+import type { Recent } from './recent.ts';
+
+export class StoreCursor {
+  /** The number of the last stored message that was sent to the resource. */
+  seen = 0;
+  /** What `kept` of the account was when all that was stored had been sent. */
+  upTo = 0;
+  /** Until when the store is not asked again; in milliseconds since the epoch. */
+  retryAt = 0;
+  /** The texts of stored messages that were sent, and are still in the store. */
+  page: ReadonlySet<string> | undefined;
+  /** Messages that were set aside for others, and reach this resource by another way than the store. */
+  had: Recent<true> | undefined;
+  /** The number of the first of these that may not have reached it yet: the store keeps it, and all behind it. */
+  coming: number | undefined;
+  /** Stored messages of which the resource has had a carbon while it took none itself. */
+  copied: Recent<true> | undefined;
+  /** What the resource has read of the archive. */
+  fetched: Fetched | undefined;
+}
