@@ -105,6 +105,9 @@ export class Kernel implements Host {
   /** What the server has asked, by whom it has asked and the request's `id`. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element) => void>();
   readonly streams = new Map<StreamId, Stream>();
+  /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
+   *  while it writes, and may then give messages back (messages/congested.ts). */
+  readonly sockets = new Map<StreamId, Resource>();
   readonly accounts = new Map<BareJid, Account>();
   readonly groups = new SharedGroups();
   /** What rooms owe to full JIDs, by full JID and room. */

@@ -16,7 +16,7 @@ import type { Order, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel.ts';
-import { congest, relieve, takeBack } from './messages/congested.ts';
+import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './messages/tidy.ts';
 import type { PeerStream } from './kernel.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -136,7 +136,10 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     try {
       if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
       if (requestQueue?.take(told) !== true) dispatch(kernel, federation, told);
-      if (told.type === 'stream.lost') kernel.reading.forget(told.stream);
+      if (told.type === 'stream.lost') {
+        kernel.reading.forget(told.stream);
+        loseSocket(kernel, told.stream);
+      }
       // Other servers have the last word to say to clients that leave (DESIGN D5).
       if (kernel.isStopping && kernel.streams.size === 0) {
         kernel.isStopping = false;

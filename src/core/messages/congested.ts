@@ -11,7 +11,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { aboutOf, decideAgain, reachOf } from './deliver.ts';
 import { advanceDelivery, isBehind } from './delivery.ts';
-import { holdFirst, sendersOf } from './held.ts';
+import { holdFirst, resume, sendersOf } from './held.ts';
 
 /** Whether the delivery machine knows that the socket of a resource takes no more. */
 const isCongested = ({ delivery }: Resource): boolean => delivery.value === 'congested' || delivery.context.isCongested;
@@ -29,15 +29,33 @@ export function relieve(kernel: Kernel, resource: Resource | undefined): void {
   advanceDelivery(kernel, resource, { type: 'socket.drained', isBehind: isDue });
 }
 
-/** Its connection is gone, and these stanzas were written and have not left. Messages among them are decided about once more when the route closes, before all
- *  that has come after them. */
+/** A connection is gone, and these stanzas were written to it and have not left the process. The messages among them
+ *  are decided about again, before all that is held back. The route may have closed long before. */
 export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly string[]): void {
-  const resource = kernel.streams.get(stream)?.resource;
-  if (resource === undefined || resource.outbox !== undefined) return;
-  const messages = stanzas.flatMap((xml) => (xml.startsWith('<message') && resource.cursor.page?.has(xml) !== true ? againOf(kernel, resource, xml) : []));
+  const resource = kernel.sockets.get(stream);
+  if (resource === undefined) return;
+  const messages = unacknowledgeable(resource, stanzas)
+    .flatMap((xml) => (xml.startsWith('<message') && resource.cursor.page?.has(xml) !== true ? againOf(kernel, resource, xml) : []));
   if (messages.length === 0) return;
   congest(kernel, resource);
-  holdFirst(kernel, resource.account, messages);
+  const account = kernel.accounts.get(resource.account.jid);
+  if (account === undefined) return messages.forEach(({ decide }) => decide());
+  holdFirst(kernel, account, messages);
+  // Only a delivery machine that holds back will release them.
+  if (!resource.isHeldBack) resume(kernel, account);
+}
+
+/** The core has been told that a connection is gone. Its route stays open while earlier stanzas of the client wait for
+ *  the store, and nothing more may be written to it meanwhile. */
+export function loseSocket(kernel: Kernel, stream: StreamId): void {
+  congest(kernel, kernel.sockets.get(stream));
+  kernel.sockets.delete(stream);
+}
+
+/** Those that were written before the client enabled acknowledgements; the others have receipts (write.ts). */
+function unacknowledgeable({ outbox }: Resource, stanzas: readonly string[]): readonly string[] {
+  if (outbox === undefined) return stanzas;
+  return stanzas.slice(0, stanzas.findIndex((xml) => xml.startsWith('<enabled')) + 1);
 }
 
 function againOf(kernel: Kernel, resource: Resource, xml: string): readonly HeldMessage[] {

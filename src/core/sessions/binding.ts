@@ -64,6 +64,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   const resource = new Resource(`${account.jid}/${resourcepart}` as FullJid, account, stream, kernel.nextGeneration());
   account.resources.set(resourcepart, resource);
   stream.resource = resource;
+  kernel.sockets.set(stream.id, resource);
   // The program around the core may have made the account without a word.
   if (account.exists === true && kernel.groups.lacks(account.jid)) regroupAll(kernel);
   if (kernel.config.admins !== undefined) kernel.lastLogin.set(account.jid, kernel.at);

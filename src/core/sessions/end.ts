@@ -79,6 +79,9 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
     releasePresence(kernel, resource);
     if (resource.outbox !== undefined) resource.outbox.isClosed = true;
   }
+  // The same for a session that is replaced: its route closes without draining, and its client may still read.
+  const isReplaced = event.type === 'route.abandoned' && resource.isReachable && !resource.isDetached;
+  if (isReplaced && resource.isHeldBack) releasePresence(kernel, resource);
   const { state, effects } = kernel.transit('route', resource.jid, stepRoute, resource.route, event);
   resource.route = state;
   if (event.type === 'session.detached') detach(kernel, resource);

@@ -44,6 +44,8 @@ export function expel(kernel: Kernel, account: BareJid): void {
   // There is no time to wait for remote rooms: the server says their goodbyes, before the name can be registered again.
   for (const { resource } of [...kernel.streams.values()]) if (resource?.account.jid === account) kernel.wiring.route(resource, { type: 'route.displaced' });
   kernel.accounts.delete(account);
+  // Messages that its connections give back are not for whoever takes the name.
+  for (const [stream, { account: { jid } }] of kernel.sockets) if (jid === account) kernel.sockets.delete(stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);
