@@ -30,6 +30,17 @@ export interface Parcel {
   isRead?: true;
 }
 
+/** Messages that were written to a client that doesn't acknowledge, and went to other clients too, until they are known
+ *  to have left the process (messages/recipients.ts). */
+export interface WrittenMessages {
+  /** Oldest first. `revoke` says that one has not left, and gives the message if no other client has it. */
+  readonly records: { readonly xml: string; readonly revoke: () => OwedMessage | undefined }[];
+  /** Characters of the records. */
+  length: number;
+  /** The core has asked whether they have left. */
+  isConfirming: boolean;
+}
+
 /** What is on its way to a client that acknowledges. */
 export class Outbox {
   state = stepAcknowledged.initial;

@@ -20,7 +20,7 @@ import type { RecentPrivateMessages } from './archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from './groups.ts';
 import type { Channel, Input, LoginToken, StreamId } from './input.ts';
-import type { Outbox, Receipt } from './outbox.ts';
+import type { Outbox, Receipt, WrittenMessages } from './outbox.ts';
 import type { Privacy } from './privacy/list.ts';
 import type { Collection, Node } from './pubsub/nodes.ts';
 import type { Recent } from './recent.ts';
@@ -274,6 +274,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   stream: Stream;
   /** Once the client acknowledges what it gets. */
   outbox: Outbox | undefined;
+  /** Until then, once it shares a message with another client. */
+  written: WrittenMessages | undefined;
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;
   claim: Claim | undefined;

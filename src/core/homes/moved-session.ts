@@ -70,13 +70,13 @@ export interface MovedSession extends Plain {
 }
 
 type WorkedOut = 'jid' | 'account' | 'generation' | 'nextRequestId' | 'priority' | 'hearsPresence' | 'hasOptedOut' | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited';
+type NothingWithoutStream = 'claim' | 'awaited' | 'written';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
 export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>>;
-export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'page'>>;
+export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'pages'>>;
 type OfOneStream = 'asked' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
 

@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import { returnError } from '../destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
-import { aboutOf, sharedReceipts } from '../messages/deliver.ts';
+import { aboutOf, recipientsOf } from '../messages/deliver.ts';
 import { copyFor } from '../messages/offline.ts';
 import { packJid, unpackJid } from '../moved.ts';
 import type { OwedMessage, Parcel, Receipt } from '../outbox.ts';
@@ -66,8 +66,10 @@ export class StanzaUnpacker {
     const kernel = this.#kernel;
     for (const { message: { xml, to: address, at, isForAside }, copies } of this.#messages) {
       const [element, to, holders] = [parse(xml), unpackJid(address), [...copies.keys()]];
-      const receiptOf = sharedReceipts(kernel, holders, { xml, to, at, about: aboutOf(kernel, element, to) }, isForAside ? copyFor(kernel, account, element, holders) : undefined);
-      for (const [resource, unacknowledged] of copies) unacknowledged.receipt = receiptOf(resource);
+      const setAside = isForAside ? copyFor(kernel, account, element, holders) : undefined;
+      const underWay = { xml, to, at, about: aboutOf(kernel, element, to) };
+      const recipients = recipientsOf(kernel, holders, underWay, { setAside, isAcknowledged: true });
+      for (const [resource, unacknowledged] of copies) unacknowledged.receipt = recipients.receiptOf(resource, unacknowledged.xml);
     }
   }
 

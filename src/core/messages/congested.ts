@@ -3,13 +3,14 @@
  *  §8.5, RFC 6120 §10.1. Not here: what waits (held.ts), clients that acknowledge what they get, which lose nothing anyway (write.ts), when a socket is full
  *  (the runtime). @module */
 import { parse } from 'ltx';
-import { which } from '../../../machines/which.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
+import type { OwedMessage } from '../outbox.ts';
 import type { HeldMessage, Resource } from '../resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { messageTypeOf } from '../stanzas/stanza.ts';
-import { aboutOf, decideAgain, reachOf } from './deliver.ts';
+import { childElements } from '../stanzas/stanza.ts';
+import { NS } from '../xml/namespaces.ts';
+import { decideAgain } from './deliver.ts';
 import { advanceDelivery, isBehind } from './delivery.ts';
 import { holdFirst, resume, sendersOf } from './held.ts';
 
@@ -34,8 +35,7 @@ export function relieve(kernel: Kernel, resource: Resource | undefined): void {
 export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly string[]): void {
   const resource = kernel.sockets.get(stream);
   if (resource === undefined) return;
-  const messages = unacknowledgeable(resource, stanzas)
-    .flatMap((xml) => (xml.startsWith('<message') && resource.cursor.page?.has(xml) !== true ? againOf(kernel, resource, xml) : []));
+  const messages = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas)).map((owed) => heldOf(kernel, owed));
   if (messages.length === 0) return;
   congest(kernel, resource);
   const account = kernel.accounts.get(resource.account.jid);
@@ -58,14 +58,30 @@ function unacknowledgeable({ outbox }: Resource, stanzas: readonly string[]): re
   return stanzas.slice(0, stanzas.findIndex((xml) => xml.startsWith('<enabled')) + 1);
 }
 
-function againOf(kernel: Kernel, resource: Resource, xml: string): readonly HeldMessage[] {
+/** The messages among the unsent stanzas of a resource that no client of the account has or may get, in their order. */
+function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[]): readonly OwedMessage[] {
+  const records = Map.groupBy(resource.written?.records ?? [], ({ xml }) => xml);
+  // From the end, since an identical message before them may have left.
+  return stanzas.toReversed().flatMap((xml) => {
+    if (!xml.startsWith('<message') || resource.cursor.pages.some((page) => page.has(xml))) return [];
+    const record = records.get(xml)?.pop();
+    return (record === undefined ? soleCopy(kernel, resource, xml) : record.revoke()) ?? [];
+  }).toReversed();
+}
+
+/** A message without a record went to no other client. Undefined for a carbon or a result of the archive, which only
+ *  wraps a message that has had its own fate. */
+function soleCopy({ at }: Kernel, { account }: Resource, xml: string): OwedMessage | undefined {
   const message = parse(xml);
-  const to = parseJid(message.attrs.to ?? resource.jid);
-  if (to === undefined) return [];
-  const type = messageTypeOf(message);
-  const reach = reachOf(kernel, message, to);
-  // Another client of the user has had it.
-  if (reach.reach === 'eligible' && which(type, reach.routes).some((route) => route !== resource)) return [];
-  const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to) };
-  return [{ senders: sendersOf(message), length: xml.length, to, written: () => xml, decide: () => decideAgain(kernel, underWay) }];
+  const { from = account.jid, to: address = account.jid } = message.attrs;
+  const isWrapper = from === account.jid
+    && childElements(message).some(({ attrs: { xmlns } }) => xmlns === NS.carbons || xmlns === NS.archive);
+  const to = isWrapper ? undefined : parseJid(address);
+  return to && { xml, to, at };
+}
+
+function heldOf(kernel: Kernel, owed: OwedMessage): HeldMessage {
+  const { xml, to } = owed;
+  const decide = (): void => decideAgain(kernel, owed);
+  return { senders: sendersOf(parse(xml)), length: xml.length, to, written: () => xml, decide };
 }

@@ -18,7 +18,9 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Fate } from '../observer.ts';
 import type { OwedMessage, Receipt } from '../outbox.ts';
-import { flush } from './delivery.ts';
+import { flush, hasHad } from './delivery.ts';
+import { Recipients } from './recipients.ts';
+import type { Outcome, UnderWay } from './recipients.ts';
 import { copyFor, keep, noteCopied, stamp } from './offline.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
@@ -177,86 +179,62 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   const ready = routes.filter((route) => !route.isHeldBack);
   if (ready.length === 0) return wait(kernel, account, message, to);
   const [first] = routes;
+  for (const route of ready) {
+    // It was set aside when it was first written, and the store has brought it since.
+    if (hasHad(kernel, route, message)) return settle(kernel, message, to, { fate: 'delivered', routes: [route.jid] });
+  }
   kernel.extensions.hasReached(account.jid, message, isForAnybody || first === undefined || messageTypeOf(message) === 'chat' ? undefined : first);
   const copies = account.resources.size > routes.length ? copiesOf(kernel, account, message, routes, xml) : [];
   // A copy comes behind what is stored, too.
   for (const { route } of copies) if (!route.hasOptedOut) flush(kernel, route);
   const holders = copies.length === 0 ? routes : [...routes, ...copies.map(({ route }) => route)];
   const copy = isForAnybody ? copyFor(kernel, account, message, holders) : undefined;
-  if (holders.some(({ outbox }) => outbox !== undefined)) {
+  if (first !== undefined && holders.length === 1 && first.outbox === undefined && first.written === undefined) {
+    // The one client needs no record: if its socket gives the message back, nobody has it.
+    put(kernel, first, xml);
+    copy?.(holders);
+  } else {
+    const isAcknowledged = holders.some(({ outbox }) => outbox !== undefined);
     const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to) };
-    const [only] = holders;
-    if (only !== undefined && holders.length === 1 && copy === undefined) return put(kernel, only, xml, receiptOf(kernel, only, underWay)) as undefined;
-    const receipt = sharedReceipts(kernel, holders, underWay, copy);
-    for (const route of routes) put(kernel, route, xml, receipt(route));
-    for (const each of copies) put(kernel, each.route, each.xml, receipt(each.route));
-    return;
+    if (first?.outbox !== undefined && holders.length === 1 && copy === undefined) {
+      return put(kernel, first, xml, receiptOf(kernel, first, underWay)) as undefined;
+    }
+    const recipients = recipientsOf(kernel, holders, underWay, { setAside: copy, isAcknowledged });
+    for (const route of routes) put(kernel, route, xml, recipients.receiptOf(route, xml));
+    for (const each of copies) put(kernel, each.route, each.xml, recipients.receiptOf(each.route, each.xml));
+    if (isAcknowledged) return;
   }
-  for (const route of routes) put(kernel, route, xml);
-  for (const each of copies) put(kernel, each.route, each.xml);
-  copy?.(holders.filter((route) => !route.isHeldBack));
   if (kernel.onFate !== undefined) settle(kernel, message, to, { fate: 'delivered', routes: ready.map((route) => route.jid) });
 }
 
-/** What is kept of a message until somebody has received it: there may be many, so no more than it takes to decide once more, and to tell
- *  what became of it. */
-export interface UnderWay extends OwedMessage {
-  readonly about: Omit<Fate, 'fate' | 'to'>;
-}
-
+/** The receipt of a message that goes to one client only, which acknowledges. */
 function receiptOf(kernel: Kernel, route: Resource, message: UnderWay): Receipt {
-  return labelled(kernel, message, (isReceived) => (isReceived ? received(kernel, route, message) : decideAgain(kernel, message)));
-}
-
-/** The receipt of each route that has a message, or a copy of it.
- *  @param copy sets it aside */
-export function sharedReceipts(kernel: Kernel, routes: readonly Resource[], { xml, to, at, about }: UnderWay, copy: Outcome['noted'] | undefined): (route: Resource) => Receipt {
-  const message = { xml, to, at, about, isForAside: copy !== undefined, isReceived: false };
-  const receipt = oneReceipt(routes, { received: (by) => received(kernel, by, message), noted: (by) => copy?.(by), lost: () => decideAgain(kernel, message) });
-  return (route) => labelled(kernel, message, (isReceived) => {
-    message.isReceived ||= isReceived;
-    receipt(route, isReceived);
-  });
-}
-
-function labelled({ home }: Kernel, message: UnderWay, receipt: Receipt): Receipt {
-  if (home !== undefined) receipt.message = message;
+  const receipt: Receipt = (isReceived) =>
+    (isReceived ? received(kernel, route, message) : decideAgain(kernel, message));
+  if (kernel.home !== undefined) receipt.message = message;
   return receipt;
 }
 
+/** The record of who receives a message that these routes get, itself or as a carbon.
+ *  @param how `isAcknowledged`: one of them acknowledges, so the fate is reported with the first receipt */
+export function recipientsOf(
+  kernel: Kernel, routes: readonly Resource[], message: UnderWay,
+  { setAside, isAcknowledged }: Pick<Outcome, 'setAside'> & { readonly isAcknowledged: boolean },
+): Recipients {
+  return new Recipients(kernel, routes, message, {
+    received: isAcknowledged ? (by) => received(kernel, by, message) : undefined,
+    setAside,
+    lost: () => decideAgain(kernel, message),
+  });
+}
+
 const received = (kernel: Kernel, { jid }: Resource, { to, about }: UnderWay): void => kernel.onFate?.({ ...about, to: to.full ?? to.bare, fate: 'delivered', routes: [jid] });
-
-/** What follows of a message that several clients are to have. */
-interface Outcome {
-  /** The first has received it. */
-  readonly received: (by: Resource) => void;
-  /** Those have; of the others none may say so soon. */
-  readonly noted: (by: readonly Resource[]) => void;
-  /** Nobody has, and nobody will. */
-  readonly lost: () => void;
-}
-
-/** One receipt for a message that several routes have: the first client that has received it settles it; when none has, and none will, it is
- *  lost to all of them (DESIGN D11). */
-function oneReceipt(routes: readonly Resource[], { received, noted, lost }: Outcome): (route: Resource, isReceived: boolean) => void {
-  const open = new Set(routes);
-  const by: Resource[] = [];
-  let isNoted = false;
-  return (route, isReceived) => {
-    open.delete(route);
-    if (isReceived && by.push(route) === 1) received(route);
-    if (by.length === 0 && open.size === 0) lost();
-    if (isNoted || by.length === 0 || [...open].some(({ outbox, isHeldBack }) => !isHeldBack && outbox?.isDetached !== true)) return;
-    isNoted = true;
-    noted(by);
-  };
-}
 
 /** The rule for what is not decided about once more. */
 const forWhoHasGone = 'XEP-0198 §5: it was for the moment, and for who has gone';
 
 /** Decides once more about a message that nobody has received; it says since when it has been on its way (XEP-0203). */
-export function decideAgain(kernel: Kernel, { xml, to, at }: UnderWay): void {
+export function decideAgain(kernel: Kernel, { xml, to, at }: OwedMessage): void {
   const message = parse(xml);
   const type = messageTypeOf(message);
   if ((type !== 'chat' && type !== 'normal') || isPassing(message)) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });

@@ -2,21 +2,27 @@
  *  behind them. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10. Not here: the states (machines/delivery.ts), storing
  *  (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
 import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import type { DeliveryEvent } from '../../../machines/delivery.ts';
 import { release } from '../accounts/account.ts';
-import { textOf } from '../archive/marked.ts';
+import { numberIn, textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
 import { admits } from '../privacy/filter.ts';
+import { Recent } from '../recent.ts';
 import type { Resource } from '../resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store.ts';
 import { whenReceived, write } from '../write.ts';
+import { NS } from '../xml/namespaces.ts';
 import { resume } from './held.ts';
 
 /** Milliseconds before the store is asked again to forget what it could not. */
 const RETRY_AFTER = 10_000;
+
+/** Unconfirmed pages that a resource remembers. Mostly there is one; messages of an older one may come twice. */
+const MOST_PAGES = 4;
 
 /** Advances the delivery to a resource by one event and carries out what follows. */
 export function advanceDelivery(kernel: Kernel, resource: Resource, event: DeliveryEvent): void {
@@ -82,10 +88,13 @@ function readPage(kernel: Kernel, resource: Resource): void {
 function sendPage(kernel: Kernel, resource: Resource, { messages, more }: OfflinePage, asked: number): void {
   const { account, cursor } = resource;
   const texts = messages.map((message) => textOf(kernel, account.jid, message));
-  cursor.page = new Set(texts);
+  if (resource.outbox === undefined) cursor.pages = [...cursor.pages.slice(1 - MOST_PAGES), new Set(texts)];
   for (const [at, message] of messages.entries()) {
-    if (isOwed(kernel, resource, message)) write(kernel, resource, texts[at] ?? '');
-    else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
+    if (isOwed(kernel, resource, message)) {
+      // It comes once more if it turns out not to have left the socket of the client that had it first.
+      if (message.aside !== undefined) noteHad(kernel, resource, message.archived);
+      write(kernel, resource, texts[at] ?? '');
+    } else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
   }
   // Nothing new: what was set aside when this resource had it is still there, and may be its own by now.
   const upTo = messages.at(-1)?.sequence ?? (account.canSetAside ? cursor.seen : 0);
@@ -114,12 +123,13 @@ function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): bo
  *  @param all what `kept` was when these were all there were; undefined when another page follows */
 function forget(kernel: Kernel, resource: Resource, upTo: number, all: number | undefined): void {
   const { account, cursor } = resource;
+  const { pages } = cursor;
   let aside: Aside | undefined;
   account.users += 1;
   const turnPage = (goesOn: boolean): void =>
     advanceDelivery(kernel, resource, { type: goesOn ? 'page.confirmed' : 'reading.ended' });
   const forgotten = (): void => {
-    cursor.page = undefined;
+    cursor.pages = cursor.pages.filter((page) => !pages.includes(page));
     if (all === undefined) turnPage(canFlush(resource));
     else if (aside === undefined) account.forgotten = Math.max(account.forgotten, all);
     release(kernel, account);
@@ -147,6 +157,20 @@ function forgetComing(kernel: Kernel, resource: Resource): void {
   if (cursor.coming === undefined || resource.isHeldBack || resource.isDraining || !resource.isReachable) return;
   cursor.coming = undefined;
   forget(kernel, resource, cursor.seen, cursor.upTo);
+}
+
+/** Spares a resource a second delivery of a message. Only its number in the archive tells a message from one that
+ *  reads the same. */
+export function noteHad(kernel: Kernel, { cursor }: Resource, archived: number | undefined): void {
+  if (archived === undefined) return;
+  (cursor.copied ??= new Recent(kernel.config.offlineLimit)).set(nameOf({ xml: '', archived }), true);
+}
+
+/** Whether {@link noteHad} has spared a resource a message. Nearly all are told by their lack of a delay. */
+export function hasHad(kernel: Kernel, { account, cursor: { copied } }: Resource, message: Element): boolean {
+  if (copied === undefined || message.getChild('delay', NS.delay) === undefined) return false;
+  const archived = numberIn(kernel, message, account.jid);
+  return archived !== undefined && copied.has(nameOf({ xml: '', archived }));
 }
 
 /** A stored message as a resource remembers it. */

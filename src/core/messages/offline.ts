@@ -7,7 +7,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { whetherToBare } from '../../../machines/whether.ts';
 import { numberIn } from '../archive/marked.ts';
 import { passesBy } from './content.ts';
-import { asideOf, flush, nameOf } from './delivery.ts';
+import { asideOf, flush, nameOf, noteHad } from './delivery.ts';
 import type { Kernel } from '../kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
@@ -108,7 +108,5 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
 /** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only where the archive has it: the store
  *  forgets it then, and a copy that is lost is not sent again. */
 export function noteCopied(kernel: Kernel, resource: Resource, message: Element): void {
-  const archived = numberIn(kernel, message, resource.account.jid);
-  if (archived === undefined || resource.isHeldBack) return;
-  (resource.cursor.copied ??= new Recent(kernel.config.offlineLimit)).set(nameOf({ xml: '', archived }), true);
+  if (!resource.isHeldBack) noteHad(kernel, resource, numberIn(kernel, message, resource.account.jid));
 }

@@ -1,0 +1,104 @@
+/** Records who has received a message that goes to several clients of an account, so that it is decided about again
+ *  exactly when none of them has it and none will. Spec: XEP-0198 §4, DESIGN D11. Not here: the decision (deliver.ts),
+ *  what a dead socket gives back (congested.ts). @module */
+import type { Kernel } from '../kernel.ts';
+import type { Fate } from '../observer.ts';
+import type { OwedMessage, Receipt } from '../outbox.ts';
+import type { Resource } from '../resources.ts';
+import { detached } from '../xml/detached.ts';
+
+/** So many records, or characters of them, gather for one socket before the core asks whether they have left. */
+const MOST_RECORDS = 64;
+const MOST_CHARACTERS = 32_768;
+
+/** What is kept of a message until somebody has received it: no more than it takes to decide again, and to report its
+ *  fate. */
+export interface UnderWay extends OwedMessage {
+  readonly about: Omit<Fate, 'fate' | 'to'>;
+}
+
+/** What follows from the receipts of one message. */
+export interface Outcome {
+  /** The first client has received it. */
+  readonly received?: ((by: Resource) => void) | undefined;
+  /** These clients have received it, and none of the others will say so soon: it can be set aside. */
+  readonly setAside: ((by: readonly Resource[]) => void) | undefined;
+  /** Nobody has received it, and nobody will. */
+  readonly lost: () => void;
+}
+
+/** The clients that get one message, itself or as a carbon. */
+export class Recipients {
+  readonly #kernel: Kernel;
+  readonly #message: OwedMessage;
+  readonly #outcome: Outcome;
+  /** Those that may still receive it. */
+  readonly #open: Set<Resource>;
+  /** Those that have acknowledged it, or don't acknowledge and have it in their socket. */
+  #receivers: readonly Resource[] = [];
+  #isReported = false;
+  #isSetAside = false;
+
+  constructor(kernel: Kernel, routes: readonly Resource[], { xml, to, at }: OwedMessage, outcome: Outcome) {
+    this.#kernel = kernel;
+    this.#message = { xml, to, at, isForAside: outcome.setAside !== undefined, isReceived: false };
+    this.#outcome = outcome;
+    this.#open = new Set(routes);
+  }
+
+  /** The receipt of one route.
+   *  @param xml what that route is sent */
+  receiptOf(route: Resource, xml: string): Receipt {
+    const receipt: Receipt = (isReceived) => {
+      if (isReceived && route.outbox === undefined) this.#noteWritten(route, xml);
+      this.#settle(route, isReceived);
+    };
+    if (this.#kernel.home !== undefined) receipt.message = this.#message;
+    return receipt;
+  }
+
+  #settle(route: Resource, isReceived: boolean): void {
+    this.#open.delete(route);
+    if (isReceived) this.#receivers = [...this.#receivers, route];
+    this.#message.isReceived = this.#receivers.length > 0;
+    if (this.#receivers.length === 0) return this.#open.size === 0 ? this.#outcome.lost() : undefined;
+    if (!this.#isReported) {
+      this.#isReported = true;
+      this.#outcome.received?.(route);
+    }
+    if (this.#isSetAside || [...this.#open].some(({ isHeldBack, isDetached }) => !isHeldBack && !isDetached)) return;
+    this.#isSetAside = true;
+    this.#outcome.setAside?.(this.#receivers);
+  }
+
+  /** The message has not left the socket of a route after all.
+   *  @returns the message, when no other client has it or may get it */
+  #revoke(route: Resource): OwedMessage | undefined {
+    this.#receivers = this.#receivers.filter((each) => each !== route);
+    this.#message.isReceived = this.#receivers.length > 0;
+    return this.#receivers.length + this.#open.size === 0 ? this.#message : undefined;
+  }
+
+  #noteWritten(route: Resource, xml: string): void {
+    const written = (route.written ??= { records: [], length: 0, isConfirming: false });
+    written.records.push({ xml: detached(xml), revoke: () => this.#revoke(route) });
+    written.length += xml.length;
+    if (written.records.length >= MOST_RECORDS || written.length >= MOST_CHARACTERS) confirm(this.#kernel, route);
+  }
+}
+
+/** Forgets the records of a socket once their messages have left the process. The only effect that waits for a socket
+ *  is a request to the store, so the core makes a cheap one. */
+function confirm(kernel: Kernel, route: Resource): void {
+  const { written, account, stream } = route;
+  if (written === undefined || written.isConfirming) return;
+  const count = written.records.length;
+  written.isConfirming = true;
+  const hasLeft = (): void => {
+    written.isConfirming = false;
+    for (const { xml } of written.records.splice(0, count)) written.length -= xml.length;
+    if (written.records.length === 0) route.written = undefined;
+  };
+  const failed = (): void => void (written.isConfirming = false);
+  kernel.ask({ op: 'account.read', account: account.jid }, hasLeft, failed, stream.id);
+}
