@@ -32,7 +32,7 @@ async function serve(data: string) {
   return { register, crash };
 }
 
-test.skipIf(!hasSqlite)('a backup is private and whole, and a restore after a crash gives exactly its data', async () => {
+test.skipIf(!hasSqlite)('a backup is private, and a restore after a crash gives exactly its data', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'waystate-backup-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const data = join(folder, 'data');

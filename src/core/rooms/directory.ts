@@ -1,5 +1,5 @@
 /** The rooms of a service: those in memory and those in the store, and how a room is loaded and saved.
- *  Spec: XEP-0045 §4.2, §6.3. Not here: what is stored of a room (record.ts), what waits for a room (inbox.ts). @module */
+ *  Spec: XEP-0045 §4.2, §6.3. Not here: what is stored of a room (record.ts), waiting stanzas (inbox.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
@@ -103,7 +103,7 @@ export class RoomDirectory {
     return true;
   }
 
-  /** All changes during one write share the next write, so that frequent changes of a big room can't flood the store. */
+  /** All changes during one write share the next write, so that frequent changes can't flood the store. */
   #write(room: Room, done: Saved): void {
     const later = this.#writing.get(room);
     if (later !== undefined) return void later.push(done);

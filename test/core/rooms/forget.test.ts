@@ -66,13 +66,13 @@ describe.each([['in memory', async () => {}], ['only in the store', restart]])('
   test.each<[string, readonly (readonly [string, string])[], string]>([
     ['its first admin', [['nurse', 'member'], ['juliet', 'admin'], ['romeo', 'admin']], 'juliet'],
     ['its first member, where it has no admin', [['juliet', 'outcast'], ['nurse', 'member'], ['romeo', 'member']], 'nurse'],
-  ])('and loses its only owner is owned by %s', async (_title, others, successor) => {
+  ])('and loses its only owner is owned by %s', async (_title, others, heir) => {
     for (const [name, affiliation] of others) tybalt.send(grant(name, affiliation));
     await world.settle();
     await before();
     await remove('tybalt');
-    expect(await affiliations()).toEqual(others.map(([name, affiliation]) => `${name}@localhost ${name === successor ? 'owner' : affiliation}`));
-    expect((await store.current.perform({ op: 'room.list', domain: 'rooms.localhost' })).map(({ creator }) => creator)).toEqual([jid(successor)]);
+    expect(await affiliations()).toEqual(others.map(([name, affiliation]) => `${name}@localhost ${name === heir ? 'owner' : affiliation}`));
+    expect((await store.current.perform({ op: 'room.list', domain: 'rooms.localhost' })).map(({ creator }) => creator)).toEqual([jid(heir)]);
   });
 
   test('and is nobody\'s any more is gone when nobody is in it', async () => {
