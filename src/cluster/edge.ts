@@ -7,6 +7,7 @@ import type { StreamId } from '../core/input.ts';
 import { PRE_AUTH, FIRST_SHARD, shardOf } from '../core/shards.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { pack } from '../core/xml/packed.ts';
+import { sendsMessage } from './envelope.ts';
 import type { Address, FromEdge, NodeContext, StreamInput, ToEdge } from './envelope.ts';
 
 /** How long a stream waits for a home, and how many of its inputs may wait before it is paused. */
@@ -24,6 +25,8 @@ interface EdgeStream {
   isDialling: boolean;
   /** Another server has asked for TLS, and does not have it yet. */
   isSecuring?: boolean;
+  /** How many message stanzas the home has sent it; absent before the first. */
+  received?: number;
   readonly pausedBy: Set<'home' | 'link' | 'waiting'>;
 }
 
@@ -52,7 +55,8 @@ export class Edge {
       if (entry.isSecuring === true) return this.#end(entry);
       entry.isSecuring = input.element.attrs.xmlns === NS.tls;
     }
-    this.#forward(entry, { type: 'input', stream, input });
+    if (type === 'stream.lost') this.#forward(entry, { type: 'input', stream, input, received: entry.received ?? 0 });
+    else this.#forward(entry, { type: 'input', stream, input });
     if (type === 'stream.lost' || type === 'connect.failed') this.#forget(entry);
   }
 
@@ -71,7 +75,9 @@ export class Edge {
     const { stream } = message;
     if (message.type === 'connect') this.#streams.set(stream, { stream, shard, account: undefined, home: { node: this.#context.name, shard, epoch }, waiting: undefined, isDialling: true, pausedBy: new Set() });
     const entry = this.#streams.get(stream);
-    if (entry?.shard !== shard || entry.home?.epoch !== epoch) return;
+    if (entry === undefined) return this.#giveBack(shard, epoch, message);
+    if (entry.shard !== shard || entry.home?.epoch !== epoch) return;
+    if (sendsMessage(message)) entry.received = (entry.received ?? 0) + 1;
     switch (message.type) {
       case 'admitted':
         entry.waiting = undefined;
@@ -126,6 +132,14 @@ export class Edge {
       this.#slowed.delete(entry);
       this.#pause(entry, 'link', false);
     }
+  }
+
+  /** Returns a message stanza that a home has sent before it learned that the stream is lost. */
+  #giveBack(shard: number, epoch: number, message: ToEdge): void {
+    const home = this.#context.homes.get(shard);
+    if (home?.epoch !== epoch || !sendsMessage(message)) return;
+    const { stream, xml } = message;
+    this.#context.send(home.node, ['home', shard, epoch, { type: 'returned', stream, xml }]);
   }
 
   #begin(stream: StreamId, shard: number, account?: BareJid): EdgeStream {

@@ -21,7 +21,10 @@ export type StreamEffect = Extract<Effect, { stream: StreamId }>;
 /** From the edge to a home. A stream has the id that its edge gave it. */
 export type FromEdge =
   | { readonly type: 'newcomer'; readonly stream: StreamId; readonly newcomer: AuthenticatedStream }
-  | { readonly type: 'input'; readonly stream: StreamId; readonly input: StreamInput }
+  /** With `stream.lost`, `received` says how many message stanzas the edge had got for the stream. */
+  | { readonly type: 'input'; readonly stream: StreamId; readonly input: StreamInput; readonly received?: number }
+  /** A message stanza that reached the edge after the stream was lost. */
+  | { readonly type: 'returned'; readonly stream: StreamId; readonly xml: string }
   /** The input `stream.element`, where it leaves the process. */
   | { readonly type: 'element'; readonly stream: StreamId; readonly element: Packed }
   | { readonly type: 'evict'; readonly stream: StreamId }
@@ -36,6 +39,10 @@ export type FromHome =
   | { readonly type: 'moved'; readonly from: readonly [number, number] }
   /** Without `reply` the request has failed. */
   | { readonly type: 'answer'; readonly id: number; readonly reply?: unknown };
+
+/** Whether an effect sends a message stanza, which must not be lost between a home and a socket that has died. */
+export const sendsMessage = (effect: ToEdge): effect is Extract<Effect, { type: 'send' }> =>
+  effect.type === 'send' && effect.xml.startsWith('<message');
 
 /** From a home to the edge. */
 export type ToEdge =

@@ -4,6 +4,7 @@ import type { Input, Order, StreamId } from '../core/input.ts';
 import type { ShardRequest } from '../core/shard-request.ts';
 import type { StoreRequest } from '../core/store.ts';
 import { unpack } from '../core/xml/packed.ts';
+import { sendsMessage } from './envelope.ts';
 import type { Address, FromEdge, NodeContext, StreamEffect, ToEdge } from './envelope.ts';
 
 /** A stream of the core, and where its socket is. */
@@ -14,6 +15,13 @@ interface HostedStream {
   readonly isClient: boolean;
   /** Store requests that wait until the stream's output has left the edge. */
   flushing?: Map<number, StoreRequest>;
+  /** How many message stanzas were sent to the edge. */
+  sent: number;
+  /** Stanzas that have not left the edge. The core is given all of them at once, before `stream.lost`. */
+  unsent?: readonly string[];
+  /** Present while the socket is dead and message stanzas are on their way back from the edge: how many are missing,
+   *  those that have come, and those that the core has sent since. */
+  returning?: { readonly missing: number; readonly returned: string[]; readonly later: string[] };
 }
 
 /** What the streams need of their core. */
@@ -81,23 +89,46 @@ export class HostedStreams {
         hosted.flushing?.delete(message.request);
         return operation && host.store(message.request, operation);
       }
+      case 'returned':
+        if (hosted.returning === undefined) return;
+        if (hosted.returning.returned.push(message.xml) < hosted.returning.missing) return;
+        return this.#end(stream, hosted, { type: 'stream.lost', stream });
       case 'input': {
-        const isLast = message.input.type === 'stream.lost' || message.input.type === 'connect.failed';
-        if (isLast && this.#streams.delete(stream) && hosted.isClient) this.#clients -= 1;
-        if (isLast) this.#unclosed.delete(stream);
-        host.feed(stream === message.stream ? message.input : { ...message.input, stream });
-        if (isLast) for (const request of hosted.flushing?.keys() ?? []) host.feed({ type: 'store.failed', request });
+        const input = stream === message.stream ? message.input : { ...message.input, stream };
+        if (input.type === 'stream.unsent') return void (hosted.unsent = [...hosted.unsent ?? [], ...input.stanzas]);
+        if (input.type !== 'stream.lost' && input.type !== 'connect.failed') return host.feed(input);
+        // Without `received` nothing will be returned: the edge is dead, or of an older release.
+        const missing = hosted.sent - (message.received ?? hosted.sent);
+        if (hosted.isClient && missing > 0) hosted.returning = { missing, returned: [], later: [] };
+        else this.#end(stream, hosted, input);
       }
     }
+  }
+
+  /** Gives the core the last input of a stream, after the stanzas that have not left. */
+  #end(stream: StreamId, hosted: HostedStream, last: Input): void {
+    const { isClient, unsent = [], returning, flushing } = hosted;
+    const stanzas = [...unsent, ...returning?.returned ?? [], ...returning?.later ?? []];
+    this.#streams.delete(stream);
+    this.#unclosed.delete(stream);
+    if (isClient) this.#clients -= 1;
+    if (stanzas.length > 0) this.#host.feed({ type: 'stream.unsent', stream, stanzas });
+    this.#host.feed(last);
+    for (const request of flushing?.keys() ?? []) this.#host.feed({ type: 'store.failed', request });
   }
 
   /** Sends an effect of the core to the edge that has the stream's socket. */
   perform(effect: StreamEffect): void {
     const { stream } = effect;
-    if (effect.type === 'connect') this.#streams.set(stream, { node: this.#context.name, stream, isClient: false });
+    const { name: node } = this.#context;
+    if (effect.type === 'connect') this.#streams.set(stream, { node, stream, isClient: false, sent: 0 });
     else if (effect.type === 'close' || effect.type === 'disconnect') this.#unclosed.delete(stream);
     const hosted = this.#streams.get(stream);
     if (hosted === undefined) return;
+    if (sendsMessage(effect)) {
+      if (hosted.returning !== undefined) return void hosted.returning.later.push(effect.xml);
+      hosted.sent += 1;
+    }
     this.#tellEdge(hosted, hosted.stream === stream ? effect : { ...effect, stream: hosted.stream });
   }
 
@@ -132,7 +163,7 @@ export class HostedStreams {
     const isClient = message.type === 'newcomer';
     const isNew = isClient || (message.type === 'input' && message.input.type === 'stream.opened');
     if (!isNew || !this.#host.acceptsStreams()) return undefined;
-    const hosted = { node, stream: message.stream, isClient };
+    const hosted = { node, stream: message.stream, isClient, sent: 0 };
     this.#streams.set(id, hosted);
     if (isClient) {
       this.#clients += 1;
