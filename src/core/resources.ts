@@ -163,6 +163,18 @@ export interface Backlog {
   isResuming: boolean;
   /** Something has changed since it was last gone through. */
   isStale: boolean;
+  /** Present while its messages are released in slices. */
+  pace?: Pace;
+}
+
+/** How a long backlog is released over several steps. */
+export interface Pace {
+  /** The characters that made it long. */
+  readonly length: number;
+  /** How many more messages the slice at hand may have. */
+  allowance: number;
+  /** The request to the store is pending whose reply begins the next slice. */
+  isWaiting: boolean;
 }
 
 /** A session that has ended while its client was away, and how many stanzas of the client were handled (XEP-0198 §5). */

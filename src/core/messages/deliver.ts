@@ -13,7 +13,7 @@ import { isArchived, isPassing, passesBy } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { detached } from '../xml/detached.ts';
 import { isAnyComing } from './coming.ts';
-import { behindOf, hold, inTurn, isAwaited, put, sendersOf } from './held.ts';
+import { behindOf, hold, inTurn, isAwaited, isPaced, put, sendersOf } from './held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { Fate } from '../observer.ts';
@@ -234,12 +234,22 @@ const received = (kernel: Kernel, { jid }: Resource, { to, about }: UnderWay): v
 const forWhoHasGone = 'XEP-0198 §5: it was for the moment, and for who has gone';
 
 /** Decides once more about a message that nobody has received; it says since when it has been on its way (XEP-0203). */
-export function decideAgain(kernel: Kernel, { xml, to, at }: OwedMessage): void {
+export function decideAgain(kernel: Kernel, owed: OwedMessage | UnderWay): void {
+  const { xml, to } = owed;
+  const account = kernel.accounts.get(to.bare);
+  if (account === undefined || !isPaced(account)) return decideOwed(kernel, owed, deliverMessage);
+  // Thousands are held in one step, so the text is parsed only when its turn comes.
+  const senders = sendersOf('about' in owed ? { attrs: { from: owed.about.from, type: owed.about.type } } : parse(xml));
+  const decideInTurn = (): void => decideOwed(kernel, owed, decide);
+  hold(kernel, account, { senders, length: xml.length, to, written: () => xml, decide: decideInTurn });
+}
+
+function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof decide | typeof deliverMessage): void {
   const message = parse(xml);
   const type = messageTypeOf(message);
   if ((type !== 'chat' && type !== 'normal') || isPassing(message)) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });
   stamp(kernel, message, at);
-  run(kernel, deliverMessage(kernel, message, to));
+  run(kernel, how(kernel, message, to));
 }
 
 /** Holds a message back; later ones of its sender to the account wait behind it (RFC 6120 §10.1).

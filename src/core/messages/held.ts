@@ -4,17 +4,20 @@
  *  stored (offline.ts), where messages go (deliver.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel.ts';
 import { screen, wake, write } from '../write.ts';
 import type { Receipt } from '../outbox.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Backlog, HeldMessage, HeldStanza, Resource } from '../resources.ts';
+import type { Account, Backlog, HeldMessage, HeldStanza, Pace, Resource } from '../resources.ts';
 
 /** How much may be held back for an account of which a resource does not read what is stored for it; twice as
  *  much while it is the store that is awaited. */
 const HELD_LENGTH = 4_194_304;
 /** How much may be held back for all accounts together before those are slowed down who cause it. */
 const ALL_HELD_LENGTH = 67_108_864;
+/** How many messages one step decides about when there are many: a few milliseconds of work (DESIGN D12). */
+export const SLICE = 100;
 
 /** Puts a stanza on a route; while what is stored goes out there, behind that. Nothing is put on a route that
  *  has closed.
@@ -38,7 +41,7 @@ export function behindOf({ arriving }: Account, message: Element): number | unde
 }
 
 /** Who says something: for what is said to all in a room that is the room, too, since all hear it in one order (XEP-0045 §7.4). */
-export function sendersOf({ attrs: { from = '', type } }: Element): readonly string[] {
+export function sendersOf({ attrs: { from = '', type } }: Pick<Element, 'attrs'>): readonly string[] {
   return type === 'groupchat' ? [from, from.replace(/\/.*/s, '')] : [from];
 }
 
@@ -46,8 +49,44 @@ export function sendersOf({ attrs: { from = '', type } }: Element): readonly str
 export function hold(kernel: Kernel, account: Account, held: HeldMessage | HeldStanza): void {
   const backlog = (account.backlog ??= emptyBacklog());
   append(kernel, backlog, held);
-  if (backlog.length > HELD_LENGTH && !backlog.isResuming) giveUp(kernel, account, backlog);
-  if (kernel.heldLength > ALL_HELD_LENGTH) slowDown(kernel);
+  const length = backlog.length - (backlog.pace?.length ?? 0);
+  if (length > HELD_LENGTH && !backlog.isResuming) giveUp(kernel, account, length);
+  if (kernel.heldLength > ALL_HELD_LENGTH || backlog.pace?.isWaiting === true) slowDown(kernel);
+}
+
+/** Many messages are about to be decided about again. Until the backlog is empty they are released one slice at a time,
+ *  so that other users are served in between and few requests to the store are pending at once.
+ *  @param length their characters, for which the account's other resources are not blamed */
+export function pace(kernel: Kernel, account: Account, length: number): void {
+  const backlog = (account.backlog ??= emptyBacklog());
+  backlog.pace ??= { length, allowance: 0, isWaiting: false };
+  awaitSlice(kernel, account, backlog.pace);
+}
+
+/** Whether a message that is to be decided about again waits for its slice. */
+export const isPaced = ({ backlog }: Account): boolean => backlog?.pace?.isWaiting === true && !backlog.isResuming;
+
+/** The next slice is due when the store has answered all before it. A timer would not do: neither a stop nor a home
+ *  that moves waits for one. */
+function awaitSlice(kernel: Kernel, account: Account, paced: Pace): void {
+  if (paced.isWaiting) return;
+  paced.isWaiting = true;
+  account.users += 1;
+  const goOn = (): void => {
+    paced.isWaiting = false;
+    paced.allowance = SLICE;
+    resume(kernel, account);
+    release(kernel, account);
+  };
+  kernel.ask({ op: 'account.read', account: account.jid }, goOn, goOn);
+}
+
+/** Counts a message against the slice at hand; false when it must wait for the next. */
+function fitsSlice(kernel: Kernel, account: Account, { pace: paced }: Backlog): boolean {
+  if (paced === undefined) return true;
+  if (paced.allowance === 0) awaitSlice(kernel, account, paced);
+  else paced.allowance -= 1;
+  return !paced.isWaiting;
 }
 
 /** Holds messages back that were accepted before all that waits already. */
@@ -120,7 +159,7 @@ function speedUp(kernel: Kernel): void {
 
 /** Ends the stream of the resource that has had a page for the longest time and has not taken it; when much
  *  waits for the store, of the one that came first. */
-function giveUp(kernel: Kernel, account: Account, { length }: Backlog): void {
+function giveUp(kernel: Kernel, account: Account, length: number): void {
   const waiting = [...account.resources.values()].filter(({ isHeldBack, awaited, isDraining }) => (isHeldBack || awaited !== undefined) && !isDraining);
   const culprit = waiting.find(({ delivery: { value } }) => value === 'confirming' || value === 'congested') ?? (length > 2 * HELD_LENGTH ? waiting[0] : undefined);
   if (culprit !== undefined) kernel.dismiss(culprit, { condition: 'resource-constraint', text: 'Too much waits to be read' });
@@ -139,6 +178,7 @@ export function resume(kernel: Kernel, account: Account): void {
     resumeOnce(kernel, account, backlog);
   }
   backlog.isResuming = false;
+  if (backlog.pace?.isWaiting === true) return;
   if (backlog.entries.length === 0) account.backlog = undefined;
   speedUp(kernel);
 }
@@ -149,10 +189,11 @@ export function noteArrival(kernel: Kernel, account: Account): void {
   if (account.backlog?.awaited.has(account.arrived) === true) resume(kernel, account);
 }
 
-function resumeOnce(kernel: Kernel, { arrived }: Account, backlog: Backlog): void {
+function resumeOnce(kernel: Kernel, account: Account, backlog: Backlog): void {
+  const { arrived } = account;
   for (const held of takeAll(kernel, backlog)) {
     const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.isHeldBack;
-    if (mustWait) append(kernel, backlog, held);
+    if (mustWait || ('senders' in held && !fitsSlice(kernel, account, backlog))) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
     else if (held.done !== undefined && held.resource.isDraining) held.done(false);
     else put(kernel, held.resource, held.xml, held.done);

@@ -16,7 +16,7 @@ import type { Kernel } from '../kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
-import { releasePresence } from '../messages/held.ts';
+import { pace, releasePresence, SLICE } from '../messages/held.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../write.ts';
 import type { Resource } from '../resources.ts';
@@ -109,16 +109,24 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
         break;
       case 'redistributeQueue':
         kernel.detached.delete(resource);
-        advanceOutbox(kernel, resource, { type: 'queue.released' });
+        releaseOutbox(kernel, resource);
         conclude(kernel, resource);
         break;
     }
   }
   if (event.type !== 'drain.begun') return;
   // Who has closed its stream acknowledges nothing any more.
-  if (resource.stream.state.value !== 'suspended') advanceOutbox(kernel, resource, { type: 'queue.released' });
+  if (resource.stream.state.value !== 'suspended') releaseOutbox(kernel, resource);
   arriveOrNot(kernel, resource);
   makeRoom(kernel);
+}
+
+/** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
+function releaseOutbox(kernel: Kernel, resource: Resource): void {
+  const { outbox, account } = resource;
+  if (outbox === undefined) return;
+  if (outbox.written.length + outbox.waiting.length > SLICE) pace(kernel, account, outbox.length);
+  advanceOutbox(kernel, resource, { type: 'queue.released' });
 }
 
 /** The stream is lost, or another one is to have the session. */
@@ -151,7 +159,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
     kernel.send(resource.stream, ackXml(resource.outbox.state.context.handled));
     if (resource.stream.state.value === 'suspended') remember(kernel, resource);
   }
-  advanceOutbox(kernel, resource, { type: 'queue.released' });
+  releaseOutbox(kernel, resource);
   dropDeferred(resource);
   advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);
