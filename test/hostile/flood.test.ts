@@ -10,10 +10,11 @@ import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { startServer } from '../../src/runtime/server.ts';
 import type { RunningServer } from '../../src/runtime/server.ts';
 import { memoryStore } from '../../src/stores/memory.ts';
-import { bound, closingTag, header, opened } from './dialogue.ts';
+import { answersTo, bound, closingTag, header, opened } from './dialogue.ts';
 import { connectTcp } from './raw-client.ts';
 import type { RawClient, StreamClient } from './raw-client.ts';
 import { besiege, expectExpelled } from './siege.ts';
+import { steppedServer } from './stepped-server.ts';
 
 const most = 20;
 const stanzasPerSecond = 1_000;
@@ -36,7 +37,29 @@ async function untilServed(localAddress: string): Promise<StreamClient> {
 }
 
 describe('flood: of stanzas', () => {
-  it('flood: what comes too fast is read later, and nothing of it is lost (RFC 6120 §13.12 rule 6)', async () => {
+  it('flood: a client is read at its rate and no faster, while others are served (RFC 6120 §13.12 rule 6)', async () => {
+    const [burst, batch, stepMs] = [100, 50, 10];
+    // One stanza a millisecond. The clock stands during the log-ins, so their rate is raised out of the way.
+    const { clock, logIn } = await steppedServer({
+      stanzasPerSecond: 1_000, burstMs: burst, stanzasPerSecondUnauthenticated: 1e6, bytesPerSecondUnauthenticated: 1e9,
+    });
+    const [mallory, juliet] = [await logIn('mallory'), await logIn('juliet')];
+    for (let sent = 0; sent < 1_000; sent += batch) {
+      mallory.send(upTo(batch).map((n) => `<message to='mallory@localhost/flood' id='${sent + n}'/>`).join(''));
+      for (;;) {
+        // After two round trips of another client the server has read and answered all that it is willing to.
+        for (const _ of upTo(2)) await answersTo(juliet, '');
+        if (mallory.heard.includes(`id="${sent + batch - 1}"`)) break;
+        clock.advance(stepMs);
+      }
+      // A batch waits until the stanzas before it are within the rate and the burst; at most until its own are.
+      const dueMs = Math.max(0, sent - burst);
+      expect(clock.now(), `after ${sent} stanzas`).toBeGreaterThanOrEqual(dueMs);
+      expect(clock.now(), `after ${sent} stanzas`).toBeLessThanOrEqual(dueMs + batch + 2 * stepMs);
+    }
+  });
+
+  it('flood: of what comes too fast nothing is lost or reordered (RFC 6120 §13.12 rule 6)', async () => {
     const client = await bound(await siege.tcp(), 'mallory', 'flood');
     client.send(upTo(stanzasPerSecond).map((n) => `<message to='mallory@localhost/flood' id='${n}'/>`).join(''));
     await client.hears(`id="${stanzasPerSecond - 1}"`);

@@ -1,0 +1,73 @@
+/** A server on a clock that moves only when a test says so: rates are checked without measuring time. @module */
+import { onTestFinished } from 'vitest';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import { defaultConfig } from '../../src/core/config.ts';
+import { standardFeatures } from '../../src/core/features/all.ts';
+import { createCore } from '../../src/core/server.ts';
+import { Authorities } from '../../src/runtime/authorities.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import type { Clock, Timeout } from '../../src/runtime/clock.ts';
+import { createDriver } from '../../src/runtime/driver.ts';
+import { defaultLimits } from '../../src/runtime/limits.ts';
+import type { Limits } from '../../src/runtime/limits.ts';
+import { startListeners } from '../../src/runtime/listener.ts';
+import { saslAuthenticator } from '../../src/runtime/sasl/authenticator.ts';
+import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
+import { Identity } from '../../src/runtime/tls.ts';
+import { memoryStore } from '../../src/stores/memory.ts';
+import { bound } from './dialogue.ts';
+import { connectTcp } from './raw-client.ts';
+import type { StreamClient } from './raw-client.ts';
+
+/** Time stands still between calls of `advance`; the event loop, and so the sockets, are real. */
+class SteppedClock implements Clock {
+  readonly afterReading = systemClock.afterReading;
+  readonly #pending = new Map<Timeout | undefined, { readonly at: number; readonly run: () => void }>();
+  #now = 0;
+
+  now(): number {
+    return this.#now;
+  }
+
+  setTimeout(run: () => void, delayMs: number): Timeout {
+    const timeout = { unref: (): void => {} };
+    this.#pending.set(timeout, { at: this.#now + delayMs, run });
+    return timeout;
+  }
+
+  clearTimeout(timeout: Timeout | undefined): void {
+    this.#pending.delete(timeout);
+  }
+
+  advance(ms: number): void {
+    this.#now += ms;
+    for (const [timeout, { at, run }] of [...this.#pending]) if (at <= this.#now && this.#pending.delete(timeout)) run();
+  }
+}
+
+/** Starts the server, which ends with the test. `logIn` makes an account and binds the resource `flood`. */
+export async function steppedServer(limits: Partial<Limits>) {
+  const [clock, store] = [new SteppedClock(), memoryStore()];
+  const pass = (): void => {};
+  const shared = { authenticator: saslAuthenticator({ store }), log: { debug: pass, info: pass, warn: pass, error: pass } };
+  const core = createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures);
+  const driver = createDriver({ ...shared, core, store, deriveCredentials }, clock);
+  const listeners = await startListeners({
+    ...shared, driver, domain: 'localhost', insecurePlain: true, identity: new Identity(undefined, new Authorities()),
+    limits: { ...defaultLimits, ...limits }, listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }],
+  });
+  const clients: StreamClient[] = [];
+  onTestFinished(async () => {
+    for (const client of clients) client.socket.resetAndDestroy();
+    const ticking = setInterval(() => clock.advance(1_000), 5);
+    await driver.stop(0).then(() => listeners.close()).finally(() => clearInterval(ticking));
+  });
+  async function logIn(name: string): Promise<StreamClient> {
+    const credentials = await deriveCredentials('secret');
+    await store.perform({ op: 'account.create', account: `${name}@localhost` as BareJid, credentials });
+    const client = await connectTcp(listeners.addresses[0]?.port ?? 0);
+    clients.push(client);
+    return bound(client, name, 'flood');
+  }
+  return { clock, logIn };
+}
