@@ -1,5 +1,5 @@
 /** Every source has its types: the project's, and those of the inspector's page. It is a test, so that the compiler works while others
- *  do. What it has found is kept for the next run, which then takes a fifth of the time. @module */
+ *  do. It is the native compiler, which takes a sixth of the time; the build and TypeDoc need the other one's API. @module */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 const root = join(import.meta.dirname, '..');
 
 const complaintsIn = (project: string): Promise<string> => new Promise((resolve, reject) => {
-  const found = join(root, 'node_modules/.cache/waystate', `${project.replaceAll(/\W/g, '-')}.tsbuildinfo`);
-  execFile(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', project, '--pretty', 'false', '--incremental', '--tsBuildInfoFile', found], { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
+  const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
+  execFile(process.execPath, [tsc, '-p', project, '--pretty', 'false', '--singleThreaded'], { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
     if (error === null || stdout !== '') resolve(stdout);
     else reject(new Error(stderr || error.message));
   });
