@@ -1,12 +1,12 @@
 import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 
 /** Files that take minutes. They begin first, or one worker is left alone with one of them at the end. */
-const longest = ['properties/checks.long.test.ts', 'verify/servers.long.test.ts', 'properties/prove.long.test.ts', 'package/install.long.test.ts', 'test/types.test.ts'];
+const longest = ['properties/checks.long.test.ts', 'verify/servers.long.test.ts', 'properties/prove.long.test.ts', 'package/install.long.test.ts'];
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -16,15 +16,42 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Files that do the same in each mode: they ask neither how much is to be done, nor which programs there are. Those of clients ask through files beside them. */
-const alwaysWhole = (): string[] => globSync('test/**/*.test.ts').filter((file) => !/\.long\.|clients/.test(file) && !/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_/.test(readFileSync(file, 'utf8')));
+/** Files that take over four seconds of processor time each. `npm test` leaves them to the long tests, unless it is
+ *  given their names. */
+const slow = [
+  'test/clients/devices.test.ts',
+  'test/docs/code.test.ts',
+  'test/hostile/flood.test.ts',
+  'test/properties/cluster.test.ts',
+  'test/properties/counterexample.test.ts',
+  'test/properties/federated-schedules.test.ts',
+  'test/properties/operators.test.ts',
+  'test/properties/prove.test.ts',
+  'test/properties/wrong-cores.test.ts',
+  'test/runtime/kill.test.ts',
+  'test/stores/model.test.ts',
+  'test/verify/verify.test.ts',
+];
 
-/** `npm test` runs every `*.test.ts`; `npm run test:full` (mode `full`) also what takes longer or needs programs that not everybody has
+const filesWith = (pattern: RegExp): string[] =>
+  globSync('test/**/*.test.ts').filter((file) => pattern.test(readFileSync(file, 'utf8')));
+
+/** Files that do the same in each mode: they ask neither how much is to be done, nor which programs there are. Those of clients ask through files beside them. */
+function alwaysWhole(): string[] {
+  const others = [...slow, ...filesWith(/effort\.ts|installed\.ts|browsing\.ts|WAYSTATE_(?!PASSWORD)/)];
+  return globSync('test/**/*.test.ts').filter((file) => !/\.long\.|clients/.test(file) && !others.includes(file));
+}
+
+/** `npm test` runs every `*.test.ts` that is not slow; `npm run test:full` (mode `full`) also what takes longer or needs programs that not everybody has
  *  (`*.long.test.ts`), and then, one after the other, what can't share the machine (`*.alone.test.ts`). Mode `rest` is `full` without the
  *  files that `npm test` runs whole. */
 export default defineConfig(({ mode }) => {
   const isFull = mode === 'full' || mode === 'rest';
-  const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts'];
+  const unnamed = slow.filter((file) => !process.argv.some((argument) => argument.endsWith(basename(file))));
+  const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts', ...unnamed];
+  // Only Vite's module runner can replace a module. Node loads all other files itself, which saves a fifth of the time.
+  const mocking = filesWith(/\bvi\.(mock|doMock|hoisted|resetModules)\(/);
+  const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
   const common = {
     // These end what hangs, and say nothing of speed: a slow machine that is busy must not reach them.
     testTimeout: isFull ? 180_000 : 90_000,
@@ -40,9 +67,17 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       sequence: { sequencer: LongestFirst },
+      // The long tests list each file, and say which tests they skip for want of a program.
+      reporters: [isFull ? 'default' : 'minimal'],
       projects: [
         // A worker keeps what it has loaded from file to file: loading took a third of the time.
-        { test: { ...common, name: 'tests', include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut], isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'] } },
+        {
+          test: {
+            ...common, ...native, name: 'tests', isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'],
+            include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...mocking],
+          },
+        },
+        { test: { ...common, name: 'mocking', maxWorkers, include: mocking, exclude: [alone, ...leftOut] } },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),
       ],
     },

@@ -1,6 +1,6 @@
 /** Runs an SCXML document in SCION, an interpreter that knows nothing of XState. Effects are what the chart sends to whoever
  *  invoked it, timers what it sends to itself. @module */
-import * as scionPackage from '@scion-scxml/scxml';
+import scionPackage from '@scion-scxml/scxml';
 import type { GoldenState } from '../../src/export/golden.ts';
 
 /** A chart that has begun. */

@@ -77,7 +77,7 @@ describe('recorder: bounds', () => {
 
   test('so many subjects, those that are over leave first; who finds no room is counted', () => {
     const recorder = looking();
-    for (const of of ['c1', 'c2', 'c3', 'c4', 'c5']) core.tell({ of });
+    for (const stream of ['c1', 'c2', 'c3', 'c4', 'c5']) core.tell({ of: stream });
     expect(recorder.roll.unlisted).toBe(1);
     core.tell({ of: 'c2', to: 'closed' });
     core.tell({ of: 'c6' });

@@ -1,5 +1,6 @@
 /** Who works when much has come in at once. Spec: RFC 6120 §13.12. @module */
-import { queryObjects } from 'node:v8';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { Element } from 'ltx';
 import { expect, test } from 'vitest';
 import { Intake } from '../../src/runtime/intake.ts';
@@ -118,10 +119,22 @@ test('intake: all comes in its order, whoever holds it back and when; then it is
 });
 
 test('intake: a connection that is silent does not keep its last stanza in memory', async () => {
-  class Stanza extends Element {}
+  // Not `queryObjects`: it takes seconds to walk the heap of all earlier tests.
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const made: WeakRef<Element>[] = [];
+  const stanza = (): Element => {
+    const element = new Element('message');
+    made.push(new WeakRef(element));
+    return element;
+  };
   const alive: number[] = [];
-  const count = (): void => void alive.push(queryObjects(Stanza, { format: 'count' }));
-  const intake = new Intake({ parse: () => [{ type: 'element', element: new Stanza('message') }], receive: count, spent: () => {}, idle: () => {} }, new Shares());
+  const count = (): void => {
+    collect();
+    alive.push(made.filter((each) => each.deref() !== undefined).length);
+  };
+  const parse: Taker['parse'] = () => [{ type: 'element', element: stanza() }];
+  const intake = new Intake({ parse, receive: count, spent: () => {}, idle: () => {} }, new Shares());
   intake.push(Buffer.from('<message/>'));
   await turn();
   count();
