@@ -2,12 +2,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { client, xml } from '@xmpp/client';
 import type { Element } from 'ltx';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { editions } from '../released/editions.ts';
 import { serve } from '../released/serving.ts';
 import { Visitor } from '../released/visitor.ts';
 import { Project } from './installed.ts';
@@ -16,7 +17,7 @@ let project: Project;
 const children: ChildProcess[] = [];
 beforeAll(() => {
   project = new Project(['@xmpp/component']);
-  for (const name of ['agent-component.ts', 'agent-extension.ts']) copyFileSync(join(import.meta.dirname, '../../docs/examples', name), join(project.folder, name));
+  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
 });
 afterEach(() => children.splice(0).forEach((child) => child.kill()));
 afterAll(() => project.remove());
@@ -45,12 +46,12 @@ async function ask(port: string, agent: string): Promise<readonly string[]> {
   return heard;
 }
 
-test('an agent as an extension of a server of one\'s own is online, and answers', async () => {
-  const [, port = ''] = /port (\d+)/.exec(await run('agent-extension.ts', ['0'])) ?? [];
+test.each(editions)('$name: an agent as an extension is online, and answers', async ({ name }) => {
+  const [, port = ''] = /port (\d+)/.exec(await run(`${name}/agent-extension.ts`, ['0'])) ?? [];
   expect(await ask(port, 'agent.localhost')).toEqual(['presence ', 'message chat: 3 words, as far as I can see.']);
 });
 
-test('an agent as a component of a server that runs is online, and answers (XEP-0114)', async () => {
+test.each(editions)('$name: an agent as a component is online, and answers (XEP-0114)', async ({ name }) => {
   project.write('waystate.json', JSON.stringify({
     domain: 'localhost', memory: true, openRegistration: true, components: [{ domain: 'agent.localhost', secret: 'of the agent' }],
     ports: { c2s: false, c2sTls: 0, http: false, https: false, s2s: false, s2sTls: false, component: 0 }, inspector: { enabled: false },
@@ -58,7 +59,7 @@ test('an agent as a component of a server that runs is online, and answers (XEP-
   const server = await serve(['--config', 'waystate.json'], { cwd: project.folder });
   try {
     const { component = '', c2sTls = '' } = server.addresses;
-    await run('agent-component.ts', ['agent.localhost', component], { SECRET: 'of the agent' });
+    await run(`${name}/agent-component.ts`, ['agent.localhost', component], { SECRET: 'of the agent' });
     await Visitor.register(c2sTls, 'juliet', 'secret');
     const juliet = await Visitor.logIn(c2sTls, 'juliet', 'secret');
     juliet.send('<presence/><presence to="agent.localhost" type="subscribe"/>');

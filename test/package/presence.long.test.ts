@@ -2,14 +2,14 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
+import { editions } from '../released/editions.ts';
 import { Project } from './installed.ts';
 
-const examples = join(import.meta.dirname, '../../docs/examples');
 let project: Project;
 let server: ChildProcess;
 let address = '';
@@ -17,16 +17,16 @@ const clients: Client[] = [];
 
 beforeAll(() => {
   project = new Project(['ws', '@types/ws', '@types/node', 'undici-types']);
-  for (const name of ['presence-server.ts', 'presence.html']) copyFileSync(join(examples, name), join(project.folder, name));
+  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
 });
 afterAll(() => project.remove());
 
-beforeEach(async () => {
-  const child = spawn(process.execPath, ['presence-server.ts', '0'], { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, RESUMPTION_MS: '1000' } });
+async function start(edition: string): Promise<void> {
+  const child = spawn(process.execPath, [`${edition}/presence-server.ts`, '0'], { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, RESUMPTION_MS: '1000' } });
   server = child;
   const [line] = await once(createInterface(child.stdout), 'line') as [string];
   address = line.replace('http', 'ws');
-});
+}
 afterEach(() => {
   for (const { socket } of clients.splice(0)) socket.terminate();
   server.kill();
@@ -57,7 +57,9 @@ async function connect(name: string, key = '', received = 0): Promise<Client> {
 
 const told = (client: Client, ...what: object[]): Promise<void> => expect.poll(() => client.heard).toEqual(what);
 
-describe('presence in a server of one\'s own', () => {
+describe.each(editions)('$name: presence in a server of one\'s own', ({ name: edition }) => {
+  beforeEach(() => start(edition));
+
   test('others see who is online and who is away, and a message arrives at who shows nothing (DESIGN D1)', async () => {
     const juliet = await connect('juliet');
     const romeo = await connect('romeo');

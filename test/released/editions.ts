@@ -11,7 +11,8 @@ export interface Edition {
 const today: Edition = { name: 'today', folder: join(import.meta.dirname, '../../docs/examples') };
 const release: Edition = { name: 'the release', folder: join(import.meta.dirname, 'programs/examples') };
 
-const isSame = readdirSync(release.folder).every((name) => {
+// Declarations don't run.
+const isSame = readdirSync(release.folder).filter((name) => !name.endsWith('.d.ts')).every((name) => {
   const file = join(today.folder, name);
   return existsSync(file) && readFileSync(file).equals(readFileSync(join(release.folder, name)));
 });

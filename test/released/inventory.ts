@@ -27,7 +27,7 @@ const texts = (elements: readonly Element[] = []): readonly string[] => elements
 const by = (attribute: string) => (a: Element, b: Element): number => ((a.attrs[attribute] ?? '') < (b.attrs[attribute] ?? '') ? -1 : 1);
 
 /** An element as text, whatever order its attributes came in. */
-function textOf({ name, attrs, children }: Element): string {
+export function textOf({ name, attrs, children }: Element): string {
   const sorted = new Element(name, Object.fromEntries(Object.entries(attrs).sort(([a], [b]) => (a < b ? -1 : 1))));
   return sorted.toString().replace(/\/>$/, `>${children.map((child) => (typeof child === 'string' ? escaped(child) : textOf(child))).join('')}</${name}>`);
 }

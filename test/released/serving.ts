@@ -38,8 +38,12 @@ export async function serve(options: readonly string[], { main = join(import.met
 }
 
 /** Starts a server of `localhost` on a data directory.
+ *  @param more further options, which override these
  *  @returns where clients connect besides, with TLS from the start */
-export async function serveData(data: string): Promise<Serving & { readonly address: string }> {
-  const serving = await serve(['--data', data, '--c2s-tls-port', '0', '--c2s-port', 'off', '--http-port', 'off', '--https-port', 'off', '--inspector-port', 'off', '--open-registration']);
+export async function serveData(
+  data: string, more: readonly string[] = [], main?: string,
+): Promise<Serving & { readonly address: string }> {
+  const serving = await serve(['--data', data, '--c2s-tls-port', '0', '--c2s-port', 'off', '--http-port', 'off', '--https-port', 'off', '--inspector-port', 'off', '--open-registration',
+    ...more], main === undefined ? {} : { main });
   return { ...serving, address: serving.addresses['c2sTls'] ?? '' };
 }

@@ -86,6 +86,12 @@ export class Cluster {
     return (await client.query<Record<string, unknown>>(text).finally(() => client.end())).rows;
   }
 
+  /** Runs a client program of PostgreSQL as the superuser, and gives its output. */
+  async tool(name: 'pg_dump' | 'psql', ...args: readonly string[]): Promise<string> {
+    const where = [`--host=${this.directory}`, `--port=${this.port}`, '--username=admin'];
+    return (await promisify(execFile)(join(programs, name), [...where, ...args], { maxBuffer: 1 << 26 })).stdout;
+  }
+
   /** Writes a file that PostgreSQL can read, and gives its path. */
   file(name: string, text: string): string {
     const path = join(this.directory, name);
