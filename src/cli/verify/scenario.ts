@@ -20,13 +20,13 @@ export function scenarioOf({ statement, spec }: Pick<Theorem, 'statement' | 'spe
   let messages = 0;
   const lines = history.flatMap((act, index) => {
     const who = nameOf(act);
-    const { deed: pending } = act;
+    const { deed: deed } = act;
     const shown = steps[index] ?? [];
     if (labels[index] === `${who} connects`) return [`${who} connects`, ...heard(shown)];
-    if (pending.do === 'close') return [`${who} closes`, ...heard(shown)];
-    if (pending.do === 'cut') return [`${who} is cut off`, ...heard(shown)];
-    if (pending.do === 'message') messages += 1;
-    return [`${who} sends`, ...stanzaOf(pending, messages).map((xml) => `  ${xml}`), ...heard(shown)];
+    if (deed.do === 'close') return [`${who} closes`, ...heard(shown)];
+    if (deed.do === 'cut') return [`${who} is cut off`, ...heard(shown)];
+    if (deed.do === 'message') messages += 1;
+    return [`${who} sends`, ...stanzaOf(deed, messages).map((xml) => `  ${xml}`), ...heard(shown)];
   });
   const accounts = [...new Set(history.flatMap((act) => [act.by.name, ...('to' in act.deed ? [act.deed.to.replace(/@.*/s, '')] : [])]))];
   return [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`, ...accounts.map((name) => `account ${name}`), ...lines, ''].join('\n');
