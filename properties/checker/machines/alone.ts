@@ -163,7 +163,9 @@ export class Alone<F extends string, S extends string> implements System {
   #begin(before: Memory<F>): Move {
     const after: Record<F, number> = { ...before };
     this.#keepTimers(after, this.#initialEffects);
-    const seen: Seen<F> = { occurrence: { label: 'the machine begins', event: { type: '' } }, before, after, orders: [], started: startedBy(this.#initialEffects), reads: this.#readsOf(0) };
+    const occurrence = { label: 'the machine begins', event: { type: '' } };
+    const started = startedBy(this.#initialEffects);
+    const seen: Seen<F> = { occurrence, before, after, orders: [], started, reads: this.#readsOf(0) };
     return { label: seen.occurrence.label, state: this.#encode(0, after), shown: this.#shown(seen, this.#initialEffects), broken: this.#brokenAlways(seen) };
   }
 

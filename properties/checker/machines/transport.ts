@@ -1,5 +1,6 @@
 /** The transport of one connection, alone: who is heard, and how it ends. Spec: RFC 6120 §4.4, §4.6, DESIGN D5. Not
- *  here: the stream on top of it (stream.ts). Taken for granted: input is finished only after that was ordered. @module */
+ *  here: the stream on top of it (stream.ts). Taken for granted: input is finished only after that was
+ *  ordered. @module */
 import { checkAlone, IGNORED, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence, Setting } from './alone.ts';
 
@@ -74,17 +75,18 @@ function leavingOf(memory: Memory<Field>): string[] {
 function dutyOf({ event: { type } }: Occurrence<Field>, memory: Memory<Field>): Due<Statement> {
   const { over, hasPeerEnded, isFlushed } = memory;
   const isOpen = over === 0 && !isEnding(memory);
+  const heard = (order: string): string[] => (isListening(memory) ? [order] : []);
   if (over === 2) return due('unsent stanzas');
   switch (type) {
-    case 'peer.closed':
-      return due('the peer is heard', ...(isOpen ? [] : leavingOf(memory)), ...(isListening(memory) ? ['reportEnd'] : []));
-    case 'peer.failed': return due('the peer is heard', ...(isListening(memory) ? ['reportFault not-well-formed'] : []));
+    case 'peer.closed': return due('the peer is heard', ...(isOpen ? [] : leavingOf(memory)), ...heard('reportEnd'));
+    case 'peer.failed': return due('the peer is heard', ...heard('reportFault not-well-formed'));
     case 'peer.hungUp':
       if (!isOpen) return due('hang up last', ...leavingOf(memory));
       return due('dead peers only', ...(hasPeerEnded === 0 && isListening(memory) ? ['destroy'] : []));
     case 'peer.silent': return { statement: 'dead peers only', oneOf: [isOpen ? ['destroy'] : [IGNORED]] };
     case 'close.requested':
-      return due('closing tag', ...(isOpen ? [...(hasPeerEnded === 1 ? leavingOf(memory) : []), 'sendClosingTag'] : []));
+      if (!isOpen) return due('closing tag');
+      return due('closing tag', ...(hasPeerEnded === 1 ? leavingOf(memory) : []), 'sendClosingTag');
     case 'disconnect.requested': return due('hang up last', ...leavingOf(memory));
     case 'output.progressed':
       return { statement: 'time to read', oneOf: isEnding(memory) ? [[]] : nothing };
@@ -133,7 +135,8 @@ const setting: Setting<Field, Statement> = {
   reads({ value, context }) {
     if (value === 'gone' || value === 'lost') return 'gone';
     const { ending } = value as { ending?: string };
-    const phase = ending === undefined ? 'sending' : ending === 'leaving' || ending === 'lingering' ? 'discarding' : 'closed';
+    const isDiscarding = ending === 'leaving' || ending === 'lingering';
+    const phase = ending === undefined ? 'sending' : isDiscarding ? 'discarding' : 'closed';
     return `${phase} ${(context as { isListening: boolean }).isListening}`;
   },
   isIgnoringSeen: ({ event }) => event.type === 'peer.silent',

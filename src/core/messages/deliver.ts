@@ -239,7 +239,8 @@ export function decideAgain(kernel: Kernel, owed: OwedMessage | UnderWay): void 
   const account = kernel.accounts.get(to.bare);
   if (account === undefined || !isPaced(account)) return decideOwed(kernel, owed, deliverMessage);
   // Thousands are held in one step, so the text is parsed only when its turn comes.
-  const senders = sendersOf('about' in owed ? { attrs: { from: owed.about.from, type: owed.about.type } } : parse(xml));
+  const about = 'about' in owed ? owed.about : undefined;
+  const senders = sendersOf(about === undefined ? parse(xml) : { attrs: { from: about.from ?? '', type: about.type } });
   const decideInTurn = (): void => decideOwed(kernel, owed, decide);
   hold(kernel, account, { senders, length: xml.length, to, written: () => xml, decide: decideInTurn });
 }
