@@ -1,4 +1,4 @@
-/** What archives cost: `node test/bench/archive.ts`. Fills a store with more and more messages, and asks for pages of 50; then the processor time of a message
+/** What archives cost: `npm run bench -- --only archive`. Fills a store with more and more messages, and asks for pages of 50; then the processor time of a message
  *  that is archived, and of one that waits as well. The curve says whether a page depends on how much there is. @module */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync, statfsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What a file of 1 GB takes of a server: time, processor time and memory, up and down, with and without TLS. `node test/bench/files.ts` runs a server with its
+/** What a file of 1 GB takes of a server: time, processor time and memory, up and down, with and without TLS. `npm run bench -- --only files` runs a server with its
  *  data in the folder for temporary files, as a process of its own, and prints a line for each way. @module */
 import { fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** How cost grows with size: `node test/bench/growth.ts`. The same work at sizes that are ten times apart, each in a server of its own whose accounts
+/** How cost grows with size: `npm run bench -- --only growth`. The same work at sizes that are ten times apart, each in a server of its own whose accounts
  *  are there already (population.ts). What a unit costs is to stay the same: the exponent says whether it does. Waystate alone. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -77,7 +77,7 @@ const settings = {
   offline: { limit: 1_000_000 },
 };
 
-const { values: options } = parseArgs({ options: { only: { type: 'string' }, most: { type: 'string', default: 'Infinity' }, seconds: { type: 'string', default: '3' }, profile: { type: 'boolean', default: false }, help: { type: 'boolean', default: false } } });
+const { values: options } = parseArgs({ options: { curves: { type: 'string' }, most: { type: 'string', default: 'Infinity' }, seconds: { type: 'string', default: '3' }, profile: { type: 'boolean', default: false } } });
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 const folder = mkdtempSync(join(tmpdir(), 'waystate-growth-'));
@@ -143,11 +143,13 @@ async function profile(curve: Curve): Promise<void> {
   process.stdout.write(`\n## ${curve.name}, ${show(size)}\n\n${summarize(profiles)}\n\n`);
 }
 
-if (options.help) {
-  process.stdout.write(`node test/bench/growth.ts [--only ${curves.map(({ name }) => name).join(',')}] [--most SIZE] [--seconds S] [--profile]\n`);
+const wanted = options.curves?.split(',');
+const unknown = wanted?.find((name) => !curves.some((curve) => curve.name === name));
+if (unknown !== undefined) {
+  say(`no such curve: ${unknown}; there are ${curves.map(({ name }) => name).join(', ')}`);
+  process.exitCode = 1;
 } else {
   if (warning !== undefined) say(`careful: ${warning}`);
-  const wanted = options.only?.split(',');
   const chosen = curves.filter(({ name }) => wanted?.includes(name) ?? true);
   const rows: string[][] = [];
   for (const curve of chosen) {

@@ -1,4 +1,4 @@
-/** `node test/bench/inspector.ts`: what the inspector costs a server that is at work: CPU time per message without it,
+/** `npm run bench -- --only inspector`: what the inspector costs a server that is at work: CPU time per message without it,
  *  with it while nobody looks, and with a page that looks at the list and at a busy session. All servers run at the same
  *  time and are measured in turn; what is compared are figures that follow one another. A second server without it shows
  *  by how much equal ones differ; each round has new processes, since those differ too. @module */

@@ -1,4 +1,4 @@
-/** How long a server inside a program takes to start and to stop, and what it leaves behind: `node test/bench/lifecycle.ts`. With nobody
+/** How long a server inside a program takes to start and to stop, and what it leaves behind: `npm run bench -- --only lifecycle`. With nobody
  *  connected, with clients that close their stream when the server says goodbye, and with clients that don't. @module */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';

@@ -1,5 +1,5 @@
 /** Micro-benchmarks: one step of each machine, and the XML that goes in and out, on one core without
- *  a socket. `node test/bench/micro.ts [WORD]` runs those whose name contains the word.
+ *  a socket. `npm run bench -- --only micro [WORD]` runs those whose name contains the word.
  *  @module */
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';

@@ -1,4 +1,4 @@
-/** `node test/bench/monitors.ts`: what it costs a core to be watched by its monitors, in CPU time per chat message between two connected users, without
+/** `npm run bench -- --only monitors`: what it costs a core to be watched by its monitors, in CPU time per chat message between two connected users, without
  *  sockets and XML: at 200 messages a second of its clock each one is watched, and at 100,000 nearly none. The cores work in turn; compare figures of one
  *  run. @module */
 import { Element } from 'ltx';

@@ -1,4 +1,4 @@
-/** What nodes cost: `node test/bench/nodes.ts`. The newest items of all contacts, as a client that comes online is sent them; pages of nodes that are a hundred
+/** What nodes cost: `npm run bench -- --only nodes`. The newest items of all contacts, as a client that comes online is sent them; pages of nodes that are a hundred
  *  times as big; and what it costs to publish. Times of the statements alone: a request waits for its thread as well, and for the disk when it writes. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** `node test/bench/page.ts`: what the inspector's page costs a browser at five thousand sessions and two thousand messages a second, and
+/** `npm run bench -- --only page`: what the inspector's page costs a browser at five thousand sessions and two thousand messages a second, and
  *  how long a message takes in the server meanwhile. Not here: what is counted of it (test/inspector/browser-crowd.alone.test.ts). @module */
 import { parseArgs } from 'node:util';
 import { launch } from '../inspector/chromium.ts';

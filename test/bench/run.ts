@@ -22,8 +22,9 @@ import { least } from './servers/least.ts';
 import { nodes } from './servers/nodes.ts';
 import { prosody } from './servers/prosody.ts';
 import { waystate } from './servers/waystate.ts';
+import { runSolo, soloRunOf, soloUsage } from './solo.ts';
 
-const USAGE = `node test/bench/run.ts [options]
+const USAGE = `npm run bench -- [options]
   --only LIST       scenarios, of: ${scenarios.map((scenario) => scenario.name).join(', ')}
   --runs N          repeat and show medians (default 1)
   --seconds S       how long a scenario measures (default 3); counts of log-ins and stored messages follow
@@ -39,13 +40,16 @@ const USAGE = `node test/bench/run.ts [options]
   --json FILE       write all results
   --profile         only Waystate, with a CPU profile of each scenario
   --perf            only Waystate, or its --workers: the shares of kernel, Node, SQLite and own code in each cost
+
+Benchmarks of Waystate alone, each with arguments of its own:
+${soloUsage}
 `;
 
 const settings = {
   only: { type: 'string' }, runs: { type: 'string', default: '1' }, seconds: { type: 'string', default: '3' },
   full: { type: 'boolean', default: false }, memory: { type: 'boolean', default: false },
   servers: { type: 'string', default: 'waystate,prosody' }, ejabberd: { type: 'boolean', default: false },
-  tls: { type: 'boolean', default: false }, archive: { type: 'boolean', default: false }, before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false }, help: { type: 'boolean', default: false },
+  tls: { type: 'boolean', default: false }, archive: { type: 'boolean', default: false }, before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false },
   workers: { type: 'string' }, nodes: { type: 'string' }, perf: { type: 'boolean', default: false },
 } as const;
 
@@ -187,8 +191,10 @@ async function divide({ chosen, sizes, accounts, folder, pin, terms }: Bench, wo
 }
 
 async function main(): Promise<void> {
+  if (process.argv.includes('--help')) return void process.stdout.write(USAGE);
+  const solo = soloRunOf(process.argv.slice(2));
+  if (solo !== undefined) return runSolo(solo);
   const { values: options } = parseArgs({ options: settings });
-  if (options.help) return void process.stdout.write(USAGE);
   const chosen = chosenScenarios(options.only, options.tls);
   const sizes: Sizes = { seconds: atLeast(0.5, 'seconds', options.seconds), idleSteps: options.full ? [2000, 5000] : [1000, 3000] };
   const runs = atLeast(1, 'runs', options.runs);

@@ -1,4 +1,4 @@
-/** Whether a server that runs for long holds more and more: `node test/bench/soak.ts --minutes 60`. A crowd comes and goes (load/crowd.ts). Once a
+/** Whether a server that runs for long holds more and more: `npm run bench -- --only soak --minutes 60`. A crowd comes and goes (load/crowd.ts). Once a
  *  minute everybody is there and nobody does anything: then the server is asked what it holds, and the line through these figures says whether it
  *  grows. At the end all leave, and what is left is shown. @module */
 import { mkdtempSync, rmSync } from 'node:fs';

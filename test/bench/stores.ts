@@ -1,4 +1,4 @@
-/** PostgreSQL beside SQLite: `node test/bench/stores.ts [messages]`. Requests as the core makes them, through the whole store, and both wait for the disk.
+/** PostgreSQL beside SQLite: `npm run bench -- --only stores [messages]`. Requests as the core makes them, through the whole store, and both wait for the disk.
  *  It starts a PostgreSQL of its own, with the default settings, and reaches it by a Unix socket. @module */
 import { rmSync } from 'node:fs';
 import type { AnyRequest, FullStore } from '../../src/core/pubsub/operations.ts';

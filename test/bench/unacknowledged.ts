@@ -1,6 +1,6 @@
 /** What a client costs that reads 50,000 messages of 1 kB and acknowledges none (XEP-0198 §4): the growth of the
  *  server's memory, the longest wait of another user, and the fate of the messages. Linux only.
- *  `node test/bench/unacknowledged.ts [--checkout DIR] [--messages N] [--resume] [--desktop]` @module */
+ *  `npm run bench -- --only unacknowledged [--checkout DIR] [--messages N] [--resume] [--desktop]` @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

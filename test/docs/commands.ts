@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import packageFile from '../../package.json' with { type: 'json' };
+import { soloRunOf } from '../bench/solo.ts';
 import { pages, root } from './pages.ts';
 
 /** Programs of others, and what the pages want of them. */
@@ -79,6 +80,8 @@ function faultOfNpm([first = '', ...words]: readonly string[]): string | undefin
 
 function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (file === 'src/cli/main.ts' || file === 'docs/start.js') return words.length === 0 ? undefined : faultOfWaystate(words);
+  const solo = file === 'test/bench/run.ts' ? soloRunOf(words) : undefined;
+  if (solo !== undefined) return faultOfNode([`test/bench/${solo.names[0]}.ts`, ...solo.rest]);
   const fault = faultOfFile(file);
   if (fault !== undefined || file === undefined) return fault;
   const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');

@@ -1,0 +1,49 @@
+/** The benchmarks that measure Waystate alone, without another server to compare with. `npm run bench -- --only NAME`
+ *  runs the file of that name in a process of its own, and hands it all other arguments. @module */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+/** The arguments of each, by its name. */
+const solo: Readonly<Record<string, string>> = {
+  archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
+  files: '',
+  growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
+  inspector: '[--rounds N] [--turns N] [--seconds S] [--profile DIR]',
+  lifecycle: '[--turns N] [--clients N]',
+  micro: '[WORD]',
+  monitors: '',
+  nodes: '',
+  page: '[--seconds S]',
+  soak: '[--minutes N] [--sessions N] [--rate N] [--seed N]',
+  stores: '[MESSAGES]',
+  unacknowledged: '[--checkout DIR] [--messages N] [--resume] [--desktop]',
+};
+
+export const soloUsage = Object.entries(solo).map(([name, rest]) => `  --only ${name} ${rest}`.trimEnd()).join('\n');
+
+export interface SoloRun {
+  readonly names: readonly string[];
+  /** The arguments without `--only`. */
+  readonly rest: readonly string[];
+}
+
+/** Which of them the arguments choose; undefined if they choose scenarios of the comparison.
+ *  @throws Error if they choose both kinds */
+export function soloRunOf(args: readonly string[]): SoloRun | undefined {
+  const words = args.flatMap((word) => (word.startsWith('--only=') ? word.split('=', 2) : word));
+  const at = words.indexOf('--only');
+  const names = at < 0 ? [] : (words[at + 1] ?? '').split(',').map((name) => name.trim());
+  const [own, other] = [true, false].map((isSolo) => names.find((name) => Object.hasOwn(solo, name) === isSolo));
+  if (own === undefined) return undefined;
+  if (other !== undefined) throw new Error(`${own} measures Waystate alone, and can't be combined with ${other}`);
+  return { names, rest: words.toSpliced(at, 2) };
+}
+
+/** Runs them one after the other; one that fails sets the exit status. */
+export function runSolo({ names, rest }: SoloRun): void {
+  for (const name of names) {
+    if (names.length > 1) process.stdout.write(`\n# ${name}\n\n`);
+    const file = join(import.meta.dirname, `${name}.ts`);
+    if (spawnSync(process.execPath, [file, ...rest], { stdio: 'inherit' }).status !== 0) process.exitCode = 1;
+  }
+}
