@@ -27,6 +27,8 @@ interface EdgeStream {
   isSecuring?: boolean;
   /** How many message stanzas the home has sent it; absent before the first. */
   received?: number;
+  /** The client acknowledges stanzas (XEP-0198), so its home keeps them until it has. */
+  acknowledges?: boolean;
   readonly pausedBy: Set<'home' | 'link' | 'waiting'>;
 }
 
@@ -36,6 +38,8 @@ export class Edge {
   readonly #streams = new Map<StreamId, EdgeStream>();
   /** The streams that are paused because their link is congested. */
   readonly #slowed = new Set<EdgeStream>();
+  /** The accounts of clients that don't acknowledge and whose home is gone, while their sockets still write. */
+  readonly #orphans = new Map<StreamId, BareJid>();
 
   constructor(context: NodeContext, shards: number) {
     this.#context = context;
@@ -46,7 +50,7 @@ export class Edge {
   take(input: StreamInput): void {
     const { stream, type } = input;
     const entry = this.#streams.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? PRE_AUTH : FIRST_SHARD) : undefined);
-    if (entry === undefined) return;
+    if (entry === undefined) return this.#takeFromOrphan(input);
     entry.isDialling = false;
     if (type === 'tls.established') entry.isSecuring = false;
     else if (type === 'stream.element' && entry.shard !== PRE_AUTH && entry.account === undefined) {
@@ -78,6 +82,7 @@ export class Edge {
     if (entry === undefined) return this.#giveBack(shard, epoch, message);
     if (entry.shard !== shard || entry.home?.epoch !== epoch) return;
     if (sendsMessage(message)) entry.received = (entry.received ?? 0) + 1;
+    else if (message.type === 'send' && enablesAcknowledgements(message.xml)) entry.acknowledges = true;
     switch (message.type) {
       case 'admitted':
         entry.waiting = undefined;
@@ -107,7 +112,12 @@ export class Edge {
   /** Ends the streams of homes that are gone. They get no error: a client is to ask for its session, and send again
    *  what was not acknowledged. */
   abandon(isGone: (home: Address) => boolean): void {
-    this.#endAll(({ home, waiting }) => waiting === undefined && home !== undefined && isGone(home));
+    for (const entry of this.#streams.values()) {
+      const { stream, account, home, waiting, received, acknowledges } = entry;
+      if (waiting !== undefined || home === undefined || !isGone(home)) continue;
+      this.#end(entry);
+      if (account !== undefined && received !== undefined && acknowledges !== true) this.#orphans.set(stream, account);
+    }
   }
 
   /** Ends an account's streams that no home has admitted yet: they may have used a password that is no longer valid. */
@@ -132,6 +142,17 @@ export class Edge {
       this.#slowed.delete(entry);
       this.#pause(entry, 'link', false);
     }
+  }
+
+  /** Passes on what the socket of a stream without a home gives back. */
+  #takeFromOrphan(input: StreamInput): void {
+    const { stream } = input;
+    const account = this.#orphans.get(stream);
+    if (input.type === 'stream.lost') this.#orphans.delete(stream);
+    if (input.type !== 'stream.unsent' || account === undefined) return;
+    const home = this.#context.homes.get(shardOf(account, this.#shards));
+    const orphaned = { type: 'orphaned', stream, account, stanzas: input.stanzas } as const;
+    if (home !== undefined) this.#context.send(home.node, ['home', home.shard, home.epoch, orphaned]);
   }
 
   /** Returns a message stanza that a home has sent before it learned that the stream is lost. */
@@ -198,3 +219,6 @@ export class Edge {
 }
 
 const timerOf = ({ stream }: EdgeStream): string => `edge ${stream}`;
+
+/** `<enabled/>` or `<resumed/>`, alone or within the outcome of SASL2 (XEP-0198 §3, §5, XEP-0388 §2.6). */
+const enablesAcknowledgements = (xml: string): boolean => /^(?:<success.*)?<(?:enabled|resumed) /s.test(xml);

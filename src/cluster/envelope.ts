@@ -25,6 +25,13 @@ export type FromEdge =
   | { readonly type: 'input'; readonly stream: StreamId; readonly input: StreamInput; readonly received?: number }
   /** A message stanza that reached the edge after the stream was lost. */
   | { readonly type: 'returned'; readonly stream: StreamId; readonly xml: string }
+  /** Stanzas that never left the socket of a client whose home has died or moved, for the account's present home. */
+  | {
+    readonly type: 'orphaned';
+    readonly stream: StreamId;
+    readonly account: BareJid;
+    readonly stanzas: readonly string[];
+  }
   /** The input `stream.element`, where it leaves the process. */
   | { readonly type: 'element'; readonly stream: StreamId; readonly element: Packed }
   | { readonly type: 'evict'; readonly stream: StreamId }

@@ -77,6 +77,9 @@ export class HostedStreams {
   /** Turns a message from a node's edge into an input of the core. */
   receive(node: string, message: FromEdge): void {
     const host = this.#host;
+    if (message.type === 'orphaned') {
+      return host.run({ type: 'messages.unsent', account: message.account, stanzas: message.stanzas });
+    }
     const stream = node === this.#context.name ? message.stream : `${message.stream}@${node}`;
     const hosted = this.#streams.get(stream) ?? this.#admit(stream, node, message);
     if (hosted === undefined) return;

@@ -145,6 +145,8 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'stream.admit': { request: { readonly stream: StreamId; readonly newcomer: AuthenticatedStream }; reply: null };
   /** The process with the socket stops, and the home goes on. */
   'stream.evict': { request: { readonly stream: StreamId }; reply: null };
+  /** These stanzas never left the socket of a client that a former home of the account had. */
+  'messages.unsent': { request: { readonly account: BareJid; readonly stanzas: readonly string[] }; reply: null };
 }
 
 /** A shard request: its kind and its parameters. With `doubtedSince` it may have been carried out already, at this time

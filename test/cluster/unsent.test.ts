@@ -57,3 +57,19 @@ test('what the socket of a replaced session gives back arrives', async () => {
   world.lose(stream);
   expect(bodiesIn(await say(again, ''))).toEqual(['1']);
 });
+
+test.each([
+  ['arrives', ''],
+  ['is left to the session, if the client acknowledges', '<enable xmlns="urn:xmpp:sm:3"/>'],
+])('what a socket gives back after its home has moved %s', async (_what, first) => {
+  const { world, phone, chat, atNextLogin, edge } = await begin();
+  await say(phone, first);
+  const written = await chat('1');
+  const stream = written[0]?.stream ?? '';
+  world.isLingering = true;
+  await world.move(world.shardOf('juliet@localhost'), edge);
+  world.feed({ type: 'stream.unsent', stream, stanzas: written.map(({ xml }) => xml) });
+  world.feed({ type: 'stream.lost', stream });
+  await world.settle();
+  expect(await atNextLogin()).toEqual(['1']);
+});

@@ -53,6 +53,8 @@ export class Clustered extends InProcess {
   edge: string | undefined;
   /** Frames for which this holds are lost. */
   isLost: (from: string, to: string) => boolean = () => false;
+  /** A socket that is disconnected goes on writing, until the test loses it. */
+  isLingering = false;
   readonly #edges = new Map<StreamId, string>();
   readonly #requests: (readonly [string, number])[] = [];
   readonly #told: (readonly [string, Input | Order | NodeOrder])[] = [];
@@ -153,7 +155,9 @@ export class Clustered extends InProcess {
 
   #named(node: string, effect: Effect): Effect {
     if (effect.type === 'connect') this.#edges.set(effect.stream, node);
-    if (effect.type === 'disconnect') this.#told.push([node, { type: 'stream.lost', stream: effect.stream }]);
+    if (effect.type === 'disconnect' && !this.isLingering) {
+      this.#told.push([node, { type: 'stream.lost', stream: effect.stream }]);
+    }
     if ('request' in effect) return { ...effect, request: this.#requests.push([node, effect.request]) - 1 };
     return 'timer' in effect ? { ...effect, timer: `${node} ${effect.timer}` } : effect;
   }

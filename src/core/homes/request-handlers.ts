@@ -6,6 +6,7 @@ import type { ShardRequest, ShardRequests } from '../shard-request.ts';
 import type { Home } from '../home.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel.ts';
+import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
@@ -111,4 +112,5 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
   'home.pack': (kernel, _, home) => writeHandoffState(kernel, home),
   'stream.admit': (kernel, { stream, newcomer }) => admitStream(kernel, stream, newcomer),
   'stream.evict': (kernel, { stream }) => evict(kernel, stream),
+  'messages.unsent': (kernel, { account, stanzas }) => takeBackOrphaned(kernel, account, stanzas),
 };

@@ -1,8 +1,9 @@
-/** A client that reads more slowly than others write to it. What comes for it waits in the core, as behind stored messages, and not in a socket: there it would
- *  be lost with the client, here it is decided about once more. So is what was written and has not left the process when the connection breaks. Spec: RFC 6121
- *  §8.5, RFC 6120 §10.1. Not here: what waits (held.ts), clients that acknowledge what they get, which lose nothing anyway (write.ts), when a socket is full
- *  (the runtime). @module */
+/** The socket of a client that doesn't acknowledge is full, or dead. Stanzas for a full one wait in the core, where they
+ *  outlive the connection; messages that a dead one gives back are decided about again. Spec: RFC 6121 §8.5, RFC 6120
+ *  §10.1, DESIGN D7. Not here: what waits (held.ts), who else has a message (recipients.ts), clients that acknowledge
+ *  (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
 import type { OwedMessage } from '../outbox.ts';
@@ -45,6 +46,17 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
   if (!resource.isHeldBack) resume(kernel, account);
 }
 
+/** The same for a client of a former home of the account, whose records are gone with that home. Offline messages
+ *  are still in the store; another message comes again even if another client has got it. */
+export function takeBackOrphaned(kernel: Kernel, account: BareJid, stanzas: readonly string[]): void {
+  if (kernel.departures.has(account)) return;
+  for (const xml of stanzas) {
+    const isLive = xml.startsWith('<message') && !xml.endsWith('>Offline Storage</delay></message>');
+    const owed = isLive ? soleCopy(kernel, account, xml) : undefined;
+    if (owed !== undefined) decideAgain(kernel, owed);
+  }
+}
+
 /** The core has been told that a connection is gone. Its route stays open while earlier stanzas of the client wait for
  *  the store, and nothing more may be written to it meanwhile. */
 export function loseSocket(kernel: Kernel, stream: StreamId): void {
@@ -65,16 +77,16 @@ function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[
   return stanzas.toReversed().flatMap((xml) => {
     if (!xml.startsWith('<message') || resource.cursor.pages.some((page) => page.has(xml))) return [];
     const record = records.get(xml)?.pop();
-    return (record === undefined ? soleCopy(kernel, resource, xml) : record.revoke()) ?? [];
+    return (record === undefined ? soleCopy(kernel, resource.account.jid, xml) : record.revoke()) ?? [];
   }).toReversed();
 }
 
 /** A message without a record went to no other client. Undefined for a carbon or a result of the archive, which only
  *  wraps a message that has had its own fate. */
-function soleCopy({ at }: Kernel, { account }: Resource, xml: string): OwedMessage | undefined {
+function soleCopy({ at }: Kernel, account: BareJid, xml: string): OwedMessage | undefined {
   const message = parse(xml);
-  const { from = account.jid, to: address = account.jid } = message.attrs;
-  const isWrapper = from === account.jid
+  const { from = account, to: address = account } = message.attrs;
+  const isWrapper = from === account
     && childElements(message).some(({ attrs: { xmlns } }) => xmlns === NS.carbons || xmlns === NS.archive);
   const to = isWrapper ? undefined : parseJid(address);
   return to && { xml, to, at };
