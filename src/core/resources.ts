@@ -4,7 +4,6 @@
 import type { Element } from 'ltx';
 import { stepDelivery } from '../../machines/delivery.ts';
 import type { stepDirectedPresence } from '../../machines/directed-presence.ts';
-import type { stepFarewell } from '../../machines/farewell.ts';
 import type { stepIq } from '../../machines/iq.ts';
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoster } from '../../machines/roster.ts';
@@ -19,33 +18,19 @@ import type { ArchiveIds } from './archive/ids.ts';
 import type { RecentPrivateMessages } from './archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from './groups.ts';
-import type { Channel, Input, LoginToken, StreamId } from './input.ts';
-import type { Outbox, Receipt, WrittenMessages } from './outbox.ts';
+import type { Channel, Input, StreamId } from './input.ts';
+import type { Outbox, WrittenMessages } from './outbox.ts';
 import type { Privacy } from './privacy/list.ts';
 import type { Collection, Node } from './pubsub/nodes.ts';
 import type { Recent } from './recent.ts';
 import type { ResourceView } from './resource-view.ts';
-import type { Jid } from './stanzas/jid.ts';
 import { StoreCursor } from './store-cursor.ts';
-import type { RosterRecord } from './store.ts';
+import type { Login } from './login.ts';
+import type { AwaitedPresence, Parting, Roster } from './presence-records.ts';
+import type { BacklogOf, HeldStanzaOf } from './backlog.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
 export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 'stream.broken' | 'stream.lost' }>;
-
-/** A log-in by SASL2, from the client's request to the answer (XEP-0388 §2.3, §2.6). */
-export interface Login {
-  /** `<authenticate/>`, with all that the client asks for in one go. */
-  readonly request: Element;
-  /** What is still to be done, in order. */
-  readonly steps: ('resume.requested' | 'bind.requested' | 'sasl2.completed')[];
-  /** What has come of the rest, as it will be said. */
-  readonly results: string[];
-  /** Where the archive of the account begins and ends, as it is said. */
-  archive?: string;
-  /** What SASL has to say with its success, in base64. */
-  data?: string | undefined;
-  token?: LoginToken | undefined;
-}
 
 /** One client's stream: its channel, its machine's state, and what waits to be processed (RFC 6120 §4). */
 export class Stream {
@@ -111,72 +96,6 @@ export class Stream {
   }
 }
 
-/** A roster in memory; the store has the same. */
-export interface Roster {
-  version: number;
-  readonly records: Map<BareJid, RosterRecord>;
-  /** By contact, while it is being written: what is written last, and what the store has until then. */
-  readonly writing: Map<BareJid, { record: RosterRecord; written: RosterRecord | undefined }>;
-  /** Contacts that are approved, and hear nothing yet: that waits until it is written and they have been told
-   *  (RFC 6121 §3.1.5). With the record that approves them. */
-  readonly unshown: Map<BareJid, RosterRecord>;
-  /** What groups put into it (../groups.ts); `records` has it together with the user's own, which is kept here where there is any. */
-  readonly shared: Map<BareJid, RosterRecord>;
-  readonly own: Map<BareJid, RosterRecord>;
-  groupsVersion: string;
-  /** Its clients have not been told of all changes: they have to ask for it anew. */
-  isBehind: boolean;
-}
-
-/** A stanza for one resource, behind what is stored. */
-export interface HeldStanza {
-  readonly resource: Resource;
-  readonly length: number;
-  readonly xml: string;
-  /** Told what came of it, once its turn has come. */
-  readonly done: Receipt | undefined;
-}
-
-/** A message that is decided about when its turn comes. */
-export interface HeldMessage {
-  /** A full JID, as it stands in `from`; for what is said in a room, that of the room, too. */
-  readonly senders: readonly string[];
-  readonly length: number;
-  /** How many messages for the account must have arrived before. */
-  readonly behind?: number | undefined;
-  /** Decides, and delivers it; holds it back anew if it must go on waiting. */
-  readonly decide: () => void;
-  /** What another home needs to do that. */
-  readonly to: Jid;
-  readonly written: () => string;
-}
-
-/** What is held back for an account (RFC 6120 §10.1). */
-export interface Backlog {
-  /** In the order in which they came. */
-  entries: (HeldMessage | HeldStanza)[];
-  length: number;
-  /** Of the messages among them. */
-  senders: Set<string>;
-  /** The `behind` of each message that is the first of its sender. */
-  awaited: Set<number>;
-  isResuming: boolean;
-  /** Something has changed since it was last gone through. */
-  isStale: boolean;
-  /** Present while its messages are released in slices. */
-  pace?: Pace;
-}
-
-/** How a long backlog is released over several steps. */
-export interface Pace {
-  /** The characters that made it long. */
-  readonly length: number;
-  /** How many more messages the slice at hand may have. */
-  allowance: number;
-  /** The request to the store is pending whose reply begins the next slice. */
-  isWaiting: boolean;
-}
-
 /** A session that has ended while its client was away, and how many stanzas of the client were handled (XEP-0198 §5). */
 export interface Ended {
   readonly id: string;
@@ -184,6 +103,12 @@ export interface Ended {
   /** When, in milliseconds since the epoch. */
   readonly at: number;
 }
+
+/** A stanza that is held back for one resource. */
+export type HeldStanza = HeldStanzaOf<Resource>;
+
+/** What is held back for an account. */
+export type Backlog = BacklogOf<Resource>;
 
 /** An account while somebody needs it. */
 export class Account {
@@ -245,30 +170,6 @@ export class Account {
   *listening(): Generator<Resource> {
     for (const resource of this.resources.values()) if (resource.hearsPresence) yield resource;
   }
-}
-
-/** What one room owes to one full JID. It may outlive the route (decision 0011). */
-export interface Farewell {
-  state: typeof stepFarewell.initial;
-  /** The nick under which the room knows the resource, as far as anybody has said. */
-  nick: string;
-  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for nobody. */
-  isSaid?: boolean;
-}
-
-/** Presence for a resource that does not hear any yet, in its order. */
-export interface AwaitedPresence {
-  presence: { readonly from: string; readonly xml: string }[];
-  /** Of all that has come. */
-  length: number;
-}
-
-/** That somebody who was told of a resource has parted from it. */
-export interface Parting {
-  /** When, in milliseconds since the epoch. */
-  readonly at: number;
-  /** It knows that the resource is not there for it, and need not be told. */
-  readonly isKnown: boolean;
 }
 
 /** Somebody who has asked for a session, and gets it when what has begun for the old stream is done. */

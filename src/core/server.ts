@@ -18,7 +18,7 @@ import { invariant } from './invariant.ts';
 import { Kernel } from './kernel.ts';
 import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { tidy } from './messages/tidy.ts';
-import type { PeerStream } from './kernel.ts';
+import type { PeerStream } from './wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';
 import type { Observer, Place } from './observer.ts';

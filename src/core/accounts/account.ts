@@ -6,7 +6,7 @@ import type { RosterSnapshot } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { Account } from '../resources.ts';
-import type { Roster } from '../resources.ts';
+import type { Roster } from '../presence-records.ts';
 import { shareContacts } from './shared.ts';
 import { invariant } from '../invariant.ts';
 

@@ -16,7 +16,8 @@ import type { RosterRecord } from '../store.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
-import type { Account, Resource, Roster } from '../resources.ts';
+import type { Account, Resource } from '../resources.ts';
+import type { Roster } from '../presence-records.ts';
 import { ownPart, ownRecord, setOwn, shownRecord, versionOf } from './shared.ts';
 
 const subscribers: ReadonlySet<SubscriptionState> = new Set(['from', 'fromPendingOut', 'both']);

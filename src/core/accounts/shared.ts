@@ -3,7 +3,7 @@
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SharedGroups } from '../groups.ts';
-import type { Roster } from '../resources.ts';
+import type { Roster } from '../presence-records.ts';
 import type { RosterRecord } from '../store.ts';
 
 /** Lays the groups of an account over a roster that has just been read. */

@@ -4,7 +4,7 @@
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel.ts';
 import type { StreamId } from '../input.ts';
-import { isForStore } from '../messages/deliver.ts';
+import { isForStore } from '../messages/reach.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import { parseJid } from '../stanzas/jid.ts';

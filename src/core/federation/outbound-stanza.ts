@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { isOwnProbe, returnError } from '../destination.ts';
 import type { Kernel } from '../kernel.ts';
-import { bounce, settle } from '../messages/deliver.ts';
+import { bounce, settle } from '../messages/fate.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 

@@ -20,7 +20,9 @@ import { serialize } from '../xml/writer.ts';
 import { copySent, isPrivate } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
-import { bounce, deliverArchived, deliverMessage, forwardMessage, hasBeenStored, isForArchive, reachOf, refuse, refuseUnknown, wait } from './deliver.ts';
+import { deliverArchived, deliverMessage, forwardMessage, hasBeenStored, wait } from './deliver.ts';
+import { bounce, refuse, refuseUnknown } from './fate.ts';
+import { isForArchive, reachOf } from './reach.ts';
 import { behindOf, isAwaited, noteArrival, sendersOf } from './held.ts';
 import { watchOver } from './unreceived.ts';
 

@@ -1,35 +1,31 @@
 /** Turns the decision about a message into effects. Spec: RFC 6121 §8, DESIGN D3, D7. Not here: the
- *  decision (machines/whether.ts, machines/which.ts), the offline store (offline.ts), what waits for it (held.ts). @module */
+ *  decision (machines/whether.ts, machines/which.ts), the offline store (offline.ts), what waits for it (held.ts),
+ *  privacy lists (reach.ts), bounces (fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whether.ts';
-import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { Reach } from '../../../machines/whether.ts';
 import { which } from '../../../machines/which.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { idIn } from '../archive/marked.ts';
 import { copiesOf } from './carbons.ts';
-import { isArchived, isPassing, passesBy } from './content.ts';
+import { isPassing, passesBy } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { detached } from '../xml/detached.ts';
 import { isAnyComing } from './coming.ts';
 import { behindOf, hold, inTurn, isAwaited, isPaced, put, sendersOf } from './held.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
-import type { Fate } from '../observer.ts';
 import type { OwedMessage, Receipt } from '../outbox.ts';
 import { flush, hasHad } from './delivery.ts';
 import { Recipients } from './recipients.ts';
 import type { Outcome, UnderWay } from './recipients.ts';
 import { copyFor, keep, noteCopied, stamp } from './offline.ts';
-import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
-import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { messageTypeOf, readdressed } from '../stanzas/stanza.ts';
-import { deliver, isLocal, isOfDomain, route } from '../destination.ts';
+import { route } from '../destination.ts';
 import type { Task } from '../task.ts';
-import { parseJid } from '../stanzas/jid.ts';
 import { serialize } from '../xml/writer.ts';
+import { reachOf } from './reach.ts';
+import { aboutOf, bounce, refuseUnknown, settle } from './fate.ts';
 
 /** Delivers a message, or does what the rules say instead; a task when it takes the store.
  *  @param message its `from` is stamped
@@ -97,78 +93,6 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
 export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task | undefined {
   if (kernel.services.has(to.domain)) settle(kernel, message, to, { fate: 'routed' });
   return route(kernel, message, to);
-}
-
-/** Whether a message reaches a local address as things stand. */
-export function reachOf(kernel: Kernel, message: Element, to: Jid): Reach<Resource> {
-  const type = messageTypeOf(message);
-  const account = kernel.accounts.get(to.bare);
-  if (account?.isLeaving === true) return toNobody[type];
-  const routes = account?.resources.values() ?? [];
-  const match = to.resource === undefined ? undefined : account?.resources.get(to.resource);
-  // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the message then: an error would say otherwise.
-  const isKept = type === 'normal' && to.resource !== undefined && match?.isDraining !== false && idIn(message, to.bare) !== undefined;
-  const reach = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
-  return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
-}
-
-/** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
- *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
-function screened(kernel: Kernel, account: Account, message: Element, { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> }): Reach<Resource> {
-  const denied = asToNobody(message, to);
-  switch (reach.reach) {
-    case 'route':
-      if (admits(kernel, reach.route, message)) return reach;
-      return isFromOwnRoom(kernel, reach.route, message) ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' } : denied;
-    case 'eligible': {
-      const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
-      return first === undefined ? denied : { reach: 'eligible', routes: [first, ...rest] };
-    }
-    default:
-      return admits(kernel, account, message) ? reach : denied;
-  }
-}
-
-/** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never stored. */
-function asToNobody(message: Element, to: Jid): Reach<never> {
-  const type = messageTypeOf(message);
-  const { reach } = to.resource === undefined ? whetherToBare(type, []) : whetherToFull(type, undefined, []);
-  const rule = reach === 'store' ? passesBy(message) : undefined;
-  return rule === undefined ? toNobody[type] : { reach: 'drop', rule };
-}
-
-/** Whether a message comes from a room that the resource has entered. An error would tell the room that its occupant
- *  is gone (XEP-0045 §17.3, §18.1.2), and it knows already that it is there. */
-function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): boolean {
-  const from = parseJid(message.attrs.from ?? '');
-  return messageTypeOf(message) === 'groupchat' && from !== undefined && kernel.isInRoom(resource, from);
-}
-
-/** Whether a message is to be archived for somebody. */
-export const isForArchive = (kernel: Kernel, message: Element): boolean => kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
-
-/** Whether a first-level element is a message that goes to the store as things stand. */
-export function isForStore(kernel: Kernel, element: Element): boolean {
-  // What an extension asks of the store first may be answered in another order.
-  if (kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || element.attrs.to === undefined) return false;
-  const to = parseJid(element.attrs.to);
-  if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
-  if (isForArchive(kernel, element)) return true;
-  if (to.local === undefined || !isLocal(kernel, to)) return false;
-  // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
-  const account = kernel.accounts.get(to.bare);
-  if (account !== undefined && (account.exists === undefined || account.privacy !== undefined)) return false;
-  return reachOf(kernel, element, to).reach === 'store';
-}
-
-/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep the order as the store does; but a
- *  message that the sender's archive takes first would be overtaken on the way there. */
-export function isHandedOver(kernel: Kernel, element: Element): boolean {
-  const { home } = kernel;
-  if (home === undefined || kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || isForArchive(kernel, element)) return false;
-  const to = parseJid(element.attrs.to ?? '');
-  // An account refuses what is meant for a room, and that error is to come in its turn.
-  return to !== undefined && home.keepsOrderFor(to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to));
 }
 
 /** A message goes to those of its routes that have had what is stored, and to the others behind that. Where there
@@ -277,19 +201,6 @@ function* store(kernel: Kernel, message: Element, to: Jid): Task {
   else refuseUnknown(kernel, message, to);
 }
 
-/** Answers a message that could be neither delivered nor stored when it was accepted. */
-export function refuse(kernel: Kernel, message: Element, to: Jid): undefined {
-  kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, { reach: 'bounce' }));
-  refuseUnknown(kernel, message, to);
-}
-
-/** Does what the rules say for an account that there is not. */
-export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefined {
-  const reach = toNobody[messageTypeOf(message)];
-  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
-  else bounce(kernel, message, to);
-}
-
 /** A message has been stored, also by who has archived it. Clients that get no messages by themselves have copies of them all the same (XEP-0280 §6). One that has come meanwhile has the message from the store. */
 export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefined {
   const account = kernel.accounts.get(to.bare);
@@ -313,27 +224,4 @@ function* deliverAtHand(kernel: Kernel, message: Element, to: Jid): Task {
   } finally {
     release(kernel, account);
   }
-}
-
-/** Answers a message with an error (RFC 6121 §8.5: `service-unavailable`, whatever the reason). */
-export function bounce(kernel: Kernel, message: Element, to: Jid, condition: StanzaErrorCondition = 'service-unavailable'): undefined {
-  const answer = bounceOf(message, new StanzaError(condition));
-  if (answer === undefined) return settle(kernel, message, to, { fate: 'dropped', rule: 'RFC 6120 §8.3.1: an error is not answered' });
-  settle(kernel, message, to, { fate: 'bounced' });
-  const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
-  if (sender !== undefined) deliver(kernel, answer, sender);
-}
-
-/** Tells what became of a message. */
-export function settle(kernel: Kernel, message: Element, to: Jid, fate: Pick<Fate, 'fate' | 'routes' | 'rule'>): undefined {
-  kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...fate });
-}
-
-/** Which message it is; and for whoever watches, who else can read it. */
-export function aboutOf(kernel: Kernel, message: Element, to: Jid): Omit<Fate, 'fate' | 'to'> {
-  const about = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
-  if (kernel.onFate === undefined) return about;
-  const archived = idIn(message, to.bare);
-  const copies = kernel.copied.get(message);
-  return { ...about, ...(archived !== undefined && { archived }), ...(copies !== undefined && { copies }) };
 }

@@ -9,7 +9,8 @@ import type { Kernel } from '../kernel.ts';
 import { screen, wake, write } from '../write.ts';
 import type { Receipt } from '../outbox.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Backlog, HeldMessage, HeldStanza, Pace, Resource } from '../resources.ts';
+import type { Account, Backlog, HeldStanza, Resource } from '../resources.ts';
+import type { HeldMessage, Pace } from '../backlog.ts';
 
 /** How much may be held back for an account of which a resource does not read what is stored for it; twice as
  *  much while it is the store that is awaited. */

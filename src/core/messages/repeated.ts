@@ -13,7 +13,8 @@ import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { accept } from './accept.ts';
-import { isForArchive, settle } from './deliver.ts';
+import { settle } from './fate.ts';
+import { isForArchive } from './reach.ts';
 import { isLasting } from './content.ts';
 import { dropClaims } from '../archive/marked.ts';
 

@@ -6,7 +6,8 @@ import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber 
 import { isSame } from '../groups.ts';
 import type { Groups } from '../groups.ts';
 import type { Kernel } from '../kernel.ts';
-import type { Account, Roster } from '../resources.ts';
+import type { Account } from '../resources.ts';
+import type { Roster } from '../presence-records.ts';
 import { ask } from '../task.ts';
 import type { Task } from '../task.ts';
 import { sendPresence } from './subscriptions.ts';

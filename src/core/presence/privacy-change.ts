@@ -7,7 +7,8 @@ import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../a
 import { hearRoom } from './farewells.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Concerned, Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel.ts';
+import type { Concerned } from '../wiring.ts';
 import { dropDenied, put } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';

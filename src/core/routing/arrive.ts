@@ -4,7 +4,9 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
-import { bounce, deliverCopy, deliverMessage, isForArchive } from '../messages/deliver.ts';
+import { deliverCopy, deliverMessage } from '../messages/deliver.ts';
+import { bounce } from '../messages/fate.ts';
+import { isForArchive } from '../messages/reach.ts';
 import { hearRoom, isSpokenFor } from '../presence/farewells.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';

@@ -2,7 +2,7 @@
  *  it. Unavailable presence is not asked about: nobody but who leaves decides whether others are told that it has left.
  *  Not here: what becomes of a stanza that goes on (streams/receive.ts, arrive.ts). @module */
 import { Element } from 'ltx';
-import { settle } from '../messages/deliver.ts';
+import { settle } from '../messages/fate.ts';
 import type { EnteringStanza, StanzaVerdict } from '../feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';

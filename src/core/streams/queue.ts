@@ -1,7 +1,7 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import { arriveOrNot } from '../messages/coming.ts';
-import { isForStore, isHandedOver } from '../messages/deliver.ts';
+import { isForStore, isHandedOver } from '../messages/reach.ts';
 import type { Kernel } from '../kernel.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';

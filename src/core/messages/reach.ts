@@ -1,0 +1,87 @@
+/** Whether a message reaches a local address as things stand, and whether it goes to the store or the archive first.
+ *  It only asks, and changes nothing. Spec: RFC 6121 §8.5, XEP-0016 §2. Not here: the table (machines/whether.ts), what
+ *  follows from the answer (deliver.ts). @module */
+import type { Element } from 'ltx';
+import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whether.ts';
+import type { Reach } from '../../../machines/whether.ts';
+import { idIn } from '../archive/marked.ts';
+import { isArchived, passesBy } from './content.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Kernel } from '../kernel.ts';
+import { admits } from '../privacy/filter.ts';
+import type { Account, Resource } from '../resources.ts';
+import { messageTypeOf } from '../stanzas/stanza.ts';
+import { isLocal, isOfDomain } from '../destination.ts';
+import { parseJid } from '../stanzas/jid.ts';
+
+/** Whether a message reaches a local address as things stand. */
+export function reachOf(kernel: Kernel, message: Element, to: Jid): Reach<Resource> {
+  const type = messageTypeOf(message);
+  const account = kernel.accounts.get(to.bare);
+  if (account?.isLeaving === true) return toNobody[type];
+  const routes = account?.resources.values() ?? [];
+  const match = to.resource === undefined ? undefined : account?.resources.get(to.resource);
+  // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the message then: an error would say otherwise.
+  const isKept = type === 'normal' && to.resource !== undefined && match?.isDraining !== false && idIn(message, to.bare) !== undefined;
+  const reach = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
+  return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
+}
+
+/** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
+ *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
+function screened(kernel: Kernel, account: Account, message: Element, { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> }): Reach<Resource> {
+  const denied = asToNobody(message, to);
+  switch (reach.reach) {
+    case 'route':
+      if (admits(kernel, reach.route, message)) return reach;
+      return isFromOwnRoom(kernel, reach.route, message) ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' } : denied;
+    case 'eligible': {
+      const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
+      return first === undefined ? denied : { reach: 'eligible', routes: [first, ...rest] };
+    }
+    default:
+      return admits(kernel, account, message) ? reach : denied;
+  }
+}
+
+/** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never stored. */
+function asToNobody(message: Element, to: Jid): Reach<never> {
+  const type = messageTypeOf(message);
+  const { reach } = to.resource === undefined ? whetherToBare(type, []) : whetherToFull(type, undefined, []);
+  const rule = reach === 'store' ? passesBy(message) : undefined;
+  return rule === undefined ? toNobody[type] : { reach: 'drop', rule };
+}
+
+/** Whether a message comes from a room that the resource has entered. An error would tell the room that its occupant
+ *  is gone (XEP-0045 §17.3, §18.1.2), and it knows already that it is there. */
+function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): boolean {
+  const from = parseJid(message.attrs.from ?? '');
+  return messageTypeOf(message) === 'groupchat' && from !== undefined && kernel.isInRoom(resource, from);
+}
+
+/** Whether a message is to be archived for somebody. */
+export const isForArchive = (kernel: Kernel, message: Element): boolean => kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
+
+/** Whether a first-level element is a message that goes to the store as things stand. */
+export function isForStore(kernel: Kernel, element: Element): boolean {
+  // What an extension asks of the store first may be answered in another order.
+  if (kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || element.attrs.to === undefined) return false;
+  const to = parseJid(element.attrs.to);
+  if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
+  if (isForArchive(kernel, element)) return true;
+  if (to.local === undefined || !isLocal(kernel, to)) return false;
+  // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
+  const account = kernel.accounts.get(to.bare);
+  if (account !== undefined && (account.exists === undefined || account.privacy !== undefined)) return false;
+  return reachOf(kernel, element, to).reach === 'store';
+}
+
+/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep the order as the store does; but a
+ *  message that the sender's archive takes first would be overtaken on the way there. */
+export function isHandedOver(kernel: Kernel, element: Element): boolean {
+  const { home } = kernel;
+  if (home === undefined || kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || isForArchive(kernel, element)) return false;
+  const to = parseJid(element.attrs.to ?? '');
+  // An account refuses what is meant for a room, and that error is to come in its turn.
+  return to !== undefined && home.keepsOrderFor(to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to));
+}
