@@ -81,8 +81,8 @@ export class Edge {
     const entry = this.#streams.get(stream);
     if (entry === undefined) return this.#giveBack(shard, epoch, message);
     if (entry.shard !== shard || entry.home?.epoch !== epoch) return;
+    if (message.type === 'send' && enablesAcknowledgements(message.xml)) entry.acknowledges = true;
     if (sendsMessage(message)) entry.received = (entry.received ?? 0) + 1;
-    else if (message.type === 'send' && enablesAcknowledgements(message.xml)) entry.acknowledges = true;
     switch (message.type) {
       case 'admitted':
         entry.waiting = undefined;

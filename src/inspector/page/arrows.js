@@ -86,6 +86,9 @@ function ordersOf(sheets) {
     /** @param {string} by @param {readonly { readonly type: string }[]} effects */
     give(by, effects) {
       for (const { type } of effects) for (const { effect, to, event } of sheets.get(by)?.wires ?? []) if (effect === type) open.push({ by, to, event });
+      // The core tells the delivery machine of this itself, while it takes the route out of the table.
+      const isClosing = by === 'route' && effects.some(({ type }) => type === 'closeRoute');
+      if (isClosing) open.push({ by, to: 'delivery', event: 'route.closed' });
     },
     /** Who has ordered an event. @param {string} machine @param {string} type */
     claim(machine, type) {

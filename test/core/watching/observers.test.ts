@@ -72,7 +72,7 @@ test('a decision about somebody who is not there has no routes', async () => {
 test('standing: every stream with its full JID and the states of its machines', () => {
   expect(world.core.standing()).toEqual([{
     stream: expect.any(String), jid: 'romeo@localhost/orchard',
-    states: { stream: 'bound', session: 'connected', presence: 'connected', roster: 'connected', route: 'open' },
+    states: { stream: 'bound', session: 'connected', presence: 'connected', roster: 'connected', route: 'open', delivery: 'live' },
   }]);
   expect(world.core.standing('nobody')).toEqual([]);
 });
