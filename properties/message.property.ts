@@ -1,4 +1,7 @@
 /** What holds of messages: T1, T3 and T4 of THEOREMS. @module */
+import { Ledger } from '../src/judges/ledger.ts';
+import { OrderJudge } from '../src/judges/order.ts';
+import { bareOf } from '../src/judges/presence.ts';
 import { NAMES, conversations, histories } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
 import type { Theorem } from './theorem.ts';
@@ -118,16 +121,18 @@ export const inOrder: Theorem = {
   given: histories({ steps: 50, negative: false }),
   fault: (run) => {
     for (const { jid, heard } of run.sessions) {
-      const last = new Map<string, number>();
+      const [order, ledger] = [new OrderJudge(), new Ledger()];
+      for (const [index, { by, to }] of run.messages.entries()) {
+        order.sent(`${by} ${bareOf(to)}`, String(index + 1));
+        ledger.accepted(String(index + 1));
+      }
       for (const item of heard) {
-        const message = messageIn(item, jid.replace(/\/.*/s, ''));
+        const message = messageIn(item, bareOf(jid));
         // Who reads an archive hears what is past.
         if (message === undefined || message.how === 'archive' || message.message.attrs.type === 'error') continue;
-        const { from = '', to = '', id = '' } = message.message.attrs;
-        const pair = `${from} ${to.replace(/\/.*/s, '')}`;
-        const before = last.get(pair) ?? 0;
-        if (Number(id) <= before) return `${jid} hears message ${id} of ${from} after message ${before}`;
-        last.set(pair, Number(id));
+        const { id = '' } = message.message.attrs;
+        const fault = order.read(jid, id) ?? ledger.read(jid, id);
+        if (fault !== undefined) return fault;
       }
     }
     return undefined;

@@ -1,10 +1,20 @@
 /** What holds of presence and of the end of sessions: T2.b, T2.d, T6 and T8 of THEOREMS. @module */
+import type { Element } from 'ltx';
+import { GoodbyeJudge } from '../src/judges/goodbye.ts';
+import type { Presence } from '../src/judges/presence.ts';
+import { ToldJudge } from '../src/judges/told.ts';
 import { amongFriends, histories } from './arbitrary/history.ts';
 import type { Theorem } from './theorem.ts';
 import type { Session } from './world/run.ts';
 
 const isOwn = (session: Session, item: Session['heard'][number]): boolean =>
   item !== 'closed' && item.name === 'presence' && item.attrs.from === session.jid && [session.jid.split('/')[0], session.jid, undefined].includes(item.attrs.to);
+
+/** Some servers address a resource's own presence to its full JID, so the judges are not told where that went. */
+function presenceIn(session: Session, element: Element): Presence {
+  const { from = '', to = '', type } = element.attrs;
+  return { from, to: isOwn(session, element) ? '' : to, type };
+}
 
 /** T2.b and T2.d. */
 export const goodbyeFirst: Theorem = {
@@ -16,11 +26,12 @@ export const goodbyeFirst: Theorem = {
   given: histories({ steps: 50 }),
   fault: ({ sessions }) => {
     for (const session of sessions) {
-      const closed = session.heard.indexOf('closed');
-      if (closed < 0) continue;
-      if (closed !== session.heard.length - 1) return `${session.jid} hears something after the closing tag`;
-      const own = session.heard.filter((item) => isOwn(session, item)).at(-1);
-      if (own !== undefined && own !== 'closed' && own.attrs.type !== 'unavailable') return `${session.jid} is closed without having heard its own goodbye`;
+      const judge = new GoodbyeJudge(session.jid);
+      for (const item of session.heard) {
+        const fault = item === 'closed' ? judge.closed()
+          : isOwn(session, item) ? judge.readPresence(presenceIn(session, item)) : judge.readOther();
+        if (fault !== undefined) return fault;
+      }
     }
     return undefined;
   },
@@ -32,23 +43,13 @@ export const goodbyeFirst: Theorem = {
  *  visible again, forgets what it was told at its bare JID: it is told no more there (RFC 6121 §8.5.2.1.2,
  *  XEP-0186 §3.2). */
 export function beliefsOf(session: Session): { readonly believed: readonly string[]; readonly ever: number } {
-  const direct = new Set<string>();
-  const shared = new Set<string>();
-  let ever = 0;
+  const judge = new ToldJudge(session.jid);
   for (const item of session.heard) {
-    if (item !== 'closed' && item.attrs.id === 'visible' && item.attrs.type === 'result') shared.clear();
-    if (item === 'closed' || item.name !== 'presence') continue;
-    const { from = '', to = '', type } = item.attrs;
-    if (type === undefined) {
-      (to === session.jid ? direct : shared).add(from);
-      if (from !== session.jid) ever += 1;
-    } else if (type === 'unavailable') {
-      direct.delete(from);
-      shared.delete(from);
-      if (from === session.jid) shared.clear();
-    }
+    if (item === 'closed') continue;
+    if (item.attrs.id === 'visible' && item.attrs.type === 'result') judge.forgetBroadcasts();
+    if (item.name === 'presence') judge.readPresence(presenceIn(session, item));
   }
-  return { believed: [...direct, ...shared].filter((jid) => jid !== session.jid), ever };
+  return { believed: judge.believed, ever: judge.arrivals };
 }
 
 /** T6, seen by the last one to leave. */

@@ -63,9 +63,9 @@ export class GoodbyeJudge {
   closed(isExcused: (room: string) => boolean = () => false): string | undefined {
     if (this.#isClosed) return this.readOther();
     this.#isClosed = true;
-    if (this.isAvailable) return `${this.jid} is closed and was not told that it is unavailable`;
+    if (this.isAvailable) return `${this.jid} is closed without having heard its own goodbye`;
     const room = this.rooms.find((each) => !isExcused(each));
-    return room === undefined ? undefined : `${this.jid} is closed and was not told that it has left ${room}`;
+    return room === undefined ? undefined : `${this.jid} is closed without having heard the goodbye of ${room}`;
   }
 
   #noteOwn({ from, to, type }: Presence): void {

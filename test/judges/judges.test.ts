@@ -24,18 +24,18 @@ describe('goodbye', () => {
   test.each([
     ['no presence', [], undefined],
     ['its own goodbye', [shown, gone], undefined],
-    ['no goodbye', [shown], 'it is unavailable'],
-    ['the goodbye of another resource', [shown, presence(CHAMBER, JULIET, 'unavailable')], 'it is unavailable'],
-    ['a goodbye that it directed to itself', [shown, presence(BALCONY, BALCONY, 'unavailable')], 'it is unavailable'],
+    ['no goodbye', [shown], 'its own goodbye'],
+    ['the goodbye of another resource', [shown, presence(CHAMBER, JULIET, 'unavailable')], 'its own goodbye'],
+    ['a goodbye that it directed to itself', [shown, presence(BALCONY, BALCONY, 'unavailable')], 'its own goodbye'],
     ['the goodbye of its room', [entered, room('j', 'unavailable', 110)], undefined],
     ['the goodbye of its nick without a code', [entered, room('j', 'unavailable')], undefined],
-    ['the goodbye of another occupant', [entered, room('r', 'unavailable')], 'it has left ball@rooms'],
-    ['a change of nick', [entered, room('j', 'unavailable', 110, 303)], 'it has left ball@rooms'],
-    ['a refused nick', [entered, room('r', 'error')], 'it has left ball@rooms'],
+    ['the goodbye of another occupant', [entered, room('r', 'unavailable')], 'the goodbye of ball@rooms'],
+    ['a change of nick', [entered, room('j', 'unavailable', 110, 303)], 'the goodbye of ball@rooms'],
+    ['a refused nick', [entered, room('r', 'error')], 'the goodbye of ball@rooms'],
   ])('the closing tag after %s', (_, elements, untold) => {
     const judge = new GoodbyeJudge();
     for (const element of [bound, ...elements]) expect(judge.read(element)).toBeUndefined();
-    expect(judge.closed()).toBe(untold && `${BALCONY} is closed and was not told that ${untold}`);
+    expect(judge.closed()).toBe(untold && `${BALCONY} is closed without having heard ${untold}`);
     expect(judge.read(gone)).toBe(`${BALCONY} reads something after the closing tag`);
   });
 

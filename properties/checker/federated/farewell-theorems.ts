@@ -1,5 +1,7 @@
 /** T2 with rooms in it: whoever has been in a room is told that it has left before its stream is closed, wherever the room
  *  is, and in bounded time. Judged by what clients heard, and by what has arrived at their server. @module */
+import { GoodbyeJudge } from '../../../src/judges/goodbye.ts';
+import { ToldJudge } from '../../../src/judges/told.ts';
 import type { Session } from '../schedules/run.ts';
 import { closedAt, hasBlocked, hasHappened, isDisturbed, isLeaving, joinsOf, replacedAt, roomWordOf, wordsTo } from './evidence.ts';
 import type { FederatedTheorem } from './evidence.ts';
@@ -25,9 +27,15 @@ export const roomBeforeClose: FederatedTheorem = {
       const until = closedAt(session);
       for (const { room } of joinsOf(run, session)) {
         premise();
-        const last = wordsTo(session, room, until).at(-1);
-        if (last === undefined || last.says === 'in') return `${session.jid} is closed, and the last that ${room} has said is ${last === undefined ? 'nothing' : 'that it is in'}`;
-        if (last.isSpokenFor && doRoomsAnswer(run, session, until)) return `${session.jid} hears the server in the name of ${room}, though that would have answered`;
+        const words = wordsTo(session, room, until);
+        const judge = new GoodbyeJudge(session.jid);
+        judge.asked(room);
+        for (const { heard } of words) judge.readPresence({ ...heard, codes: ['110'] });
+        const fault = judge.closed();
+        if (fault !== undefined) return fault;
+        if (words.at(-1)?.isSpokenFor === true && doRoomsAnswer(run, session, until)) {
+          return `${session.jid} hears the server in the name of ${room}, though that would have answered`;
+        }
       }
     }
     return undefined;
@@ -75,8 +83,9 @@ export const orderAtTheEnd: FederatedTheorem = {
   fault: ({ run }, premise) => {
     for (const session of run.sessions) {
       const { heard, jid, said } = session;
-      const closed = heard.findIndex(({ name }) => name === 'closed');
-      if (closed >= 0 && closed !== heard.length - 1) return `${jid} hears something after the closing tag`;
+      const judge = new GoodbyeJudge(jid);
+      const late = heard.map(({ name }) => (name === 'closed' ? judge.closed() : judge.readOther())).find(Boolean);
+      if (late !== undefined) return late;
       const ended = said.find(({ deed }) => deed.do === 'close');
       const self = heard.findIndex(({ name, from, type, at }) => name === 'presence' && from === jid && type === 'unavailable' && ended !== undefined && at >= ended.at);
       if (self < 0) continue;
@@ -146,16 +155,17 @@ export const toldAcross: FederatedTheorem = {
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'DESIGN D4'],
   fault: ({ run }, premise) => {
     if (isDisturbed(run)) return undefined;
-    const told = new Map<string, string>();
+    const judges = new Map<string, ToldJudge>();
     for (const { name, from, to, type } of run.arrived) {
       // Rooms speak of their occupants as they like, and an answer to a probe is no news.
       if (name !== 'presence' || from.includes('@rooms.') || !from.includes('/') || (type !== undefined && type !== 'unavailable')) continue;
-      const key = `${to} ${from}`;
-      if (type === 'unavailable' && told.get(key) !== 'available') return `${to} is told needlessly that ${from} is gone`;
+      const judge = judges.get(to) ?? new ToldJudge(to, { isStrict: true });
+      judges.set(to, judge);
+      const fault = judge.readPresence({ from, to, type });
+      if (fault !== undefined) return fault;
       if (type === 'unavailable') premise();
-      told.set(key, type ?? 'available');
     }
-    const ghost = [...told].find(([, last]) => last === 'available');
-    return ghost === undefined ? undefined : `nobody tells ${ghost[0].replace(' ', ' that ')} is gone`;
+    const [to, judge] = [...judges].find(([, { believed }]) => believed.length > 0) ?? [];
+    return judge === undefined ? undefined : `nobody tells ${to} that ${judge.believed[0]} is gone`;
   },
 };

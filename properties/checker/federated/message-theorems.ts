@@ -1,5 +1,5 @@
 /** T3 between two servers: nothing is lost, and nothing doubled, by what is between them. @module */
-import { fatesOf, ledgerFault, sentIn } from '../schedules/message-theorems.ts';
+import { fatesOf, ledgerFault, repetitionFault, sentIn } from '../schedules/message-theorems.ts';
 import type { Sent } from '../schedules/message-theorems.ts';
 import { isEndedByServer } from '../schedules/run.ts';
 import type { FederatedTheorem } from './evidence.ts';
@@ -23,6 +23,8 @@ export const oneFateAcross: FederatedTheorem = {
       if (handed > 1) return `message ${id} is handed over ${handed} times`;
       const fault = ledgerFault(run, sent, fate?.fate ?? 'lost', fate?.at ?? Infinity) ?? bounceFault(run, sent, fate);
       if (fault !== undefined) return `message ${id} ${fault}`;
+      const repetition = repetitionFault(run, sent);
+      if (repetition !== undefined) return repetition;
     }
     const answered = run.fates.find(({ type, fate }) => type === 'error' && (fate === 'bounced' || fate === 'stored'));
     return answered === undefined ? undefined : `an error about message ${answered.id} is ${answered.fate}`;
@@ -37,5 +39,5 @@ function bounceFault(run: FederatedRun, { by, said, to }: Sent, fate: FederatedR
   const isBouncedHere = siteOf(by.jid) === siteOf(to) || !run.routed.some(({ id }) => id === said.id);
   const at = isBouncedHere ? fate.at : run.arrived.find(isError)?.at;
   const isOwed = at !== undefined && (by.endedAt ?? Infinity) > at;
-  return errors > 1 || (isOwed && errors !== 1) ? `is bounced, and its sender hears ${errors} errors` : undefined;
+  return isOwed && errors === 0 ? 'is bounced, and its sender hears no error' : undefined;
 }

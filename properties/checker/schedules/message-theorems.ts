@@ -1,6 +1,9 @@
 /** What must hold of messages in every schedule: T1.a, T1.b, T3 and T4. A message counts as accepted from
  *  the step that takes it in to the step that tells its fate; what the store is doing meanwhile is the
  *  schedule's affair. @module */
+import { Ledger } from '../../../src/judges/ledger.ts';
+import { OrderJudge } from '../../../src/judges/order.ts';
+import { dueTo, reachFault } from '../../../src/judges/reach.ts';
 import { bareOf } from './programme.ts';
 import type { Client, Deed } from './programme.ts';
 import { isAway, isEndedByServer } from './run.ts';
@@ -80,17 +83,18 @@ export const reachesEligible: ScheduleTheorem = {
       const [fate] = fatesOf(run, sent);
       const isToBare = !sent.to.includes('/');
       if (fate === undefined || (sent.type !== 'chat' && sent.type !== 'normal')) continue;
-      const eligible = eligibleFor(run, sent, fate.at);
-      const addressed = eligible.filter(({ jid }) => jid === sent.to);
-      // A normal message to a full JID that is not there is bounced, whoever else is (RFC 6121 §8.5.3.2.1).
-      const wanted = addressed.length > 0 || (sent.type === 'normal' && !isToBare) ? addressed : eligible;
+      const connected = [
+        ...eligibleFor(run, sent, fate.at).map(({ jid }) => ({ jid, hasOptedOut: false })),
+        ...(isToBare ? optedOut(run, sent, fate.at) : []).map((jid) => ({ jid, hasOptedOut: true })),
+      ];
       const heardBy = hearings(run, sent).filter(({ heard }) => !isFlushed(heard, fate.at)).map(({ by }) => by.jid);
-      const unwilling = isToBare ? optedOut(run, sent, fate.at).find((jid) => heardBy.includes(jid)) : undefined;
-      if (unwilling !== undefined) return `message ${sent.said.id} to ${sent.to} is heard by ${unwilling}, which has opted out`;
-      if (wanted.length === 0) continue;
-      premise();
-      if (fate.fate !== 'delivered' || heardBy.length === 0) return `message ${sent.said.id} to ${sent.to} is ${fate.fate} and heard by ${heardBy.join() || 'nobody'}, though ${wanted[0]?.jid} was there`;
-      if (addressed.length > 0 && heardBy.some((jid) => jid !== sent.to)) return `message ${sent.said.id} to ${sent.to} is heard by ${heardBy.join()}`;
+      const [due] = dueTo(sent, connected);
+      if (due !== undefined) premise();
+      const fault = reachFault({ ...sent, id: sent.said.id }, connected, heardBy);
+      if (fault !== undefined) return fault;
+      if (due !== undefined && fate.fate !== 'delivered') {
+        return `message ${sent.said.id} is ${fate.fate}, though ${due} was there`;
+      }
     }
     return undefined;
   },
@@ -129,6 +133,19 @@ export const presenceDecidesNothing: ScheduleTheorem = {
 const isRead = (run: Run, { said: { id }, to }: Sent): boolean =>
   run.sessions.some(({ jid, heard }) => bareOf(jid) === bareOf(to) && heard.some(({ xml }) => xml.includes('<result ') && xml.includes(` id="${id}"`)));
 
+/** What the clients alone can tell is wrong: one of them hears a message twice, or its sender two errors for it. */
+export function repetitionFault(run: Run, sent: Sent): string | undefined {
+  const { id } = sent.said;
+  // A client may have heard what it never acknowledged, and what is bounced for that reason (XEP-0198 §5).
+  const [readings, bounces] = [new Ledger(), new Ledger()];
+  for (const ledger of [readings, bounces]) ledger.accepted(id);
+  const errors = sent.by.heard.filter((heard) => heard.name === 'message' && heard.id === id && heard.type === 'error');
+  return [
+    ...hearings(run, sent).map(({ by }) => readings.read(`${by.jid} (session ${run.sessions.indexOf(by) + 1})`, id)),
+    ...errors.map(() => bounces.bounced(id)),
+  ].find((fault) => fault !== undefined);
+}
+
 /** What contradicts the fate of a message. */
 export function ledgerFault(run: Run, sent: Sent, fate: string, fatedAt: number): string | undefined {
   const heard = hearings(run, sent);
@@ -139,7 +156,6 @@ export function ledgerFault(run: Run, sent: Sent, fate: string, fatedAt: number)
   const mayBeAside = fate === 'delivered' && kept < 2 && !live.some((hearing) => hearing.by.jid === sent.to || wasShown(hearing));
   if (fate === 'stored' ? (kept + flushed.length === 0 && !isRead(run, sent)) || kept > 1 : kept + flushed.length > 0 && !mayBeAside) return `is ${fate}, flushed to ${flushed.length} and kept ${kept} times`;
   const { unsent, store } = run.failures;
-  if (new Set(heard.map(({ by }) => by)).size < heard.length) return 'is heard twice by one';
   // What has not left the process, or is not forgotten, is delivered again rather than lost.
   if (store + unsent === 0 && kept > 0 && flushed.some(wasShown)) return 'is flushed, and kept';
   return undefined;
@@ -170,6 +186,8 @@ export const oneFate: ScheduleTheorem = {
       if (!isUnread && (fate === undefined || more.length > 0)) return `message ${sent.said.id} has the fates ${[fate, ...more].map((each) => each?.fate ?? 'none').join(', ')}`;
       const fault = ledgerFault(run, sent, fate?.fate ?? 'not read', fate?.at ?? Infinity) ?? bounceFault(sent, fate?.fate ?? 'not read', fate?.at ?? 0);
       if (fault !== undefined) return `message ${sent.said.id} ${fault}`;
+      const repetition = repetitionFault(run, sent);
+      if (repetition !== undefined) return repetition;
     }
     const answered = run.fates.find(({ type, fate }) => type === 'error' && (fate === 'bounced' || fate === 'stored'));
     return answered === undefined ? undefined : `an error about message ${answered.id} is ${answered.fate}`;
@@ -220,19 +238,18 @@ export const inOrder: ScheduleTheorem = {
   spec: ['RFC 6120 §10.1'],
   fault: ({ run }, premise) => {
     if (run.failures.store > 0) return undefined;
-    const order = new Map([...sentIn(run)].map(({ by, said }) => [said.id, { by, at: said.at }]));
+    const order = new OrderJudge();
+    for (const { by, said } of sentIn(run)) order.sent(String(run.sessions.indexOf(by)), said.id);
     const opted = new Set(run.sessions.filter(({ said }) => said.some(({ deed }) => isNegative(deed))).map(({ jid }) => bareOf(jid)));
     const left = new Set(run.sessions.filter(isAway).map(({ jid }) => bareOf(jid)));
     for (const session of run.sessions.filter(({ jid }) => !opted.has(bareOf(jid)))) {
-      const last = new Map<Session, Heard>();
-      for (const heard of session.heard) {
-        const sent = heard.name === 'message' && heard.type !== 'error' ? order.get(heard.id) : undefined;
-        if (sent === undefined || (heard.isDelayed && left.has(bareOf(session.jid)))) continue;
-        const before = last.get(sent.by);
-        last.set(sent.by, heard);
-        if (before === undefined) continue;
-        premise();
-        if ((order.get(before.id)?.at ?? 0) > sent.at) return `${session.jid} hears message ${heard.id} after message ${before.id}`;
+      const reader = `${session.jid} (session ${run.sessions.indexOf(session) + 1})`;
+      for (const { name, type, id, isDelayed } of session.heard) {
+        if (name !== 'message' || type === 'error' || (isDelayed && left.has(bareOf(session.jid)))) continue;
+        const { premises } = order;
+        const fault = order.read(reader, id);
+        if (order.premises > premises) premise();
+        if (fault !== undefined) return fault;
       }
     }
     return undefined;

@@ -1,6 +1,8 @@
 /** What must hold of presence and of sessions in every schedule: T1.d, T2, T5, T6, T8 and T12. All of it is
  *  judged by what clients heard; whoever is told something may have to wait for the store, so beliefs are
  *  judged when the store has answered everything. @module */
+import { GoodbyeJudge } from '../../../src/judges/goodbye.ts';
+import { ToldJudge } from '../../../src/judges/told.ts';
 import { bareOf } from './programme.ts';
 import type { Deed } from './programme.ts';
 import { isEndedByServer } from './run.ts';
@@ -105,12 +107,13 @@ export const goodbyeFirst: ScheduleTheorem = {
   spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
   fault: ({ run }, premise) => {
     for (const session of run.sessions) {
-      const closed = session.heard.findIndex(({ name }) => name === 'closed');
-      if (closed >= 0 && closed !== session.heard.length - 1) return `${session.jid} hears something after the closing tag`;
       const own = session.heard.filter((heard) => isOwn(session, heard));
-      if (closed >= 0 && own.length > 0) {
-        premise();
-        if (own.at(-1)?.type !== 'unavailable') return `${session.jid} is closed without having heard its own goodbye`;
+      if (own.length > 0 && session.heard.some(({ name }) => name === 'closed')) premise();
+      const judge = new GoodbyeJudge(session.jid);
+      for (const heard of session.heard) {
+        const fault = heard.name === 'closed' ? judge.closed()
+          : isOwn(session, heard) ? judge.readPresence(heard) : judge.readOther();
+        if (fault !== undefined) return fault;
       }
       for (const rest of run.restedAt.filter((step) => isListening(session, step))) {
         const said = lastSaid(session, rest, isBroadcast);
@@ -188,34 +191,28 @@ function isBelievable({ sessions }: Run, observer: Session, jid: string, at: num
 /** Whom a client believes to be available. When it goes unavailable it forgets what it was told at its bare
  *  JID: it is told no more there (RFC 6121 §8.5.2.1.2). */
 export function believedBy(session: Session, until: number): string[] {
-  const told = new Map<string, 'directly' | 'at the bare JID'>();
-  for (const heard of session.heard) {
-    if (heard.at > until || !isAvailability(heard)) continue;
-    if (heard.type === undefined) told.set(heard.from, heard.to === session.jid || told.get(heard.from) === 'directly' ? 'directly' : 'at the bare JID');
-    else told.delete(heard.from);
-    if (isOwn(session, heard) && heard.type === 'unavailable') for (const [jid, how] of told) if (how === 'at the bare JID') told.delete(jid);
-  }
-  return [...told.keys()].filter((jid) => jid !== session.jid);
+  const judge = new ToldJudge(session.jid);
+  for (const heard of session.heard) if (heard.at <= until && heard.name === 'presence') judge.readPresence(heard);
+  return judge.believed;
 }
 
 /** An unavailable presence too many. Whoever is told at two addresses, and does not subscribe, hears it at
  *  both; who was not there when it was told directly hears the end of it all the same (RFC 6121 §4.6.3). */
 function doubled({ sessions }: Run, session: Session): string | undefined {
-  /** Where it was told that a resource is available. */
-  const told = new Map<string, Set<string>>();
-  for (const { type, from, to, ...heard } of session.heard.filter((each) => isAvailability(each) && each.from !== session.jid)) {
-    const addresses = told.get(from) ?? new Set();
-    told.set(from, addresses);
-    if (type === undefined) addresses.add(to);
-    else {
-      const deeds = sessions.filter(({ jid }) => bareOf(jid) === bareOf(from)).flatMap(({ jid, said }) => said.filter(({ at }) => at <= heard.at).map(({ deed }) => ({ by: jid, deed })));
-      const isDirected = deeds.some(({ by, deed }) => by === from && deed.do === 'directed' && deed.to === to);
-      // While a client is away, the last word is kept for it, whatever it has heard before (XEP-0352 §5).
-      const isLastWord = session.acknowledged?.returns.some(({ at }) => at === heard.at) === true;
-      if (!addresses.has(to) && !isDirected && !isLastWord) return `${session.jid} hears needlessly that ${from} is gone`;
-      if (deeds.some(({ deed }) => deed.do === 'subscription' && deed.type === 'subscribed' && deed.to === bareOf(session.jid))) addresses.clear();
-      else addresses.delete(to);
-    }
+  const judge = new ToldJudge(session.jid, { isStrict: true });
+  for (const heard of session.heard.filter((each) => isAvailability(each) && each.from !== session.jid)) {
+    const { type, from, to } = heard;
+    const fault = judge.readPresence(heard);
+    if (type === undefined) continue;
+    const deeds = sessions.filter(({ jid }) => bareOf(jid) === bareOf(from))
+      .flatMap(({ jid, said }) => said.filter(({ at }) => at <= heard.at).map(({ deed }) => ({ by: jid, deed })));
+    const isDirected = deeds.some(({ by, deed }) => by === from && deed.do === 'directed' && deed.to === to);
+    // While a client is away, the last word is kept for it, whatever it has heard before (XEP-0352 §5).
+    const isLastWord = session.acknowledged?.returns.some(({ at }) => at === heard.at) === true;
+    if (fault !== undefined && !isDirected && !isLastWord) return fault;
+    const isApproved = deeds.some(({ deed }) =>
+      deed.do === 'subscription' && deed.type === 'subscribed' && deed.to === bareOf(session.jid));
+    if (isApproved) judge.settle(from);
   }
   return undefined;
 }

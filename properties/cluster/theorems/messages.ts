@@ -1,5 +1,6 @@
 /** C2, C5 and C6: what becomes of that which clients send. Spec: THEOREMS T11, XEP-0198 §4, XEP-0359 §3. @module */
 import type { Element } from 'ltx';
+import { Ledger } from '../../../src/judges/ledger.ts';
 import type { Event } from '../event.ts';
 import { accountOf } from '../plan.ts';
 import type { World } from '../world.ts';
@@ -60,7 +61,9 @@ export const oneFate: ClusterTheorem = {
   statement: 'Each message is heard, and is in the archives of both sides once, however often it was sent. No session hears it twice, and all hear it with the same stanza-id.',
   exempt: 'what is written to a client before it acknowledges or as it logs out may be in its archive only, or come twice; where clocks differ by more than a minute, a message may be doubled',
   watch(world, demand) {
-    const heard = new Map<string | undefined, { readonly session: number | undefined; readonly mark: string | undefined }>();
+    const ledger = new Ledger();
+    /** The stanza-id with which each message was last heard. */
+    const marks = new Map<string, string | undefined>();
     const exempt = new Exempt();
     const clocks = Object.values(world.plan.clocks);
     const mayDouble = Math.max(...clocks) - Math.min(...clocks) > skewMs;
@@ -69,17 +72,22 @@ export const oneFate: ClusterTheorem = {
         exempt.see(event);
         if (!isChat(event)) return;
         const { who, element } = event;
-        const { id } = element.attrs;
-        const [before, now] = [heard.get(id), { session: world.clients.get(who)?.sessions, mark: element.getChild('stanza-id')?.attrs.id }];
-        heard.set(id, now);
+        const { id = '' } = element.attrs;
+        const mark = element.getChild('stanza-id')?.attrs.id;
+        const before = marks.has(id) ? marks.get(id) : mark;
+        // A client sends a message again until it is acknowledged, and it is still one message.
+        if (!marks.has(id)) ledger.accepted(id);
+        marks.set(id, mark);
+        const fault = ledger.read(`${who} (session ${world.clients.get(who)?.sessions})`, id);
         if (mayDouble) return;
-        demand(now.mark !== undefined && now.mark === (before ?? now).mark, () => `${who} hears ${id} with the stanza-id ${now.mark}, and had it with ${before?.mark}`);
-        demand(now.session !== before?.session || exempt.uncounted.has(id ?? ''), () => `${who} hears ${id} twice in one session`);
+        demand(mark !== undefined && mark === before,
+          () => `${who} hears ${id} with the stanza-id ${mark}, and had it with ${before}`);
+        demand(fault === undefined || exempt.uncounted.has(id), () => fault ?? '');
       },
       atRest() {
         for (const [from, { messages }] of world.clients) {
           for (const { id, to } of messages) {
-            demand(heard.has(id) || exempt.uncounted.has(id), () => `${to} never hears ${id}`);
+            demand(marks.has(id) || exempt.uncounted.has(id), () => `${to} never hears ${id}`);
             for (const name of mayDouble ? [from] : [from, to]) demand(timesArchived(world, name, id) === 1, () => `the archive of ${name} has ${id} ${timesArchived(world, name, id)} times`);
           }
         }
