@@ -42,7 +42,7 @@ export class Ledger {
     if (entry === undefined) return undefined;
     this.premises += 1;
     entry.readers.push(reader);
-    const times = entry.readers.filter((each) => each === reader).length;
+    const times = entry.readers.length === 1 ? 1 : entry.readers.filter((each) => each === reader).length;
     return times > entry.accepted ? `message ${id} is read twice by ${reader}` : bothFault(id, entry);
   }
 

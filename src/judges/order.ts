@@ -4,8 +4,9 @@ import { Newest } from './newest.ts';
 
 interface Sent {
   readonly id: string;
-  readonly channel: string;
   readonly number: number;
+  /** Shared by the messages of a channel: by reader, the latest of them that it has read. */
+  readonly latest: Newest<Pick<Sent, 'id' | 'number'>>;
 }
 
 /** Judges the order of messages. The caller names channels and readers: usually a channel is one stream of a sender and
@@ -16,19 +17,22 @@ export class OrderJudge {
   #count = 0;
   /** By id; null where the id was used again, so that nobody can say which message is read. */
   readonly #sent: Newest<Sent | null>;
-  /** By reader and channel, the latest message that was read. */
-  readonly #latest: Newest<Sent>;
+  readonly #channels: Newest<Sent['latest']>;
+  readonly #limit: number;
 
   /** @param limit how many messages are remembered; older ones are not judged */
   constructor(limit = Infinity) {
     this.#sent = new Newest(limit);
-    this.#latest = new Newest(limit);
+    this.#channels = new Newest(limit);
+    this.#limit = limit;
   }
 
   /** A message was sent. Its id is unique among all channels. */
   sent(channel: string, id: string): void {
     this.#count += 1;
-    this.#sent.set(id, this.#sent.get(id) === undefined ? { id, channel, number: this.#count } : null);
+    let latest = this.#channels.get(channel);
+    if (latest === undefined) this.#channels.set(channel, (latest = new Newest(this.#limit)));
+    this.#sent.set(id, this.#sent.get(id) === undefined ? { id, number: this.#count, latest } : null);
   }
 
   /** A message was read; returns the fault, or undefined. A late message leaves the judge as it was, so the caller may
@@ -36,10 +40,9 @@ export class OrderJudge {
   read(reader: string, id: string): string | undefined {
     const sent = this.#sent.get(id);
     if (sent === undefined || sent === null) return undefined;
-    const pair = `${reader} ${sent.channel}`;
-    const latest = this.#latest.get(pair);
+    const latest = sent.latest.get(reader);
     if (latest !== undefined) this.premises += 1;
-    if (latest === undefined || latest.number <= sent.number) return void this.#latest.set(pair, sent);
+    if (latest === undefined || latest.number <= sent.number) return void sent.latest.set(reader, sent);
     return `${reader} reads message ${id} after message ${latest.id}, which was sent later`;
   }
 }

@@ -34,6 +34,7 @@ export interface Watch {
   /** On a busy server, whoever is told of decisions and fates, or has this, hears nothing more for up to a second, of steps neither: what depends on having
    *  seen all is to be forgotten. */
   paused?(): void;
-  /** One step of the core is over. */
-  stepped?(input: Input | Order, effects: readonly Effect[]): Fault | undefined;
+  /** One step of the core is over.
+   *  @param at its time, in milliseconds since the epoch */
+  stepped?(input: Input | Order, effects: readonly Effect[], at?: number): Fault | undefined;
 }

@@ -2,24 +2,27 @@
  *  and the core never notices. Not here: what is watched (theorems.ts), lights and lines of the log (inspector, cli). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Transition } from '../core/observer.ts';
+import type { Decision, Fate, Transition } from '../core/observer.ts';
 import type { Core } from '../core/server.ts';
 import { tell } from '../core/traces/recording.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';
+import { sessionsOf } from './sessions.ts';
+import type { Sessions } from './sessions.ts';
 import { watchedTheorems } from './theorems.ts';
 
 /** Steps that are kept for whom a violation concerns, in words. */
 const MOST_STEPS = 500;
-/** Messages whose fate is watched in each second. Those beyond are let pass, so that a busy server spends its time on its users. */
+/** Messages that are watched in each second, as they come in and as they are written. Those beyond are let pass,
+ *  so that a busy server spends its time on its users. */
 const MOST_MESSAGES_A_SECOND = 250;
 /** Violations that are kept. */
 const MOST_VIOLATIONS = 100;
 
 /** Who has done what: an element that was sent, another input, or a change of state. */
 interface Step {
-  readonly of: string;
-  readonly type: string;
-  readonly what: string | Pick<Transition, 'machine' | 'from' | 'to'> | undefined;
+  of: string;
+  type: string;
+  what: string | Pick<Transition, 'machine' | 'from' | 'to'> | undefined;
 }
 
 interface Watched {
@@ -67,40 +70,53 @@ export class Monitors {
   readonly #steps: Step[] = [];
   #next = 0;
   #at = 0;
-  /** When the second began in which messages are counted, and how many there were. */
+  /** When the second began in which messages are counted, and how many have come in and been written. */
   #second = 0;
-  #messages = 0;
+  #received = 0;
+  #written = 0;
   /** Stops hearing of messages; it is undefined while none are heard of. */
   #leave: (() => void) | undefined;
 
   constructor(core: Core, { onViolation = () => {}, theorems = watchedTheorems }: { readonly onViolation?: (violation: Violation) => void; readonly theorems?: readonly Monitor[] } = {}) {
     this.#onViolation = onViolation;
-    this.#watched = theorems.map((monitor) => ({ monitor, watch: monitor.begin(core), violations: 0, isOut: false }));
+    this.core = {
+      step: (input, at) => take(input, at), order: (order, at) => take(order, at),
+      observe: (observer) => core.observe(observer), standing: (stream) => core.standing(stream),
+      places: () => core.places(), waiting: () => core.waiting(),
+      sight: (watcher, contact) => core.sight(watcher, contact), census: () => core.census(),
+    };
+    this.#watched = theorems.map((monitor) =>
+      ({ monitor, watch: monitor.begin(this.core), violations: 0, isOut: false }));
+    const moving = this.#watched.filter(({ watch }) => watch.moved !== undefined);
     const isOfMessages = ({ watch }: Watched): boolean => watch.decision !== undefined || watch.fate !== undefined || watch.paused !== undefined;
     this.#always = this.#watched.filter((each) => !isOfMessages(each));
     this.#ofMessages = this.#watched.filter(isOfMessages);
+    const sessions = sessionsOf(this.core);
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        if (from !== to) this.#keep({ of, type: event.type, what: { machine, from, to } });
-        for (const watched of this.#watched) this.#ask(watched, (watch) => watch.moved?.(transition) as undefined);
+        if (from !== to) this.#keep(of, event.type, { machine, from, to });
+        for (const watched of moving) this.#move(watched, transition);
       },
     });
     const take = (told: Input | Order, at: number): readonly Effect[] => {
       this.#at = at;
       if (at - this.#second >= 1000 || at < this.#second) this.#beginSecond(core);
       const effects = tell(core, told, at);
-      if ('stream' in told) this.#keep({ of: told.stream, type: told.type, what: told.type === 'stream.element' ? told.element.name : undefined });
+      if ('stream' in told) {
+        this.#keep(told.stream, told.type, told.type === 'stream.element' ? told.element.name : undefined);
+      }
+      const { step } = sessions;
       this.#step(this.#always, told, effects);
+      // The sessions must be followed while the monitors of messages pause, also where no other monitor does that.
+      if (sessions.step === step) this.#follow(sessions, told, effects);
       if (this.#leave === undefined) return effects;
       this.#step(this.#ofMessages, told, effects);
-      if (this.#messages >= MOST_MESSAGES_A_SECOND) this.#pause();
+      if (told.type === 'stream.element' && told.element.name === 'message') this.#received += 1;
+      // Each copy that a room sends counts.
+      for (const effect of effects) if (effect.type === 'send' && effect.xml.startsWith('<message')) this.#written += 1;
+      if (Math.max(this.#received, this.#written) >= MOST_MESSAGES_A_SECOND) this.#pause();
       return effects;
-    };
-    this.core = {
-      step: take, order: take,
-      observe: (observer) => core.observe(observer), standing: (stream) => core.standing(stream), places: () => core.places(), waiting: () => core.waiting(),
-      sight: (watcher, contact) => core.sight(watcher, contact), census: () => core.census(),
     };
   }
 
@@ -111,17 +127,17 @@ export class Monitors {
 
   #beginSecond(core: Core): void {
     this.#second = this.#at;
-    this.#messages = 0;
-    this.#leave ??= core.observe({
-      onDecision: (decision) => {
-        for (const watched of this.#ofMessages) this.#ask(watched, (watch) => watch.decision?.(decision));
-      },
-      onFate: (fate) => {
-        // Each copy that a room sends has its own.
-        this.#messages += 1;
-        for (const watched of this.#ofMessages) this.#ask(watched, (watch) => watch.fate?.(fate));
-      },
-    });
+    this.#received = 0;
+    this.#written = 0;
+    const onDecision = (decision: Decision): void => {
+      for (const watched of this.#ofMessages) this.#ask(watched, (watch) => watch.decision?.(decision));
+    };
+    const onFate = (fate: Fate): void => {
+      for (const watched of this.#ofMessages) this.#ask(watched, (watch) => watch.fate?.(fate));
+    };
+    // The core does more work for each message while somebody listens to fates.
+    const isOfFates = this.#ofMessages.some(({ watch }) => watch.fate !== undefined);
+    this.#leave ??= core.observe({ onDecision, ...(isOfFates && { onFate }) });
   }
 
   #pause(): void {
@@ -135,11 +151,27 @@ export class Monitors {
     for (const watched of all) {
       if (watched.isOut) continue;
       try {
-        const fault = watched.watch.stepped?.(told, effects);
+        const fault = watched.watch.stepped?.(told, effects, this.#at);
         if (fault !== undefined) this.#tell(watched, fault);
       } catch {
         watched.isOut = true;
       }
+    }
+  }
+
+  #follow(sessions: Sessions, told: Input | Order, effects: readonly Effect[]): void {
+    try {
+      sessions.stepped(told, effects);
+    } catch {
+      for (const watched of this.#ofMessages) watched.isOut = true;
+    }
+  }
+
+  #move(watched: Watched, transition: Transition): void {
+    try {
+      if (!watched.isOut) watched.watch.moved?.(transition);
+    } catch {
+      watched.isOut = true;
     }
   }
 
@@ -162,8 +194,12 @@ export class Monitors {
     this.#onViolation(violation);
   }
 
-  #keep(step: Step): void {
-    this.#steps[this.#next] = step;
+  /** The entries of the ring are reused, so that a step allocates nothing. */
+  #keep(of: string, type: string, what: Step['what']): void {
+    const step = (this.#steps[this.#next] ??= { of, type, what });
+    step.of = of;
+    step.type = type;
+    step.what = what;
     this.#next = (this.#next + 1) % MOST_STEPS;
   }
 }

@@ -6,7 +6,6 @@ import type { CoreMaker } from '../../properties/simulator/server.ts';
 import { simulate } from '../../properties/simulator/simulation.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
-import type { Decision } from '../../src/core/observer.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
@@ -72,18 +71,82 @@ test('a message that was on its way to the store before its recipient came break
 
 test('a core that says no goodbye is found, with the steps of whom it concerns (THEOREMS T2.b)', async () => {
   const monitors = await meet((core) => ({ ...core, step: (input, at) => core.step(input, at).filter((effect) => !(effect.type === 'send' && /^<presence[^>]*type="unavailable"/.test(effect.xml))) }));
-  expect(broken(monitors)).toEqual(['a stream ends with the resource\'s own goodbye']);
+  expect(broken(monitors)).toEqual(['a stream ends with the resource\'s own goodbye', 'a route waits for its rooms']);
   expect(monitors.violations[0]).toMatchObject({ of: 'juliet@localhost/balcony', steps: expect.arrayContaining([expect.stringContaining('presence: connected → available')]) });
 });
 
-test('a core that tells of a fate twice is found (THEOREMS T3)', async () => {
-  const monitors = await meet((core) => ({ ...core, observe: (observer) => core.observe({ ...observer, ...(observer.onFate && { onFate: (fate) => [fate, fate].forEach((each) => observer.onFate?.(each)) }) }) }));
+/** A core whose effects are changed. */
+const writing = (change: (effect: Effect) => Effect[]) => (core: Core): Core =>
+  ({ ...core, step: (input, at) => core.step(input, at).flatMap(change) });
+
+const isMessage = (effect: Effect, id: string): effect is Extract<Effect, { type: 'send' }> =>
+  effect.type === 'send' && new RegExp(`^<message[^>]* id="${id}"`).test(effect.xml);
+
+test('a core that writes a message twice is found (THEOREMS T3)', async () => {
+  const monitors = await meet(writing((effect) => (isMessage(effect, '3') ? [effect, effect] : [effect])));
   expect(broken(monitors)).toEqual(['every message has one fate']);
 });
 
-test('a core that stores what a connected resource takes is found (THEOREMS T1.a)', async () => {
-  const monitors = await meet((core) => ({ ...core, observe: (observer) => core.observe({ ...observer, ...(observer.onDecision && { onDecision: (decision: Decision) => observer.onDecision?.({ ...decision, reach: 'store' }) }) }) }));
-  expect(broken(monitors)).toEqual(['a connected resource is reached']);
+test('a core that reports a delivery and writes nothing is found (THEOREMS T1.a)', async () => {
+  const monitors = await meet(writing((effect) => (isMessage(effect, '4') ? [] : [effect])));
+  expect(monitors.violations).toMatchObject([{
+    theorem: 'a connected resource is reached',
+    sentence: 'message 4 to juliet@localhost/balcony is read by nobody, though juliet@localhost/balcony is connected',
+  }]);
+});
+
+test('a core that writes after the closing tag is found (THEOREMS T2.d)', async () => {
+  const monitors = await meet(writing((effect) =>
+    (effect.type === 'close' ? [effect, { type: 'send', stream: effect.stream, xml: '<iq/>' }] : [effect])));
+  expect(broken(monitors)).toEqual(['a stream ends with the resource\'s own goodbye']);
+});
+
+/** Romeo writes to Juliet's phone, and `then` says what becomes of it. */
+async function write(
+  then: (world: InProcess, phone: string) => void, tamper = (core: Core): Core => core, options = {},
+): Promise<string[]> {
+  let monitors: Monitors | undefined;
+  const world = new InProcess({ ...options, around: (core) => (monitors = new Monitors(tamper(core))).core });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const [romeo] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'phone')];
+  const phone = monitors?.core.standing().at(-1)?.stream ?? '';
+  romeo.send('<message id="1" to="juliet@localhost/phone" type="chat"><body>1</body></message>');
+  await world.settle();
+  then(world, phone);
+  await world.settle();
+  world.now += 1_000;
+  romeo.send('<presence/>');
+  await world.settle();
+  await world.dispose();
+  return monitors?.violations.map(({ sentence }) => sentence) ?? ['no core was made'];
+}
+
+test('a core that forgets what never left the process is found (THEOREMS T3)', async () => {
+  const reset = (world: InProcess, stream: string): void => {
+    const stanzas = world.effects.flatMap((effect) => (isMessage(effect, '1') ? [effect.xml] : []));
+    world.feed({ type: 'stream.unsent', stream, stanzas });
+    world.lose(stream);
+  };
+  expect(await write(reset)).toEqual([]);
+  expect(await write(reset, (core) => ({ ...core, order: () => [] })))
+    .toEqual(['message 1 of romeo@localhost/orchard is neither written to a client, nor stored, nor bounced']);
+});
+
+test('what is held for nobody is found, but not what waits for a slow reader (THEOREMS T3)', async () => {
+  const holding = (core: Core): Core => ({ ...core, census: () => ({ ...core.census(), held: isHeld ? 2 : 0 }) });
+  let isHeld = false;
+  expect(await write((world, stream) => {
+    world.feed({ type: 'stream.congested', stream });
+    isHeld = true;
+  }, holding)).toEqual([]);
+  isHeld = false;
+  expect(await write(() => (isHeld = true), holding))
+    .toEqual(['2 stanzas are held, and nothing is under way that releases them']);
+});
+
+test('a message that an extension takes is not missed', async () => {
+  const features = [...standardFeatures, { name: 'filter', stanza: () => null }];
+  expect(await write(() => {}, undefined, { features })).toEqual([]);
 });
 
 test('a core whose presence closes routes is found (THEOREMS T2.a)', async () => {
@@ -94,8 +157,7 @@ test('a core whose presence closes routes is found (THEOREMS T2.a)', async () =>
       if (transition.machine === 'presence' && transition.event.type === 'presence.unavailable') observer.onTransition?.({ ...transition, machine: 'route', from: 'open', to: 'closed' });
     } }),
   }) }));
-  // She is in a room, which has not said goodbye either.
-  expect(broken(monitors).sort()).toEqual(['a route waits for its rooms', 'presence never closes a route']);
+  expect(broken(monitors)).toEqual(['presence never closes a route']);
 });
 
 /** A client that is in a room of a component, which has not answered when the client closes its stream. */
@@ -116,7 +178,7 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
 test('a core that does not wait for a room is found in the step in which the route closes (THEOREMS T2.c)', async () => {
   const wrong = wrongWires.find(({ name }) => name === 'closes a route whatever is owed to it');
   expect((await leaveRoom())?.violations).toEqual([]);
-  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([{ theorem: 'a route waits for its rooms', sentence: 'the route of juliet@localhost/balcony is closed, and hall@gate.localhost has not said goodbye' }]);
+  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([{ theorem: 'a route waits for its rooms', sentence: 'juliet@localhost/balcony is closed without having heard the goodbye of hall@gate.localhost' }]);
 });
 
 test('a core that lets a message overtake another is found as it does (THEOREMS T4)', async () => {

@@ -1,5 +1,6 @@
 /** Homes under watch: what a trace shows of requests and notes, and what monitors find. @module */
 import { expect, test } from 'vitest';
+import type { Effect } from '../../src/core/effect.ts';
 import type { Core } from '../../src/core/server.ts';
 import { recorded } from '../../src/core/traces/recording.ts';
 import { redacted } from '../../src/core/watching/redaction.ts';
@@ -38,10 +39,14 @@ test.each([
   expect(text).not.toMatch(/lark|1234/);
 });
 
-test('a message from another home that has two fates is found, and that outlives its home (THEOREMS T3)', async () => {
+test('a doubled message from another home is found, and that outlives its home (THEOREMS T3)', async () => {
   const monitors = new HomeMonitors(() => {});
-  const twice = (core: Core): Core => ({ ...core, observe: (observer) => core.observe({ ...observer, onFate: (fate) => [fate, fate].forEach((each) => observer.onFate?.(each)) }) });
+  const doubled = (effects: readonly Effect[] = []): Effect[] =>
+    effects.flatMap((each) => (each.type === 'send' && each.xml.startsWith('<message') ? [each, each] : [each]));
+  const twice = (core: Core): Core =>
+    ({ ...core, step: (input, at) => doubled(core.step(input, at)),
+      order: (order, at) => doubled(core.order?.(order, at)) });
   await meet((core, shard) => monitors.watch(twice(core), shard));
-  expect(monitors.violations[0]?.sentence).toBe(`shard 1: message 1 to ${romeo}@localhost is delivered, and had a fate already`);
+  expect(monitors.violations[0]?.sentence).toContain(`shard 1: message 1 of ${juliet}@localhost/balcony is read twice`);
   expect(monitors.lights().filter(({ violations }) => violations > 0).map(({ name }) => name)).toEqual(['every message has one fate']);
 });

@@ -1,0 +1,128 @@
+/** T2.b, T2.c and T2.d, judged by what is written to a stream before and after its closing tag.
+ *  Not here: the rules themselves (judges/goodbye.ts). @module */
+import { parse } from 'ltx';
+import type { Effect } from '../core/effect.ts';
+import type { Input, Order } from '../core/input.ts';
+import type { Transition } from '../core/observer.ts';
+import { GoodbyeJudge } from '../judges/goodbye.ts';
+import { bareOf, presenceOf } from '../judges/presence.ts';
+import type { Fault, Watch } from './monitor.ts';
+import type { Session, Sessions } from './sessions.ts';
+import { attributeIn, unescaped } from './written.ts';
+
+/** T2.b, T2.d. */
+export class OwnGoodbye implements Watch {
+  premises = 0;
+  readonly #sessions: Sessions;
+  /** By stream that has had its closing tag and is not lost yet. */
+  readonly #closed = new Map<string, GoodbyeJudge>();
+
+  constructor(sessions: Sessions) {
+    this.#sessions = sessions;
+  }
+
+  moved(transition: Transition): void {
+    this.#sessions.moved(transition);
+  }
+
+  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+    this.#sessions.stepped(input, effects);
+    if (!this.#sessions.hasGoodbyes && this.#closed.size === 0) return undefined;
+    let fault: Fault | undefined;
+    for (const effect of effects) {
+      if (effect.type !== 'close' && (effect.type !== 'send' || this.#closed.size === 0)) continue;
+      const found = this.#judge(effect);
+      fault ??= found;
+    }
+    if (input.type === 'stream.lost') this.#closed.delete(input.stream);
+    return fault;
+  }
+
+  #judge({ type, stream }: Extract<Effect, { type: 'send' | 'close' }>): Fault | undefined {
+    let judge = this.#closed.get(stream);
+    let sentence = judge?.readOther();
+    if (judge === undefined && type === 'close') {
+      judge = this.#sessions.on(stream)?.goodbye ?? new GoodbyeJudge(stream);
+      this.#closed.set(stream, judge);
+      if (judge.premises > 0) this.premises += 1;
+      sentence = judge.closed(() => true);
+    }
+    return sentence === undefined ? undefined : { sentence, of: judge?.jid ?? stream };
+  }
+}
+
+interface Visits {
+  readonly judge: GoodbyeJudge;
+  /** The rooms that this session has asked to enter, and that have not refused it or said goodbye since. A room may
+   *  also speak to it of the visit of an earlier session, for which nothing is owed (T2.f). */
+  readonly asked: Set<string>;
+}
+
+/** T2.c. */
+export class RoomGoodbyes implements Watch {
+  premises = 0;
+  readonly #sessions: Sessions;
+  readonly #visits = new WeakMap<Session, Visits>();
+
+  constructor(sessions: Sessions) {
+    this.#sessions = sessions;
+  }
+
+  moved(transition: Transition): void {
+    this.#sessions.moved(transition);
+    const { machine, of, event, effects } = transition;
+    // A session that is replaced or abandoned doesn't wait for its rooms (THEOREMS U7).
+    const ended = event.type === 'resource.replaced' && machine === 'stream' ? this.#sessions.on(of)
+      : event.type === 'session.abandoned' ? this.#sessions.named(of) : undefined;
+    if (ended !== undefined) this.#visits.delete(ended);
+    // The request has passed the extensions and the limits, which the input alone doesn't say.
+    if (machine !== 'farewell' || !effects.some(({ type }) => type === 'oweAnswer')) return;
+    const at = of.lastIndexOf(' ');
+    const [session, room] = [this.#sessions.named(of.slice(0, at)), of.slice(at + 1)];
+    if (session === undefined) return;
+    const visits = this.#visits.get(session) ?? { judge: new GoodbyeJudge(session.jid), asked: new Set<string>() };
+    this.#visits.set(session, visits);
+    visits.asked.add(room);
+    visits.judge.asked(room);
+  }
+
+  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+    this.#sessions.stepped(input, effects);
+    if (!this.#sessions.hasGoodbyes) return undefined;
+    let fault: Fault | undefined;
+    for (const effect of effects) {
+      if (effect.type === 'send' && effect.xml.startsWith('<presence')) this.#read(effect.stream, effect.xml);
+      const found = effect.type === 'close' ? this.#close(effect.stream) : undefined;
+      fault ??= found;
+    }
+    return fault;
+  }
+
+  #read(stream: string, xml: string): void {
+    const session = this.#sessions.on(stream);
+    const visits = session && this.#visits.get(session);
+    if (session === undefined || visits === undefined) return;
+    const type = attributeIn(xml, ' type="');
+    const isSelf = xml.includes('code="110"');
+    if (type === undefined && !isSelf) return;
+    const from = unescaped(attributeIn(xml, ' from="') ?? '');
+    const room = bareOf(from);
+    if (!visits.asked.has(room)) return;
+    visits.judge.readPresence(isSelf ? presenceOf(parse(xml)) : { from, to: session.jid, type });
+    if (type === 'error' || !visits.judge.rooms.includes(room)) visits.asked.delete(room);
+    if (visits.asked.size > 0) return;
+    this.#visits.delete(session);
+    this.premises += 1;
+  }
+
+  #close(stream: string): Fault | undefined {
+    const session = this.#sessions.on(stream);
+    const visits = session && this.#visits.get(session);
+    if (session === undefined || visits === undefined) return undefined;
+    this.premises += 1;
+    // A privacy list may deny the room's presence.
+    const isGuarded = this.#sessions.guarded.has(session.account);
+    const sentence = visits.judge.closed((room) => isGuarded || !visits.asked.has(room));
+    return sentence === undefined ? undefined : { sentence, of: session.jid };
+  }
+}

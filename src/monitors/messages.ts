@@ -1,0 +1,342 @@
+/** T1.a, T3 and T4 for messages that have an id, judged by what is written to streams. A message that must be delivered
+ *  is missed once the core waits for nothing more: not for the store, and for no session of the recipient.
+ *  Not here: the rules themselves (src/judges), and order and repetition of what says that it is delayed (XEP-0203),
+ *  which may come late or again for many reasons. @module */
+import type { Element } from 'ltx';
+import type { ArchiveEntry } from '../core/archive/operations.ts';
+import type { Effect } from '../core/effect.ts';
+import type { ShardRequest } from '../core/shard-request.ts';
+import type { Input, Order } from '../core/input.ts';
+import type { Decision } from '../core/observer.ts';
+import { parseJid } from '../core/stanzas/jid.ts';
+import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
+import { NS } from '../core/xml/namespaces.ts';
+import { unpack } from '../core/xml/packed.ts';
+import { Ledger } from '../judges/ledger.ts';
+import { Newest } from '../judges/newest.ts';
+import { OrderJudge } from '../judges/order.ts';
+import { dueTo, reachFault } from '../judges/reach.ts';
+import type { Fault } from './monitor.ts';
+import type { Session, Sessions } from './sessions.ts';
+import { attributeIn, escaped } from './written.ts';
+
+/** Messages that are remembered, and those of them that may wait for one account or one session. */
+const MOST_MESSAGES = 2_000;
+const MOST_WAITING = 64;
+
+/** One theorem's count, and the first fault of the last step. */
+export interface Verdict {
+  premises: number;
+  fault: Fault | undefined;
+}
+
+/** A message that a stream or another home has brought. */
+interface Message {
+  /** Its id and its sender, as both are written, and the key that is made of them. */
+  readonly name: string;
+  readonly id: string;
+  readonly from: string;
+  readonly sender: Session | undefined;
+  readonly to: string;
+  readonly account: string;
+  readonly type: 'chat' | 'normal';
+  readonly isStorable: boolean;
+  /** The step since which it has needed a reader. */
+  since: number;
+  readers: { readonly stream: string; readonly session: Session | undefined }[];
+  /** The id that the recipient's archive has given it, once it was written with one (XEP-0359). */
+  stanzaId: string | undefined;
+  /** It has passed the extensions, which may drop or refuse it, and is for an account of this core. */
+  isAccepted: boolean;
+  isBounced: boolean;
+  /** It need not be read: a privacy list denies it, a client has a carbon copy, or its id is ambiguous. */
+  isExcused: boolean;
+}
+
+/** A request to the store, as far as it says for whom a message is kept. */
+interface Storing {
+  readonly op: string;
+  readonly account?: string;
+  readonly entries?: readonly ArchiveEntry[];
+}
+
+const nameOf = (id: string, from: string): string => `${id} of ${from}`;
+
+const bySessions = new WeakMap<Sessions, Messages>();
+
+/** The messages of a core, which the monitors of the three theorems share. */
+export function messagesOf(sessions: Sessions): Messages {
+  const messages = bySessions.get(sessions) ?? new Messages(sessions);
+  bySessions.set(sessions, messages);
+  return messages;
+}
+
+/** Each of the three monitors passes on every step; it takes each once. */
+export class Messages {
+  readonly reach: Verdict = { premises: 0, fault: undefined };
+  readonly order: Verdict = { premises: 0, fault: undefined };
+  readonly fate: Verdict = { premises: 0, fault: undefined };
+  readonly #sessions: Sessions;
+  #step = 0;
+  #decisions: Decision[] = [];
+  #memory = new Memory();
+
+  constructor(sessions: Sessions) {
+    this.#sessions = sessions;
+  }
+
+  decision(decision: Decision): void {
+    if (decision.id !== undefined && decision !== this.#decisions.at(-1)) this.#decisions.push(decision);
+  }
+
+  /** Steps will go by unseen, so nothing that was seen can be judged any more. */
+  paused(): void {
+    this.#memory = new Memory();
+    this.#decisions = [];
+  }
+
+  stepped(input: Input | Order, effects: readonly Effect[]): void {
+    const sessions = this.#sessions;
+    sessions.stepped(input, effects);
+    if (this.#step === sessions.step) return;
+    this.#step = sessions.step;
+    this.reach.fault = this.order.fault = this.fate.fault = undefined;
+    this.#take(input);
+    if (this.#decisions.length > 0) for (const decision of this.#decisions.splice(0)) this.#noteDecided(decision);
+    for (const effect of effects) {
+      if (effect.type === 'send' && effect.xml.startsWith('<message')) this.#noteWritten(effect.stream, effect.xml);
+      else if (effect.type === 'store') this.#noteStored(effect.operation);
+    }
+    for (const session of sessions.changed) this.#reconsider(session);
+    if (!sessions.isAtRest) return;
+    const memory = this.#memory;
+    if (memory.due.length > 0) for (const message of memory.due.splice(0)) this.#judge(message);
+    if (memory.isComplete || this.#step < memory.nextLook) return;
+    memory.isComplete = !sessions.isAnyAwaited();
+    memory.nextLook = this.#step + sessions.size;
+  }
+
+  #take(input: Input | Order): void {
+    if (input.type === 'stream.element' && input.element.name === 'message') {
+      this.#noteSent(input.element, input.stream, this.#sessions.on(input.stream));
+    } else if (input.type === 'errand.arrived' && input.errand.type === 'stanza.route') {
+      const { stanza } = input.errand as ShardRequest<'stanza.route'>;
+      if (stanza[0] === 'message' && stanza[1].type !== 'groupchat') this.#noteSent(unpack(stanza), '', undefined);
+    } else if (input.type === 'stream.unsent') {
+      for (const xml of input.stanzas) if (xml.startsWith('<message')) this.#noteUnsent(input.stream, xml);
+    } else if (input.type === 'store.failed') {
+      // Whatever was under way may be bounced now, or wait in the store for a later attempt.
+      this.paused();
+    }
+  }
+
+  #noteSent(element: Element, stream: string, sender: Session | undefined): void {
+    const { id: given, to: address, type = 'normal' } = element.attrs;
+    const jid = sender?.jid ?? element.attrs.from;
+    if (given === undefined || jid === undefined) return;
+    const { ledger, order, messages, due } = this.#memory;
+    const [id, from] = [escaped(given), escaped(jid)];
+    // A recipient may answer with an error what it has read.
+    if (type === 'error') return ledger.accepted(nameOf(id, escaped(address ?? '')));
+    const name = nameOf(id, from);
+    // The messages of another server keep their order for each sender, not for the whole link.
+    order.sent(sender === undefined ? `${stream} ${from}` : stream, name);
+    if (type === 'groupchat') return;
+    ledger.accepted(name);
+    const former = messages.get(name);
+    if (former !== undefined) return void (former.isExcused = true);
+    const to = parseJid(address ?? sender?.account ?? '');
+    const hasBody = ownChildren(element, 'body').length > 0;
+    const message: Message = {
+      name, id, from, sender, since: this.#step, readers: [], stanzaId: undefined,
+      to: to?.full ?? to?.bare ?? '', account: to?.bare ?? '', type: type === 'chat' ? type : 'normal',
+      isStorable: childIn(element, 'no-store', NS.hints) === undefined,
+      // What has no body may be replaced by a newer message while its client is inactive (XEP-0352).
+      isAccepted: false, isBounced: false, isExcused: !hasBody || (type !== 'chat' && type !== 'normal'),
+    };
+    messages.set(name, message);
+    this.#memory.last = message;
+    if (due.length < MOST_MESSAGES) due.push(message);
+  }
+
+  /** Most messages are written before the next comes in, and comparing costs less than making and hashing a key. */
+  #find(id: string, from: string): Message | undefined {
+    const { last, messages } = this.#memory;
+    return last?.id === id && last.from === from ? last : messages.get(nameOf(id, from));
+  }
+
+  #noteDecided({ id = '', from = '', type, reach }: Decision): void {
+    const message = type === 'error' ? undefined : this.#find(escaped(id), escaped(from));
+    if (message === undefined) return;
+    message.isAccepted = true;
+    if (reach === 'bounce' || reach === 'drop') message.isExcused ||= this.#sessions.guarded.has(message.account);
+  }
+
+  #noteWritten(stream: string, xml: string): void {
+    const { ledger, order } = this.#memory;
+    const id = attributeIn(xml, ' id="');
+    if (id === undefined) return this.#noteCopied(xml);
+    if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(id, attributeIn(xml, ' to="') ?? '');
+    const from = attributeIn(xml, ' from="') ?? '';
+    const message = this.#find(id, from);
+    const name = message?.name ?? nameOf(id, from);
+    const isDelayed = xml.includes('<delay xmlns="urn:xmpp:delay"');
+    if (message !== undefined) this.#noteReader(message, stream, isDelayed);
+    if (isDelayed) return;
+    note(this.order, order.read(stream, name), from);
+    if (message === undefined) return;
+    this.order.premises += 1;
+    this.fate.premises += 1;
+    const isSame = this.#isSame(message, stream, xml);
+    const fault = ledger.read(stream, name);
+    if (isSame) note(this.fate, fault, from);
+  }
+
+  /** Whether what is written is certainly the message that came in: its sender may have used the same id for one
+   *  that came in unseen. */
+  #isSame(message: Message, stream: string, xml: string): boolean {
+    const start = xml.lastIndexOf('<stanza-id ');
+    if (start === -1) return this.#memory.isComplete && this.#sessions.on(stream)?.isAdopted !== true;
+    const stanzaId = attributeIn(xml, ' id="', start) ?? '';
+    return (message.stanzaId ??= stanzaId) === stanzaId;
+  }
+
+  #noteReader(message: Message, stream: string, isDelayed: boolean): void {
+    const session = this.#sessions.on(stream);
+    // An id that is used again and again must not grow the list.
+    if (message.readers.length < MOST_WAITING) message.readers.push({ stream, session });
+    // The store keeps a delayed message until it is acknowledged.
+    if (session?.isAcknowledging !== true || isDelayed) return;
+    const { unacknowledged } = this.#memory;
+    const known = unacknowledged.get(session);
+    if (known?.acknowledgements !== session.acknowledgements) {
+      unacknowledged.set(session, { acknowledgements: session.acknowledgements, messages: [message] });
+    } else if (known.messages.length < MOST_WAITING) known.messages.push(message);
+  }
+
+  /** The account has a message once one of its clients has a carbon copy (XEP-0280, DESIGN D11). */
+  #noteCopied(xml: string): void {
+    const start = xml.indexOf('<message', 1);
+    if (start === -1 || !xml.includes(`<received xmlns="${NS.carbons}"`)) return;
+    const message = this.#memory.messages.get(nameIn(xml, start));
+    if (message !== undefined) message.isExcused = true;
+  }
+
+  #noteBounced(id: string, to: string): void {
+    const { ledger, messages } = this.#memory;
+    const name = nameOf(id, to);
+    const message = messages.get(name);
+    if (message === undefined) return;
+    message.isBounced = true;
+    this.fate.premises += 1;
+    // What a client or another server has not acknowledged may be bounced after all.
+    for (const { stream, session } of message.readers) {
+      if (session?.isAcknowledging !== false) ledger.unread(stream, name);
+    }
+    const fault = ledger.bounced(name);
+    if (message.isAccepted && !message.isExcused && this.#memory.isComplete) note(this.fate, fault, to);
+  }
+
+  #noteStored({ op, account = '', entries = [] }: Storing): void {
+    const { storedAt } = this.#memory;
+    if (op === 'offline.append') storedAt.set(account, this.#step);
+    // What was under way to an account goes with it.
+    if (op === 'account.remove') this.paused();
+    if (op !== 'archive.append') return;
+    for (const { owner, offline } of entries) if (offline !== undefined) storedAt.set(owner, this.#step);
+  }
+
+  #noteUnsent(stream: string, xml: string): void {
+    const name = nameIn(xml);
+    const message = this.#memory.messages.get(name);
+    const session = this.#sessions.on(stream);
+    this.#memory.ledger.unread(stream, name);
+    // The store keeps a delayed message until it has left the process, and an unacknowledged one waits for resumption.
+    if (message === undefined || session?.isAcknowledging !== false || xml.includes(NS.delay)) return;
+    this.#reopen(message, session);
+  }
+
+  /** A session has changed: what waited for it is judged again, and so is what it ended without acknowledging. */
+  #reconsider(session: Session): void {
+    const { waiting, unacknowledged, due } = this.#memory;
+    due.push(...(waiting.get(session.account)?.splice(0) ?? []));
+    const known = session.isGone ? unacknowledged.get(session) : undefined;
+    if (known?.acknowledgements !== session.acknowledgements) return;
+    for (const message of known.messages.splice(0)) this.#reopen(message, session);
+  }
+
+  #reopen(message: Message, former: Session): void {
+    message.readers = message.readers.filter(({ session }) => session !== former);
+    message.since = Math.max(message.since, former.leftAt);
+    if (message.readers.length === 0 && this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
+  }
+
+  #judge(message: Message): void {
+    if (message.isExcused) return;
+    const { name, from, account, since } = message;
+    // The usual case, which needs no list of resources: only the addressed one has read it.
+    if (message.readers.length === 1 && message.readers[0]?.session?.jid === message.to) {
+      return void (this.reach.premises += 1);
+    }
+    const connected = this.#sessions.of(account).filter(({ jid, connectedAt, optedInAt }) =>
+      connectedAt < since && (jid === message.to || optedInAt < since)).map(({ jid }) => ({ jid, hasOptedOut: false }));
+    const readers = message.readers.map(({ session }) => session?.jid ?? message.to);
+    if (readers.length === 0 && this.#mayWait(message)) return;
+    if (!message.isAccepted) return;
+    const isDue = dueTo(message, connected).length > 0;
+    if (isDue) this.reach.premises += 1;
+    const fault = isDue ? reachFault(message, connected, readers) : this.#lossOf(message);
+    if (fault === undefined) return;
+    this.#sessions.adopt();
+    if (readers.length === 0 && this.#mayWait(message)) return;
+    message.isExcused = true;
+    if (isDue) note(this.reach, fault, message.to);
+    else note(this.fate, `message ${name} ${fault}`, from);
+  }
+
+  /** Whether a session of the recipient is awaited; the message is then judged when that session changes. */
+  #mayWait(message: Message): boolean {
+    const { account } = message;
+    if (!this.#sessions.of(account).some(({ isAwaited }) => isAwaited)) return false;
+    const { waiting } = this.#memory;
+    const list = waiting.get(account) ?? [];
+    if (list.length < MOST_WAITING) list.push(message);
+    waiting.set(account, list);
+    return true;
+  }
+
+  /** A message that nobody had to read is stored or bounced. Only a sender who is still here shows a bounce. */
+  #lossOf({ readers, isBounced, isStorable, account, since, sender }: Message): string | undefined {
+    const isStored = (this.#memory.storedAt.get(account) ?? 0) >= since;
+    if (readers.length > 0 || isBounced || isStored || !isStorable || sender === undefined) return undefined;
+    const isListening = sender.connectedAt < since && !this.#sessions.guarded.has(sender.account)
+      && !this.#sessions.of(sender.account).some(({ isAwaited }) => isAwaited);
+    return isListening ? 'is neither written to a client, nor stored, nor bounced' : undefined;
+  }
+}
+
+/** All that is forgotten when steps go by unseen. */
+class Memory {
+  /** Nothing that came in unseen is still under way; and the step at which to look again whether that is so. */
+  isComplete = false;
+  nextLook = 0;
+  readonly order = new OrderJudge(MOST_MESSAGES);
+  readonly ledger = new Ledger(MOST_MESSAGES);
+  readonly messages = new Newest<Message>(MOST_MESSAGES);
+  last: Message | undefined;
+  /** To be judged when the core is at rest. */
+  readonly due: Message[] = [];
+  /** By account, those that wait for one of its sessions. */
+  readonly waiting = new Newest<Message[]>(MOST_MESSAGES / 2);
+  /** By account, the last step in which the store was asked to keep a message for it. */
+  readonly storedAt = new Newest<number>(MOST_MESSAGES);
+  /** What was written to a session after its client's last acknowledgement, which had this number. */
+  readonly unacknowledged = new WeakMap<Session, { readonly acknowledgements: number; readonly messages: Message[] }>();
+}
+
+const nameIn = (xml: string, start = 0): string =>
+  nameOf(attributeIn(xml, ' id="', start) ?? '', attributeIn(xml, ' from="', start) ?? '');
+
+function note(verdict: Verdict, sentence: string | undefined, of: string): void {
+  if (sentence !== undefined) verdict.fault ??= { sentence, of };
+}

@@ -1,0 +1,32 @@
+/** Reads facts from the stanzas that a core writes, without parsing them: the monitors run for each one. This relies on
+ *  the core's writer, which puts attributes in double quotes and escapes `>` in them. @module */
+import { attributeXml } from '../core/xml/writer.ts';
+
+/** An attribute of the tag that begins at `start`, as it is written there. */
+export function attributeIn(xml: string, prefix: ` ${string}="`, start = 0): string | undefined {
+  const at = xml.indexOf(prefix, start);
+  if (at === -1 || at > xml.indexOf('>', start)) return undefined;
+  return xml.slice(at + prefix.length, xml.indexOf('"', at + prefix.length));
+}
+
+/** A value as `attributeIn` would return it. */
+export const escaped = (value: string): string =>
+  (/["&<>\t\n\r]/.test(value) ? attributeXml('', value).slice(3, -1) : value);
+
+/** The value that was written as this text. */
+export const unescaped = (text: string): string =>
+  text.replace(/&(quot|amp|lt|gt);/g, (_, name: Entity) => entities[name]);
+
+const entities = { quot: '"', amp: '&', lt: '<', gt: '>' } as const;
+type Entity = keyof typeof entities;
+
+/** Whether `from` and `to` have the same bare JID. Most presence is from others, and is told apart without a copy. */
+export function isOfOneAccount(xml: string): boolean {
+  let from = xml.indexOf(' from="') + 7;
+  let to = xml.indexOf(' to="') + 5;
+  for (; xml[from] === xml[to] && from < xml.length; from += 1, to += 1) {
+    if (xml[from] === '/' || xml[from] === '"') return true;
+  }
+  // A bare JID beside a full one.
+  return '/"'.includes(xml[from] ?? '') && '/"'.includes(xml[to] ?? '');
+}
