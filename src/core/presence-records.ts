@@ -13,7 +13,8 @@ export interface Roster {
   /** Contacts that are approved, and hear nothing yet: that waits until it is written and they have been told
    *  (RFC 6121 §3.1.5). With the record that approves them. */
   readonly unshown: Map<BareJid, RosterRecord>;
-  /** What groups put into it (../groups.ts); `records` has it together with the user's own, which is kept here where there is any. */
+  /** What groups put into it (../groups.ts); `records` has it together with the user's own, which is kept here where
+   *  there is any. */
   readonly shared: Map<BareJid, RosterRecord>;
   readonly own: Map<BareJid, RosterRecord>;
   groupsVersion: string;
@@ -26,7 +27,8 @@ export interface Farewell {
   state: typeof stepFarewell.initial;
   /** The nick under which the room knows the resource, as far as anybody has said. */
   nick: string;
-  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for nobody. */
+  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for
+   *  nobody. */
   isSaid?: boolean;
 }
 

@@ -32,7 +32,8 @@ export interface Wiring {
   presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
   /** The stanza at hand is done with: the next one of the stream may be processed. */
   whenIdle(stream: Stream): void;
-  /** Changes what the filter depends on, and tells those for whom that makes a difference (presence/privacy-change.ts). */
+  /** Changes what the filter depends on, and tells those for whom that makes a difference
+   *  (presence/privacy-change.ts). */
   changePrivacy(account: Account, change: () => void, concerned: Concerned): void;
   /** Ends all that there is in memory of an account that is no more (sessions/expel.ts). */
   expel(account: BareJid): void;

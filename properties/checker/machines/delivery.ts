@@ -66,7 +66,8 @@ const setting: Setting<Field, keyof typeof statements> = {
       case 'socket.congested': return { statement: 'T3 released', oneOf: nothing };
       case 'socket.drained':
         if (before.isFull === 0 || isReading(before)) return { statement: 'T4 stored first', oneOf: nothing };
-        return event.isBehind ? { statement: 'T4 stored first', oneOf: read } : { statement: 'T3 released', oneOf: release };
+        if (event.isBehind) return { statement: 'T4 stored first', oneOf: read };
+        return { statement: 'T3 released', oneOf: release };
     }
   },
   always: {

@@ -1,7 +1,7 @@
-/** The socket of a client that doesn't acknowledge is full, or dead. Stanzas for a full one wait in the core, where they
- *  outlive the connection; messages that a dead one gives back are decided about again. Spec: RFC 6121 §8.5, RFC 6120
- *  §10.1, DESIGN D7. Not here: what waits (held.ts), who else has a message (recipients.ts), clients that acknowledge
- *  (write.ts), when a socket is full (the runtime). @module */
+/** The socket of a client that doesn't acknowledge is full, or dead. Stanzas for a full one wait in the core, where
+ *  they outlive the connection; messages that a dead one gives back are decided about again. Spec: RFC 6121 §8.5, RFC
+ *  6120 §10.1, DESIGN D7. Not here: what waits (held.ts), who else has a message (recipients.ts), clients that
+ *  acknowledge (write.ts), when a socket is full (the runtime). @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
@@ -37,7 +37,8 @@ export function relieve(kernel: Kernel, resource: Resource | undefined): void {
 export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly string[]): void {
   const resource = kernel.sockets.get(stream);
   if (resource === undefined) return;
-  const messages = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas)).map((owed) => heldOf(kernel, owed));
+  const lost = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas));
+  const messages = lost.map((owed) => heldOf(kernel, owed));
   if (messages.length === 0) return;
   congest(kernel, resource);
   const account = kernel.accounts.get(resource.account.jid);

@@ -19,7 +19,7 @@ export function refuse(kernel: Kernel, message: Element, to: Jid): undefined {
   refuseUnknown(kernel, message, to);
 }
 
-/** Does what the rules say for an account that there is not. */
+/** Bounces or drops a message to an account that does not exist, as RFC 6121 §8.5.1 says for its type. */
 export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefined {
   const reach = toNobody[messageTypeOf(message)];
   if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });

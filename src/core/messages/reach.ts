@@ -44,7 +44,8 @@ function screened(kernel: Kernel, account: Account, message: Element, { to, reac
   }
 }
 
-/** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never stored. */
+/** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never
+ *  stored. */
 function asToNobody(message: Element, to: Jid): Reach<never> {
   const type = messageTypeOf(message);
   const { reach } = to.resource === undefined ? whetherToBare(type, []) : whetherToFull(type, undefined, []);
@@ -76,8 +77,9 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
   return reachOf(kernel, element, to).reach === 'store';
 }
 
-/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep the order as the store does; but a
- *  message that the sender's archive takes first would be overtaken on the way there. */
+/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep
+ *  the order as the store does; but a message that the sender's archive takes first would be overtaken on the way
+ *  there. */
 export function isHandedOver(kernel: Kernel, element: Element): boolean {
   const { home } = kernel;
   if (home === undefined || kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || isForArchive(kernel, element)) return false;

@@ -1,4 +1,5 @@
-/** A message over the offline limit is delivered, or bounced and not archived for its recipient (DESIGN D15). @module */
+/** A message over the offline limit is delivered, or bounced and not archived for its recipient (DESIGN D15).
+ *  @module */
 import { afterEach, expect, test } from 'vitest';
 import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive/operations.ts';
 import type { Fate } from '../../../src/core/observer.ts';
