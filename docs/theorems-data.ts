@@ -16,7 +16,7 @@ import { checks } from '../properties/checks.ts';
 import type { Check } from '../properties/checker/check.ts';
 import type { Summary } from '../properties/mutants/run.ts';
 import survivors from '../properties/mutants/survivors.json' with { type: 'json' };
-import { observers } from '../properties/simulator/observers/all.ts';
+import { statements } from '../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../properties/theorems.ts';
 import type { GroupSheet, MutantsSheet, ScopeSheet, TheoremsSheet } from '../src/inspector/theorems.ts';
 
@@ -125,8 +125,11 @@ function randomGroup(): GroupSheet {
 
 function simulatedGroup(): GroupSheet {
   return {
-    name: 'observers', about: 'Whole servers, clients, network, clock and store from one seed.', way: ways.simulated, command: 'npm run simulate',
-    theorems: observers.map(({ name, statement, exempt, spec }) => ({ name, statement, exempt, spec })),
+    name: 'observers', way: ways.simulated, command: 'npm run properties',
+    about: 'The whole server with its runtime, in a simulated world, judged by what its clients read.',
+    theorems: statements.map(({ number, name, ...rest }) => {
+      return { name: `${number} ${name}`, statement: rest.statement, exempt: rest.exempt, spec: rest.spec };
+    }),
     scopes: [],
   };
 }

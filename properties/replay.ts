@@ -4,7 +4,7 @@ import { replaySession } from '../src/core/traces/session-trace.ts';
 import type { Trace, TraceKind, TraceStep } from '../src/core/traces/trace.ts';
 import { replayExplorer } from './checker/trace.ts';
 import { replayRandom } from './random-trace.ts';
-import { replaySimulation } from './simulator/trace.ts';
+import { replaySimulation } from './simulation-trace.ts';
 
 /** Plays a trace again. Throws a TraceError when its header can't be understood.
  *  @example

@@ -4,19 +4,24 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { folders, importsOf, isIn, mayImport, pageModules, partsOfCore, sharedByCore, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/layers.ts';
+import { folders, importsOf, isIn, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/layers.ts';
 import { catalogue } from '../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
-const commands = ['properties/run.ts', 'properties/explore.ts', 'properties/simulate.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts'];
+const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts'];
 
 describe('imports', () => {
   test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {
-    const strays = modules.filter((file) => isIn(file, folder))
+    const strays = modules.filter((file) => isIn(file, folder) && !isIn(file, ...simulation))
       .flatMap((file) => importsOf(file).filter((target) => isIn(target, ...folders) && !isIn(target, folder, ...others)).map((target) => `${file} → ${target}`));
     expect(strays).toEqual([]);
+  });
+
+  test('nothing that is published imports the simulation of the whole server', () => {
+    const others = modules.filter((file) => isIn(file, 'machines', 'src', 'properties') && !isIn(file, ...simulation));
+    expect(others.filter((file) => importsOf(file).some((target) => isIn(target, ...simulation)))).toEqual([]);
   });
 
   test('each part of the core builds on those before it, and on what all share', () => {
@@ -34,7 +39,7 @@ describe('imports', () => {
 
   test('machines import no package but xstate; the core none of Node\'s', () => {
     const ofMachines = files.filter((file) => isIn(file, 'machines')).flatMap((file) => importsOf(file).filter((target) => !isIn(target, 'machines') && target !== 'xstate').map((target) => `${file} → ${target}`));
-    const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !commands.includes(file)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
+    const ofCore = files.filter((file) => isIn(file, 'src/core', 'properties') && !isIn(file, ...commands, ...simulation)).flatMap((file) => importsOf(file).filter((target) => target.startsWith('node:')).map((target) => `${file} → ${target}`));
     expect([...ofMachines, ...ofCore]).toEqual([]);
   });
 

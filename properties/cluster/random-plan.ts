@@ -1,6 +1,6 @@
 /** Generates the plan of a seed, and shrinks a plan that fails. Each seed has only some kinds of faults, so that rare
  *  ones meet. @module */
-import { Random } from '../simulator/random.ts';
+import { Random } from '../world/random.ts';
 import { play } from './play.ts';
 import type { PlayOptions } from './play.ts';
 import type { ClientAction, Fault, Happening, Plan } from './plan.ts';

@@ -1,6 +1,6 @@
 /** The state that all parts of a simulated cluster share: time, randomness, and the record of events. @module */
-import { Agenda } from '../simulator/agenda.ts';
-import { Random } from '../simulator/random.ts';
+import { Agenda } from '../world/agenda.ts';
+import { Random } from '../world/random.ts';
 import type { Event } from './event.ts';
 import type { NetworkConditions } from './plan.ts';
 

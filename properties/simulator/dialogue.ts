@@ -1,60 +1,74 @@
-/** What happened, as a person reads it: who says what, who hears what, what the store is asked. @module */
-import { Element } from 'ltx';
-import type { Effect } from '../../src/core/effect.ts';
-import type { Input } from '../../src/core/input.ts';
-import type { StoreRequest } from '../../src/core/store.ts';
-import type { Crash, Step } from './step.ts';
+/** A history as a person reads it: what was done, and what each client read. @module */
+import type { Element } from 'ltx';
+import type { Act } from './generator/acts.ts';
+import type { History } from './generator/history.ts';
+import { plainProfile, plainSettings } from './generator/settings.ts';
+import { play } from './play.ts';
+import type { Failure } from './play.ts';
+import { theorems } from './theorems/all.ts';
+import type { World, Wrappers } from './world.ts';
 
-/** Whose stream is whose, by the server and the stream. */
-export type Names = ReadonlyMap<string, string>;
+const MAX_LINE = 150;
 
-const LINE = 220;
+const shortName = (jid: string): string => jid.replace('@verona.test', '');
 
-/** The steps as lines, times in seconds since the beginning. */
-export function dialogueOf(steps: readonly (Step | Crash)[], names: Names): string {
-  const sites = new Set(steps.map(({ site }) => site)).size;
-  return steps.map((step) => [
-    `${(step.at / 1_000).toFixed(3).padStart(9)}  ${placeOf(step, sites)}${'crash' in step ? 'the server crashes' : sayingOf(step.input, nameIn(step, names))}`,
-    ...('crash' in step ? [] : step.effects.flatMap((effect) => hearingOf(effect, nameIn(step, names))).map((line) => `${' '.repeat(12)}${line}`)),
-  ].map(cut).join('\n')).join('\n');
+/** The entries of an object that differ from those of a plain one. */
+function differences(of: object, plain: object): string[] {
+  return Object.entries(plain).flatMap(([key, value]) => {
+    const text = JSON.stringify(of[key as keyof typeof of]);
+    return text === JSON.stringify(value) ? [] : `${key} ${text.replaceAll('"', '')}`;
+  });
 }
 
-const cut = (line: string): string => (line.length > LINE ? `${line.slice(0, LINE)}…` : line);
-type NameOf = (stream: string) => string;
-
-const placeOf = ({ site }: Step | Crash, sites: number): string => (sites > 1 ? `${site}  ` : '');
-const nameIn = ({ site }: Step | Crash, names: Names): NameOf => (stream) => {
-  const name = names.get(`${site} ${stream}`);
-  return name === undefined || name === stream ? stream : `${name.replace('@localhost', '')} (${stream})`;
-};
-
-function sayingOf(input: Input, nameOf: NameOf): string {
-  const who = 'stream' in input ? nameOf(input.stream) : '';
-  switch (input.type) {
-    case 'stream.element': return `${who}: ${input.element.name === 'auth' ? '<auth/>' : input.element.toString()}`;
-    case 'store.replied': return `the store answers request ${input.request}: ${JSON.stringify(input.reply)}`;
-    case 'store.failed': return `the store fails at request ${input.request}`;
-    case 'timer.fired': return `timer "${input.timer}" has run out`;
-    case 'stream.broken': return `${who}: broken, ${input.condition}`;
-    case 'sasl.succeeded': return `${who}: authenticated as ${input.account}`;
-    default: return `${who}: ${input.type.replace(/^\w+\./, '')}`;
-  }
+function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act): string {
+  const nameOf = (device: unknown): string => shortName(devices[device as number]?.jid ?? '');
+  const { by, ...rest } = parameters as Record<string, unknown>;
+  const details = Object.entries(rest).map(([key, value]) => {
+    return `${key} ${key === 'to' && typeof value === 'number' ? nameOf(value) : String(value)}`;
+  });
+  const pause = typeof then === 'number' ? `; ${then} s pass` : then === 'rest' ? '' : '; the next follows at once';
+  return `${by === undefined ? '' : `${nameOf(by)}: `}${kind}${details.length > 0 ? ` (${details.join(', ')})` : ''}${pause}`;
 }
 
-function hearingOf(effect: Effect, nameOf: NameOf): string[] {
-  switch (effect.type) {
-    case 'send': return [`→ ${nameOf(effect.stream)}  ${effect.xml}`];
-    case 'close':
-    case 'disconnect':
-    case 'pause':
-    case 'resume': return [`→ ${nameOf(effect.stream)}  ${effect.type}`];
-    case 'store': return [`→ store, request ${effect.request}: ${requestText(effect.operation)}${effect.after === undefined ? '' : `, after what was sent to ${effect.after}`}`];
-    case 'connect': return [`→ ${effect.stream}  connect to ${effect.domain}`];
-    case 'report': return [`→ report: ${String(effect.error)}`];
-    default: return [];
-  }
+/** An element without its namespaces and the tedious children. */
+function sketchOf(element: Element): string {
+  const xml = element.toString().replace(/<(stanza-id|occupant-id|body)\b.*?(\/>|<\/\1>)| (xmlns|stamp|xml:lang)="[^"]*"/g, '');
+  return shortName(xml.replaceAll('@verona.test', '').replaceAll('"', "'"));
 }
 
-function requestText({ op, ...rest }: StoreRequest): string {
-  return `${op} ${JSON.stringify(rest, (_key, value: unknown) => (value instanceof Element ? value.toString() : value))}`;
+/** Plays a history again, up to its failure. */
+export async function dialogueOf(history: History, failure: Failure, wrappers: Wrappers = {}): Promise<string> {
+  const { settings } = history;
+  const lines: string[] = [];
+  const devices = new Set<string>();
+  let repeated: { readonly key: string; count: number } | undefined;
+  await play(history, {
+    ...wrappers,
+    theorems: theorems.filter((theorem) => theorem === failure.theorem),
+    watch: (world) => {
+      const say = (text: string, key = text): void => {
+        const line = `${(world.loop.now / 1_000).toFixed(3).padStart(9)}  ${text}`.slice(0, MAX_LINE);
+        if (repeated?.key !== key) repeated = { key, count: 0 };
+        else if (repeated.count > 1) lines.pop();
+        lines.push((repeated.count += 1) > 2 ? `${line} (the last of ${repeated.count})` : line);
+      };
+      return {
+        act: (act) => say(wordsOf(world, act)),
+        loggedIn({ account, resuming }, session) {
+          const device = world.devices.find(({ sessions }) => session !== undefined && sessions.includes(session));
+          const profile = device && !devices.has(device.jid) ? differences(device.profile, plainProfile) : [];
+          devices.add(device?.jid ?? '');
+          const verb = session === undefined ? 'fails to log in' : session === resuming ? 'resumes' : 'logs in';
+          say(`${shortName(session?.jid ?? account)} ${verb}${profile.length > 0 ? ` (${profile.join(', ')})` : ''}`);
+        },
+        heard({ jid }, heard) {
+          const isRoutine = typeof heard !== 'string' && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result');
+          const text = typeof heard === 'string' ? heard : sketchOf(heard);
+          if (!isRoutine) say(`    ${shortName(jid)} ← ${text}`, `${jid} ${text.replace(/\d+/g, '')}`);
+        },
+        rested: (phase) => void (phase === 'acts' || say(`— ${phase}`)),
+      };
+    },
+  });
+  return [`  ${differences(settings, plainSettings).join(', ') || 'one server with the defaults'}`, ...lines].join('\n');
 }

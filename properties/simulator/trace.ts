@@ -1,60 +1,54 @@
-/** A simulation as a trace, and a trace played again: the seed is all that it takes, so what is yielded is
- *  what happens now. Not here: the format (src/core/traces/trace.ts), files (the command). @module */
-import { standardFeatures } from '../../src/core/features/all.ts';
+/** Records a history as a trace, which the inspector opens. Not here: the format and its replay
+ *  (../simulation-trace.ts). @module */
+import { featuresOf, registrationOf } from '../../src/cli/start-core.ts';
 import { recorded } from '../../src/core/traces/recording.ts';
-import { createCore } from '../../src/core/server.ts';
-import { TRACE_VERSION, TraceError } from '../../src/core/traces/trace.ts';
+import { sessionHeader } from '../../src/core/traces/session-trace.ts';
+import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
-import { playing } from './simulation.ts';
-import type { Outcome } from './simulation.ts';
-import { serversOf } from './options.ts';
+import { labelOf } from '../simulation-trace.ts';
+import type { CoreWrapper } from './environment/server.ts';
+import type { History } from './generator/history.ts';
+import { play } from './play.ts';
+import type { Failure } from './play.ts';
+import { theorems } from './theorems/all.ts';
+import type { Wrappers } from './world.ts';
 
-/** The command that plays a run again. */
-export function againOf({ options: { seed, ticks, servers } }: Outcome, isGiven: boolean): string {
-  return `npm run simulate -- --seed ${seed} --once${isGiven ? ` --ticks ${ticks}` : ''}${servers === serversOf(seed) ? '' : ` --servers ${servers}`}`;
+export interface TraceOptions extends Wrappers {
+  /** What is wrong in the history; the trace ends at the rest at which that is found. */
+  readonly failure?: Failure;
+  /** The command that plays and judges the history again. */
+  readonly again?: string;
 }
 
-/** The header of the trace of a run. */
-export function headerOf(outcome: Outcome): TraceHeader {
-  const { options: { seed, ticks, servers }, failure } = outcome;
-  return {
+export async function traceOf(history: History, options: TraceOptions = {}): Promise<Trace> {
+  const { failure, again, wrapCore: inner = (core) => core } = options;
+  const { servers } = history.settings;
+  const steps: TraceStep[] = [];
+  const cores: Record<string, TraceHeader['replay']> = {};
+  const wrapCore: CoreWrapper = (core, config, settings) => {
+    const { domain } = config;
+    const add = (step: Omit<TraceStep, 'step'>): boolean =>
+      steps.push({ ...step, step: steps.length + 1, label: labelOf(servers, domain, step.label) }) > 0;
+    const registration = registrationOf(settings);
+    const making = { config, features: featuresOf(settings), keepBodies: true, ...(registration && { registration }) };
+    if (domain in cores) add({ at: config.startedAt ?? 0, label: 'the server starts anew', transitions: [], shown: [] });
+    cores[domain] ??= sessionHeader(making).replay;
+    return recorded(inner(core, config, settings), add, { keepBodies: true });
+  };
+  await play(history, { ...options, wrapCore, theorems: theorems.filter((theorem) => theorem === failure?.theorem) });
+  const header: TraceHeader = {
     waystate: 'trace',
     version: TRACE_VERSION,
     kind: 'simulation',
-    title: `A simulation from the seed ${seed}`,
-    ...(failure && { theorem: { name: failure.theorem.name, statement: failure.theorem.statement, spec: failure.theorem.spec }, fault: failure.fault }),
-    replay: { seed, ticks, servers },
-    again: againOf(outcome, true),
+    title: 'A history of the whole server',
+    replay: { servers, history, cores },
+    ...(again !== undefined && { again }),
   };
-}
-
-/** The whole trace of a run, which is played again for it. */
-export function traceOf(outcome: Outcome): Trace {
-  const header = headerOf(outcome);
-  return { header, steps: [...replaySimulation({ header, steps: [] })] };
-}
-
-/** Plays a simulation again, up to its end or to what is wrong in it.
- *  @param trace its header is enough
- *  @throws TraceError when the header is not that of a simulation
- *  @example
- *  for (const { label } of replaySimulation(decodeTrace(text))) console.log(label); */
-export function* replaySimulation({ header }: Trace): Generator<TraceStep, void> {
-  const { seed, ticks, servers } = header.replay;
-  if (header.kind !== 'simulation' || typeof seed !== 'number' || typeof ticks !== 'number' || (servers !== 1 && servers !== 2)) throw new TraceError('line 1: the replay of a simulation must have seed, ticks and servers (1 or 2)');
-  const lines: TraceStep[] = [];
-  const play = playing({ seed, ticks, servers, makeCore: (config) => recorded(createCore(config, standardFeatures), (line) => lines.push(line) > 0, { keepBodies: true }) });
-  let last: TraceStep | undefined;
-  for (let next = play.next(); ; next = play.next()) {
-    const { value, done } = next;
-    if (done === true) {
-      if (last !== undefined) yield value.failure === undefined ? last : { ...last, broken: [value.failure.theorem.name] };
-      return;
-    }
-    if (last !== undefined) yield last;
-    // The recording core counts from its own beginning, and by the clock on the wall.
-    const line = 'crash' in value ? { label: 'the server crashes', transitions: [], shown: [] } : lines.shift();
-    const { label = value.number.toString(), transitions = [], shown = [], ...rest } = line ?? {};
-    last = { ...rest, transitions, shown, label: servers > 1 ? `${value.site}: ${label}` : label, step: value.number, at: value.at };
-  }
+  const last = steps.at(-1);
+  if (failure === undefined || last === undefined) return { header, steps };
+  const { name, statement, spec } = failure.theorem;
+  return {
+    header: { ...header, title: `A history that breaks: ${name}`, theorem: { name, statement, spec }, fault: failure.fault },
+    steps: steps.with(-1, { ...last, broken: [name] }),
+  };
 }

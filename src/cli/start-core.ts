@@ -10,10 +10,22 @@ import type { ComponentSettings, PubsubSettings, S2sConfig } from './config-fede
 import type { CallsSettings, Config } from './config.ts';
 import { keptSecret, makeSecret, readSecret } from './secret.ts';
 
-/** @param sharedSecret what all processes of a cluster have in the place of a secret of their own */
+/** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
+export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedAt' | 'calls' | 'files'>;
+
+/** Reads the secrets that a configuration names, and makes the core's configuration.
+ *  @param sharedSecret what all processes of a cluster have in the place of a secret of their own */
 export async function coreConfigOf(config: Config, sharedSecret: string | undefined): Promise<CoreConfig> {
-  const { domain, limits, drainTimeoutMs, unauthenticatedTimeoutMs, offline, archive, pubsub, push, memory, data, rooms, s2s, privacy, resumption, streamManagement = true, strangersMayAsk = false, calls, contacts, admins = [] } = config;
-  const forCalls = calls && await callsOf(calls);
+  const calls = config.calls && await callsOf(config.calls);
+  const secret = sharedSecret ?? (config.memory ? makeSecret() : await keptSecret(config.data));
+  const components = await Promise.all(config.components.map(componentOf));
+  return coreConfigWith(config, { secret, components, startedAt: Date.now(), ...(calls && { calls }) });
+}
+
+/** The core's configuration, without I/O: the simulation builds its servers with it, too. */
+export function coreConfigWith(config: Config, externals: CoreExternals): CoreConfig {
+  const { domain, limits, drainTimeoutMs, unauthenticatedTimeoutMs, offline, archive, pubsub, push, rooms } = config;
+  const { s2s, privacy, resumption, streamManagement = true, strangersMayAsk = false, contacts, admins = [] } = config;
   const { registrationsPerHour: _, ...accounts } = config.accounts;
   const delays = {
     ...defaultConfig.delays, drainTimeout: drainTimeoutMs, unauthenticatedTimeout: unauthenticatedTimeoutMs, closeTimeout: limits.closeTimeoutMs,
@@ -33,11 +45,8 @@ export async function coreConfigOf(config: Config, sharedSecret: string | undefi
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
-    secret: sharedSecret ?? (memory ? makeSecret() : await keptSecret(data)),
-    components: await Promise.all(config.components.map(componentOf)),
-    ...(forCalls && { calls: forCalls }),
+    ...externals,
     ...(contacts && { contacts }),
-    startedAt: Date.now(),
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
     streamManagement,

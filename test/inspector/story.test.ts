@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
-import { replaySimulation } from '../../properties/simulator/trace.ts';
+import { historyOf } from '../../properties/simulator/generator/history.ts';
+import { traceOf } from '../../properties/simulator/trace.ts';
 import { isFinal, statePath } from '../../src/inspector/sheets.ts';
 import { storyOf, streamed } from './story.ts';
 import type { Story } from './story.ts';
@@ -55,9 +56,10 @@ test('steps are found by all their words, by machine and by owner', async () => 
 });
 
 test('of two simulated servers every state is what a fold from the beginning says', async () => {
-  const play = { header: { ...header, kind: 'simulation', replay: { seed: 4, ticks: 400, servers: 2 } }, steps: [] } as const;
-  const steps = [...replaySimulation(play)];
-  const story = await storyOf(streamed(encodeTrace({ header: play.header, steps })));
+  const { settings, acts } = historyOf(4);
+  const trace = await traceOf({ settings: { ...settings, servers: 2 }, acts });
+  const { steps } = trace;
+  const story = await storyOf(streamed(encodeTrace(trace)));
   const last = new Map<string, string>();
   for (const { label, transitions } of steps) for (const { machine, of, to } of transitions) if (machine === 'stream') last.set(`${label.split(': ')[0]}: ${of}`, statePath(to));
   expect(last.size).toBeGreaterThan(3);

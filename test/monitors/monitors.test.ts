@@ -2,8 +2,6 @@
  *  (test/properties/theorems.test.ts). @module */
 import { expect, test } from 'vitest';
 import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
-import type { CoreMaker } from '../../properties/simulator/server.ts';
-import { simulate } from '../../properties/simulator/simulation.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import { createCore } from '../../src/core/server.ts';
@@ -11,7 +9,6 @@ import type { Core } from '../../src/core/server.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
 import type { Violation } from '../../src/monitors/monitors.ts';
 import { watchedTheorems } from '../../src/monitors/theorems.ts';
-import { isFull } from '../effort.ts';
 import { Component } from '../world/component.ts';
 import { InProcess } from '../world/in-process.ts';
 
@@ -200,17 +197,6 @@ test('a core that lets a message overtake another is found as it does (THEOREMS 
   await world.settle();
   expect(monitors?.violations.map(({ theorem }) => theorem)).toEqual(['what one sends to another arrives in order']);
   await world.dispose();
-});
-
-test('no lamp lights where nothing is wrong: sessions that are taken over, stores and lines that fail, servers that crash', () => {
-  const all: Monitors[] = [];
-  const makeCore: CoreMaker = (config) => {
-    const monitors = new Monitors(createCore(config, standardFeatures));
-    all.push(monitors);
-    return monitors.core;
-  };
-  for (const seed of [8, 9, 10]) simulate({ seed, ticks: isFull ? 2_500 : 1_000, makeCore });
-  expect(all.flatMap(({ violations }) => violations)).toEqual([]);
 });
 
 test('a monitor that fails is taken out, and nobody else notices', () => {

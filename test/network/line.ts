@@ -1,7 +1,7 @@
 /** A line between a client and a server that breaks, again and again, after a random number of bytes: amid a handshake, a tag, a character. Half of
  *  the times the server hears nothing of it, as when a telephone changes networks. @module */
 import type { Socket } from 'node:net';
-import { Random } from '../../properties/simulator/random.ts';
+import { Random } from '../../properties/world/random.ts';
 import { startRelay } from './relay.ts';
 import type { Relay } from './relay.ts';
 

@@ -3,15 +3,18 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { acceptSimulation, acceptTrace, sumOf, wordsOf } from '../../properties/checker/ways/traces.ts';
+import { acceptTrace, sumOf, wordsOf } from '../../properties/checker/ways/traces.ts';
+import { historyOf } from '../../properties/simulator/generator/history.ts';
+import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace } from '../../src/core/traces/trace.ts';
 import { readScenario, runScenario } from '../scenarios/scenario.ts';
 import { Sockets } from '../world/sockets.ts';
 
 const scenarios = join(import.meta.dirname, '../scenarios');
 
-test.each([100, 110, 120, 130])('simulated worlds are ways of the composed system: ten seeds from %i', (first) => {
-  const sum = sumOf(Array.from({ length: 10 }, (_, index) => acceptSimulation({ seed: first + index, ticks: 2_500 })).flat());
+test.each([100, 110, 120, 130])('simulated worlds are ways of the composed system: ten seeds from %i', async (first) => {
+  const traces = await Promise.all(Array.from({ length: 10 }, (_, index) => traceOf(historyOf(first + index))));
+  const sum = sumOf(traces.flatMap(acceptTrace));
   expect(sum.refused, wordsOf(sum)).toBeUndefined();
   expect(sum.resources).toBeGreaterThan(50);
 }, 180_000);

@@ -4,7 +4,9 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { acceptSimulation, acceptTrace, sumOf, wordsOf } from '../../properties/checker/ways/traces.ts';
+import { acceptTrace, sumOf, wordsOf } from '../../properties/checker/ways/traces.ts';
+import { historyOf } from '../../properties/simulator/generator/history.ts';
+import { traceOf } from '../../properties/simulator/trace.ts';
 import { accept } from '../../properties/checker/ways/ways.ts';
 import type { Accepted } from '../../properties/checker/ways/ways.ts';
 import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
@@ -51,8 +53,9 @@ describe('ways of the composed system', () => {
     expectMostIsExplored(sum);
   });
 
-  test('simulated worlds are some, with their faults and crashes', () => {
-    const sum = sumOf([1, 2, 3].flatMap((seed) => acceptSimulation({ seed, ticks: 1_500 })));
+  test('simulated worlds are some, with their faults and crashes', async () => {
+    const traces = await Promise.all([1, 2, 3].map((seed) => traceOf(historyOf(seed))));
+    const sum = sumOf(traces.flatMap(acceptTrace));
     expect(sum.refused, wordsOf(sum)).toBeUndefined();
     expect(sum.resources).toBeGreaterThan(10);
     expectMostIsExplored(sum);

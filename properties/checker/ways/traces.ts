@@ -1,37 +1,19 @@
 /** Traces as runs of cores, each of which is followed on its own, and what came of it in words. Not here: how one is followed (ways.ts). @module */
-import { standardFeatures } from '../../../src/core/features/all.ts';
-import { createCore } from '../../../src/core/server.ts';
-import type { Core } from '../../../src/core/server.ts';
-import { recorded } from '../../../src/core/traces/recording.ts';
 import { TraceError } from '../../../src/core/traces/trace.ts';
-import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
-import type { CoreMaker } from '../../simulator/server.ts';
-import { simulate } from '../../simulator/simulation.ts';
-import type { SimulationOptions } from '../../simulator/simulation.ts';
+import type { Trace } from '../../../src/core/traces/trace.ts';
+import { coresOf } from '../../simulation-trace.ts';
 import { accept } from './ways.ts';
 import type { Accepted } from './ways.ts';
 
-/** Follows every core of a trace: the one that a server has recorded, or those of a simulation, which is played again.
+/** Follows every core of a trace: the one that a server has recorded, or those of a simulation.
  *  @throws TraceError for another kind: its steps are not those of one core from its start
  *  @example
  *  acceptTrace(decodeTrace(text)).map(wordsOf).forEach((words) => console.log(words)); */
-export function acceptTrace({ header: { kind, replay }, steps }: Trace): readonly Accepted[] {
-  if (kind === 'session') return [accept(steps)];
+export function acceptTrace(trace: Trace): readonly Accepted[] {
+  const { kind } = trace.header;
+  if (kind === 'session') return [accept(trace.steps)];
   if (kind !== 'simulation') throw new TraceError(`a trace of kind ${kind} can't be followed in the composed system; one of kind session or simulation can`);
-  return acceptSimulation(replay as unknown as SimulationOptions);
-}
-
-/** Plays a simulation and follows each core in it; after a crash there is another one.
- *  @param around stands in for the core, to be wrong on purpose */
-export function acceptSimulation(options: SimulationOptions, around: (core: Core) => Core = (core) => core): readonly Accepted[] {
-  const cores: TraceStep[][] = [];
-  const makeCore: CoreMaker = (config) => {
-    const steps: TraceStep[] = [];
-    cores.push(steps);
-    return recorded(around(createCore(config, standardFeatures)), (step) => steps.push(step) > 0, { keepBodies: true });
-  };
-  simulate({ ...options, makeCore });
-  return cores.map(accept);
+  return coresOf(trace).map(({ steps }) => accept(steps));
 }
 
 /** What came of several runs together; the first refusal counts.

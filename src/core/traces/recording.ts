@@ -139,6 +139,9 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'server.stopping': () => 'the server is stopping',
 };
 
+/** The type of every input and order. */
+export const inputTypes = Object.keys(labels) as readonly Told['type'][];
+
 const labelOf = (input: Told): string => (labels[input.type] as (input: Told) => string)(input);
 
 function sentBy({ name, attrs: { type, to } }: Element): string {

@@ -1,0 +1,92 @@
+/** Checks every theorem on a history, and reduces one that fails. @module */
+import type { Act } from './generator/acts.ts';
+import type { History } from './generator/history.ts';
+import { plainProfile, plainSettings } from './generator/settings.ts';
+import type { Settings } from './generator/settings.ts';
+import { compare, independence, noteOutcomes, withOtherPresence } from './independence.ts';
+import type { Outcomes } from './independence.ts';
+import { play } from './play.ts';
+import type { Failure, PlayOptions } from './play.ts';
+import type { Statement } from './theorem.ts';
+import { theorems } from './theorems/all.ts';
+
+/** Every statement that is checked, the two guarantees first. */
+export const statements: readonly Statement[] = theorems.toSpliced(1, 0, independence as never);
+
+export interface CheckOptions extends Omit<PlayOptions, 'theorems' | 'watch'> {
+  /** Only these are judged; all unless given. */
+  readonly only?: readonly Statement[];
+}
+
+/** A history, and what is wrong with it. */
+export interface Counterexample extends Failure {
+  readonly history: History;
+}
+
+/** Plays a history, and the same with other presence.
+ *  @returns undefined when every theorem holds in both */
+export async function check(history: History, options: CheckOptions = {}): Promise<Counterexample | undefined> {
+  const { only = statements } = options;
+  const judged = theorems.filter((theorem) => only.includes(theorem));
+  const both: Outcomes[] = [];
+  for (const each of only.includes(independence) ? [history, withOtherPresence(history)] : [history]) {
+    const outcomes: Outcomes = new Map();
+    const failure = await play(each, { ...options, theorems: judged, watch: (world) => noteOutcomes(world, outcomes) });
+    if (failure !== undefined) return { ...failure, history: each };
+    both.push(outcomes);
+  }
+  const [one, other] = both;
+  for (const fault of one && other ? compare(one, other) : []) {
+    options.onPremise?.(independence);
+    if (fault !== undefined) return { theorem: independence, fault, history };
+  }
+  return undefined;
+}
+
+/** The simplest history that is found to break the same theorem. fast-check's own shrinking is not used: it would try
+ *  to simplify each of forty acts before it has dropped the thirty-five that don't matter. */
+export async function shrink(found: Counterexample, options: CheckOptions = {}): Promise<Counterexample> {
+  const { wrapCore, wrapStore } = options;
+  const narrow = { ...(wrapCore && { wrapCore }), ...(wrapStore && { wrapStore }), only: [found.theorem] };
+  let smallest = found;
+  const attempt = async (history: History): Promise<boolean> => {
+    const again = await check(history, narrow);
+    if (again?.theorem === found.theorem) smallest = again;
+    return smallest === again;
+  };
+  for (let before: Counterexample | undefined; before !== smallest; ) {
+    before = smallest;
+    for (let size = smallest.history.acts.length >> 1 || 1; size > 0; size >>= 1) {
+      for (let from = 0; from < smallest.history.acts.length; ) {
+        const { settings, acts } = smallest.history;
+        if (!(await attempt({ settings, acts: acts.toSpliced(from, size) }))) from += size;
+      }
+    }
+    for (const simplify of simplificationsOf(smallest.history)) await attempt(simplify(smallest.history));
+  }
+  return smallest;
+}
+
+/** Each replaces one setting or pause by the plainest. */
+function* simplificationsOf({ settings, acts }: History): Generator<(history: History) => History> {
+  const changed = (change: (of: Settings) => Partial<Settings>) => (history: History) => ({
+    ...history,
+    settings: { ...history.settings, ...change(history.settings) },
+  });
+  for (const [key, plain] of Object.entries(plainSettings)) {
+    if (JSON.stringify(settings[key as keyof Settings]) !== JSON.stringify(plain)) yield changed(() => ({ [key]: plain }));
+  }
+  for (const key of Object.keys(settings.config)) {
+    yield changed(({ config }) => ({ config: Object.fromEntries(Object.entries(config).filter(([other]) => other !== key)) }));
+  }
+  for (const [index, profile] of settings.profiles.entries()) {
+    const differences = Object.entries(plainProfile).filter(([key, plain]) => profile[key as keyof typeof profile] !== plain);
+    const isUsed = acts.some((act) => Object.values(act).includes(index)) || differences.length < 2;
+    for (const change of isUsed ? differences.map(([key, plain]) => ({ [key]: plain })) : [plainProfile]) {
+      yield changed(({ profiles }) => ({ profiles: profiles.map((each, at) => (at === index ? { ...each, ...change } : each)) }));
+    }
+  }
+  for (const [index, { then }] of acts.entries()) {
+    if (then !== 'rest') yield (history) => ({ ...history, acts: history.acts.with(index, { ...(acts[index] as Act), then: 'rest' }) });
+  }
+}

@@ -1,0 +1,139 @@
+/** One installation of a client: it logs in when it has something to do, resumes its session if it can, and begins each
+ *  new session as its profile says. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Peer } from '../environment/server.ts';
+import type { Profile } from '../generator/settings.ts';
+import { enableOf, logIn } from './login.ts';
+import type { LoginOutcome } from './login.ts';
+import { Session } from './session.ts';
+import type { SessionListener } from './session.ts';
+import { requests } from './stanzas.ts';
+import { StreamEnded } from './stream.ts';
+import type { ClientStream } from './stream.ts';
+import { View } from './view.ts';
+
+/** One attempt to log in. */
+export interface Login {
+  readonly account: string;
+  readonly stream: ClientStream;
+  readonly begunAt: number;
+  /** The session that the client asks for. */
+  readonly resuming: Session | undefined;
+}
+
+/** What a device needs of its world. */
+export interface DeviceHost extends SessionListener {
+  /** @returns undefined while the server takes no connections */
+  connect(domain: string, peer: Peer): ClientStream | undefined;
+  loginBegun(login: Login): void;
+  /** @param session undefined where the login has failed */
+  loginEnded(login: Login, session: Session | undefined): void;
+}
+
+export class Device {
+  readonly account: string;
+  readonly domain: string;
+  readonly name: string;
+  readonly profile: Profile;
+  /** The oldest first. */
+  readonly sessions: Session[] = [];
+  /** What it does once the login that is under way has succeeded. */
+  #waiting: ((session: Session) => void)[] | undefined;
+  #token: string | undefined;
+  readonly #host: DeviceHost;
+
+  constructor(host: DeviceHost, account: string, name: string, profile: Profile) {
+    this.#host = host;
+    this.account = account;
+    this.domain = account.slice(account.indexOf('@') + 1);
+    this.name = name;
+    this.profile = profile;
+  }
+
+  /** The session over which the client believes that it can send. */
+  get session(): Session | undefined {
+    const last = this.sessions.at(-1);
+    return this.#waiting === undefined && last?.stream.state === 'open' ? last : undefined;
+  }
+
+  /** Its last full JID; with Bind 2 the server chooses the resourcepart. */
+  get jid(): string {
+    return this.sessions.at(-1)?.jid ?? `${this.account}/${this.name}`;
+  }
+
+  /** Does something now, or after a login; not at all if that fails. */
+  online(act: (session: Session) => void): void {
+    if (this.session !== undefined) return act(this.session);
+    this.logIn(true);
+    this.#waiting?.push(act);
+  }
+
+  logIn(mayResume: boolean): void {
+    if (this.#waiting !== undefined) return;
+    const stream = this.#host.connect(this.domain, { kind: 'client', transport: this.profile.transport });
+    if (stream === undefined) return;
+    const last = this.sessions.at(-1);
+    const isResumable = last?.counts?.id !== undefined && last.stream.closedAt === undefined && !last.stream.error;
+    const resuming = mayResume && isResumable ? last : undefined;
+    const login = { account: this.account, stream, resuming, begunAt: stream.line.loop.now };
+    // What the old stream brings from now on would not be in the count.
+    resuming?.stream.cut('silence');
+    this.#waiting = [];
+    this.#host.loginBegun(login);
+    const request = {
+      localpart: this.account.slice(0, this.account.indexOf('@')),
+      domain: this.domain,
+      resourcepart: this.name,
+      profile: this.profile,
+      agent: `00000000-0000-4000-8000-${Buffer.from(this.name).toString('hex').padStart(12, '0')}`,
+      token: this.#token,
+      resume: resuming?.counts?.resumeXml,
+    };
+    logIn(stream, request).then(
+      (outcome) => this.#loggedIn(login, outcome),
+      (error: unknown) => {
+        if (!(error instanceof StreamEnded)) throw error;
+        this.#waiting = undefined;
+        this.#host.loginEnded(login, undefined);
+        stream.close();
+      },
+    );
+  }
+
+  #loggedIn(login: Login, outcome: LoginOutcome): void {
+    const { stream, resuming } = login;
+    const { jid, resumption } = outcome;
+    const waiting = this.#waiting ?? [];
+    this.#waiting = undefined;
+    this.#token = outcome.token;
+    if (jid !== undefined) this.#begin(login, jid, outcome);
+    else if (resuming !== undefined && resumption !== undefined) {
+      this.#host.loginEnded(login, resuming);
+      resuming.resume(stream, resumption);
+    }
+    for (const act of waiting) if (this.session !== undefined) act(this.session);
+  }
+
+  #begin(login: Login, jid: string, { bound, resumption, offersManagement }: LoginOutcome): void {
+    const { profile } = this;
+    const { stream, resuming } = login;
+    const session = new Session(jid, stream, new View(this.sessions.at(-1)?.view), this.#host);
+    this.sessions.push(session);
+    this.#host.loginEnded(login, session);
+    const enable = bound === undefined ? offersManagement && enableOf(profile) : bound.getChild('enabled');
+    if (enable) session.manage(enable);
+    session.hasCarbons = profile.carbons;
+    session.isActive = !profile.inactive;
+    if (bound === undefined && profile.carbons) session.request(['set', `<enable xmlns="${NS.carbons}"/>`]);
+    if (bound === undefined && profile.inactive) stream.send(`<inactive xmlns="${NS.clientState}"/>`);
+    if (profile.push) session.request(requests['enable push']({ domain: this.domain, bare: '', full: '' }));
+    if (profile.roster) session.requestRoster();
+    if (profile.presence !== null) session.broadcast(profile.presence);
+    // The server has said how far it got in the old session, so the rest can be sent again without repeating anything.
+    if (resuming !== undefined && resumption?.attrs['h'] !== undefined) {
+      resuming.acknowledge(resumption);
+      session.write(resuming.unaccepted.filter(({ target }) => target === 'account'));
+    }
+    session.listen();
+  }
+}

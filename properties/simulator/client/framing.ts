@@ -1,0 +1,85 @@
+/** A client's side of the two framings: an XML document over TCP, and one element to a WebSocket message.
+ *  Spec: RFC 6120 §4, RFC 7395 §3, RFC 6455 §5.2. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { StreamReader } from '../../../src/core/xml/reader.ts';
+import type { ReaderEvent } from '../../../src/core/xml/reader.ts';
+
+const limits = { maxStanzaBytes: 1 << 26, maxDepth: 256, maxAttributes: 256 };
+
+/** What the server has said; `reply` is a WebSocket control frame that the client owes, `isLast` for a close frame. */
+export type Decoded = ReaderEvent | { readonly type: 'reply'; readonly bytes: Buffer; readonly isLast: boolean };
+
+export interface Framing {
+  /** Opens a stream, and expects a new header. */
+  open(attributes: string, xmlns: string): Buffer;
+  element(xml: string): Buffer;
+  readonly close: Buffer;
+  decode(bytes: Buffer): Decoded[];
+}
+
+export function tcpFraming(): Framing {
+  const reader = new StreamReader(limits);
+  return {
+    open(attributes, xmlns) {
+      reader.restart();
+      return Buffer.from(`<stream:stream ${attributes} xmlns='${xmlns}' xmlns:stream='${NS.streams}'>`);
+    },
+    element: (xml) => Buffer.from(xml),
+    close: Buffer.from('</stream:stream>'),
+    decode: (bytes) => reader.push(bytes),
+  };
+}
+
+const opcodes = { text: 1, close: 8, ping: 9, pong: 10 };
+
+/** A client's frame, masked with a key of zeros. */
+function frameOf(opcode: number, payload: Buffer): Buffer {
+  const { length } = payload;
+  const size = length < 126 ? [0x80 | length] : [0x80 | 126, length >> 8, length & 0xff];
+  return Buffer.concat([Buffer.from([0x80 | opcode, ...size, 0, 0, 0, 0]), payload]);
+}
+
+/** The first frame of the server, if it is complete. */
+function firstFrame(bytes: Buffer): { opcode: number; payload: Buffer; length: number } | undefined {
+  const [first = 0, size] = bytes;
+  const start = size === 127 ? 10 : size === 126 ? 4 : 2;
+  if (size === undefined || bytes.length < start) return undefined;
+  const length = start + (size < 126 ? size : size === 126 ? bytes.readUInt16BE(2) : bytes.readUInt32BE(6));
+  return bytes.length < length ? undefined : { opcode: first & 0xf, payload: bytes.subarray(start, length), length };
+}
+
+export function webSocketFraming(): Framing {
+  const reader = new StreamReader(limits);
+  reader.push(Buffer.from(`<stream:stream xmlns='${NS.client}' xmlns:stream='${NS.streams}'>`));
+  let rest: Buffer = Buffer.alloc(0);
+  let isUpgraded = false;
+  const text = (xml: string): Buffer => frameOf(opcodes.text, Buffer.from(xml));
+  const meaningOf = (event: ReaderEvent): Decoded[] => {
+    if (event.type !== 'element' || event.element.attrs.xmlns !== NS.framing) return [event];
+    return event.element.name === 'close' ? [{ type: 'end' }] : [];
+  };
+  const eventsOf = (opcode: number, payload: Buffer): Decoded[] => {
+    if (opcode === opcodes.text) return reader.push(payload).flatMap(meaningOf);
+    const isLast = opcode === opcodes.close;
+    return [{ type: 'reply', bytes: frameOf(isLast ? opcodes.close : opcodes.pong, payload), isLast }];
+  };
+  return {
+    open: (attributes) => text(`<open xmlns='${NS.framing}' ${attributes}/>`),
+    element: text,
+    close: text(`<close xmlns='${NS.framing}'/>`),
+    decode(bytes) {
+      rest = rest.length === 0 ? bytes : Buffer.concat([rest, bytes]);
+      if (!isUpgraded) {
+        const end = rest.indexOf('\r\n\r\n');
+        if (end < 0) return [];
+        [rest, isUpgraded] = [rest.subarray(end + 4), true];
+      }
+      const events: Decoded[] = [];
+      for (let frame = firstFrame(rest); frame !== undefined; frame = firstFrame(rest)) {
+        rest = rest.subarray(frame.length);
+        events.push(...eventsOf(frame.opcode, frame.payload));
+      }
+      return events;
+    },
+  };
+}

@@ -1,0 +1,132 @@
+/** Each way to log in, from the first header to a session. Spec: RFC 6120 §5 to §7, XEP-0388, XEP-0386, XEP-0484,
+ *  XEP-0198 §5, §9. @module */
+import type { Element } from 'ltx';
+import { beginScram } from '../../../src/cli/verify/scram.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { HMAC } from '../../../src/runtime/sasl/hash.ts';
+import type { Profile } from '../generator/settings.ts';
+import { StreamEnded } from './stream.ts';
+import type { ClientStream } from './stream.ts';
+
+/** Everybody's password. */
+export const PASSWORD = 'wherefore';
+
+const TOKEN_MECHANISM = 'HT-SHA-256-NONE';
+
+export interface LoginRequest {
+  readonly localpart: string;
+  readonly domain: string;
+  readonly resourcepart: string;
+  readonly profile: Profile;
+  /** Names the installation (XEP-0388 §2.3). */
+  readonly agent: string;
+  readonly token: string | undefined;
+  /** `<resume/>`, if the client has a session to ask for. */
+  readonly resume: string | undefined;
+}
+
+export interface LoginOutcome {
+  /** The full JID of a new session; undefined where the old one goes on. */
+  readonly jid: string | undefined;
+  /** `<resumed/>` or `<failed/>`, if the client has asked. */
+  readonly resumption: Element | undefined;
+  /** Bind 2 was used, and has answered this. */
+  readonly bound: Element | undefined;
+  readonly token: string | undefined;
+  readonly offersManagement: boolean;
+}
+
+/** `<enable/>` as a profile wants it. */
+export const enableOf = ({ management }: Profile): string =>
+  management === 'none' ? '' : `<enable xmlns="${NS.streamManagement}" resume="${management === 'resumption'}"/>`;
+
+/** Opens a stream up to the features under TLS. */
+export async function openSecurely(stream: ClientStream, attributes: string, xmlns?: string): Promise<Element> {
+  stream.open(attributes, xmlns);
+  const features = await stream.next();
+  if (features.getChild('starttls') === undefined) return features;
+  stream.send(`<starttls xmlns="${NS.tls}"/>`);
+  await stream.next();
+  stream.open(attributes, xmlns);
+  return stream.next();
+}
+
+/** @throws (rejects) StreamEnded when the server refuses, or the connection ends */
+export async function logIn(stream: ClientStream, request: LoginRequest): Promise<LoginOutcome> {
+  const features = await openSecurely(stream, `to='${request.domain}' version='1.0'`);
+  const { login } = request.profile;
+  const inline = features.getChild('authentication', NS.sasl2)?.getChild('inline');
+  if (inline === undefined || login === 'plain' || login === 'scram') return bySasl(stream, request);
+  return bySasl2(stream, request, inline);
+}
+
+async function bySasl(stream: ClientStream, request: LoginRequest): Promise<LoginOutcome> {
+  const isPlain = request.profile.login === 'plain';
+  const auth = (mechanism: string, data: string): void =>
+    stream.send(`<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${data}</auth>`);
+  if (isPlain) auth('PLAIN', btoa(`\0${request.localpart}\0${PASSWORD}`));
+  expect('success', await (isPlain ? stream.next() : scram(stream, request, NS.sasl, auth)));
+  stream.open(`to='${request.domain}' version='1.0'`);
+  const offersManagement = (await stream.next()).getChild('sm', NS.streamManagement) !== undefined;
+  const outcome = { jid: undefined, resumption: undefined, bound: undefined, token: undefined, offersManagement };
+  if (request.resume !== undefined) stream.send(request.resume);
+  const resumption = request.resume === undefined ? undefined : await stream.next();
+  if (resumption?.name === 'resumed') return { ...outcome, resumption };
+  const resource = `<resource>${request.resourcepart}</resource>`;
+  stream.send(`<iq type="set" id="bind"><bind xmlns="${NS.bind}">${resource}</bind></iq>`);
+  const jid = (await stream.next()).getChild('bind')?.getChildText('jid');
+  if (jid == null) throw new StreamEnded();
+  return { ...outcome, resumption, jid };
+}
+
+async function bySasl2(stream: ClientStream, request: LoginRequest, inline: Element): Promise<LoginOutcome> {
+  const { profile, token, localpart } = request;
+  const offersManagement = inline.getChild('sm') !== undefined;
+  const wanted = [
+    offersManagement ? enableOf(profile) : '',
+    profile.carbons ? `<enable xmlns="${NS.carbons}"/>` : '',
+    profile.inactive ? `<inactive xmlns="${NS.clientState}"/>` : '',
+  ];
+  const bind = `<bind xmlns="${NS.bind2}"><tag>${request.resourcepart}</tag>${wanted.join('')}</bind>`;
+  const authenticate = (mechanism: string, data: string, more: string): void => {
+    const children = `<initial-response>${data}</initial-response><user-agent id="${request.agent}"/>`;
+    const rest = `${more}${request.resume ?? ''}${bind}`;
+    stream.send(`<authenticate xmlns="${NS.sasl2}" mechanism="${mechanism}">${children}${rest}</authenticate>`);
+  };
+  let answer: Element | undefined;
+  if (token !== undefined) {
+    const proof = Buffer.concat([Buffer.from(`${localpart}\0`), HMAC('sha256', Buffer.from(token), 'Initiator')]);
+    authenticate(TOKEN_MECHANISM, proof.toString('base64'), `<fast xmlns="${NS.fast}"/>`);
+    answer = await stream.next();
+  }
+  if (answer?.name !== 'success') {
+    const more = profile.login === 'token' ? `<request-token xmlns="${NS.fast}" mechanism="${TOKEN_MECHANISM}"/>` : '';
+    answer = await scram(stream, request, NS.sasl2, (mechanism, data) => authenticate(mechanism, data, more));
+  }
+  expect('success', answer);
+  const resumption = answer.getChild('resumed') ?? answer.getChild('failed');
+  const bound = answer.getChild('bound');
+  if (resumption?.name !== 'resumed' && bound === undefined) throw new StreamEnded();
+  const jid = bound && (answer.getChildText('authorization-identifier') ?? undefined);
+  return { jid, resumption, bound, token: answer.getChild('token')?.attrs['token'] ?? token, offersManagement };
+}
+
+/** @returns the server's last answer */
+async function scram(
+  stream: ClientStream,
+  { localpart }: LoginRequest,
+  xmlns: string,
+  begin: (mechanism: string, data: string) => void,
+): Promise<Element> {
+  const exchange = beginScram('sha256', localpart, PASSWORD, 'nonce');
+  begin('SCRAM-SHA-256', btoa(exchange.first));
+  const challenge = expect('challenge', await stream.next());
+  const final = await stream.line.loop.thread(exchange.final(atob(challenge.getText())));
+  stream.send(`<response xmlns="${xmlns}">${btoa(final)}</response>`);
+  return stream.next();
+}
+
+function expect(name: string, element: Element): Element {
+  if (element.name !== name) throw new StreamEnded();
+  return element;
+}

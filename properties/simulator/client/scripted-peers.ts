@@ -1,0 +1,104 @@
+/** Peers that never get a session: clients that fail to log in, servers that claim a domain that is not theirs, and a
+ *  component. Spec: RFC 6120 §4.9, §6.4, §8.1.2.2, XEP-0114, XEP-0220. @module */
+import { hash } from 'node:crypto';
+import type { Element } from 'ltx';
+import type { PeerKind } from '../../../src/core/input.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { PASSWORD, openSecurely } from './login.ts';
+import type { ClientStream } from './stream.ts';
+
+export const COMPONENT_SECRET = 'the secret of the gateway';
+/** The `id` of each stanza that nobody may read. */
+export const FORGED = 'forged';
+
+/** The server that a script talks to, an account there, and the domain of the other server. */
+export interface Target {
+  readonly domain: string;
+  readonly account: string;
+  readonly otherDomain: string;
+}
+
+type Step = (stream: ClientStream, target: Target) => unknown;
+
+/** Sends an element, and waits for one. */
+const ask = async (stream: ClientStream, xml: string): Promise<Element> => (stream.send(xml), stream.next());
+const auth = (mechanism: string, data: string): string =>
+  `<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${btoa(data)}</auth>`;
+const headerOf = ({ domain }: Target): string => `to='${domain}' version='1.0'`;
+
+/** How far a peer gets before it misbehaves. */
+export const stages = {
+  'a new client': ['client', () => {}],
+  'a client without TLS': ['client', (stream, target) => (stream.open(headerOf(target)), stream.next())],
+  'a client with TLS': ['client', (stream, target) => openSecurely(stream, headerOf(target))],
+  'a challenged client': ['client', challenged],
+  'an authenticated client': ['client', authenticated],
+  'a new server': ['server', () => {}],
+  'a server with TLS': ['server', opened],
+  'a server that claims a domain by dialback': ['server', claimedByDialback],
+  'a server that claims a domain by certificate': ['server', claimedByCertificate],
+  'a new component': ['component', () => {}],
+  'a component with a wrong secret': ['component', (stream, target) => shakeHands(stream, target, 'wrong')],
+  'a component': ['component', gateway],
+} satisfies Record<string, readonly [PeerKind, Step]>;
+
+/** What it does then. */
+export const endings = {
+  'falls silent': () => {},
+  'hangs up': (stream) => stream.hangUp(),
+  'closes its stream': (stream) => stream.close(),
+  'sends a message as somebody else': (stream, { account, otherDomain }) =>
+    stream.send(`<message from="nurse@${otherDomain}/desk" to="${account}" id="${FORGED}"><body>x</body></message>`),
+  'sends bad XML': (stream) => stream.send('<a></b>'),
+  'asks for TLS': async (stream, target) => {
+    if ((await ask(stream, `<starttls xmlns="${NS.tls}"/>`)).name === 'proceed') stream.open(headerOf(target));
+  },
+  'aborts SASL': (stream) => stream.send(`<abort xmlns="${NS.sasl}"/>`),
+  'guesses passwords': async (stream) => {
+    for (const mechanism of ['NONE', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN']) {
+      await ask(stream, auth(mechanism, '\0juliet\0wrong'));
+    }
+  },
+  'resumes an unknown session': (stream) => stream.send(`<resume xmlns="${NS.streamManagement}" previd="x" h="0"/>`),
+  'asks to register': (stream) => stream.send(`<iq type="get" id="r"><query xmlns="${NS.register}"/></iq>`),
+  'opens a stream to another domain': (stream) =>
+    stream.send(`<stream:stream to='nowhere.test' version='1.0' xmlns='${NS.client}' xmlns:stream='${NS.streams}'>`),
+} satisfies Record<string, Step>;
+
+async function challenged(stream: ClientStream, target: Target): Promise<void> {
+  await openSecurely(stream, headerOf(target));
+  await ask(stream, auth('SCRAM-SHA-256', 'n,,n=juliet,r=nonce'));
+}
+
+async function authenticated(stream: ClientStream, target: Target): Promise<void> {
+  await openSecurely(stream, headerOf(target));
+  await ask(stream, auth('PLAIN', `\0${target.account.split('@')[0]}\0${PASSWORD}`));
+  stream.open(headerOf(target));
+  await stream.next();
+}
+
+function opened(stream: ClientStream, target: Target): Promise<unknown> {
+  return openSecurely(stream, `from='${target.otherDomain}' ${headerOf(target)} xmlns:db='${NS.dialback}'`, NS.server);
+}
+
+async function claimedByDialback(stream: ClientStream, target: Target): Promise<void> {
+  await opened(stream, target);
+  await ask(stream, `<db:result from="${target.otherDomain}" to="${target.domain}">${'0'.repeat(64)}</db:result>`);
+}
+
+async function claimedByCertificate(stream: ClientStream, target: Target): Promise<void> {
+  await opened(stream, target);
+  await ask(stream, auth('EXTERNAL', target.otherDomain));
+}
+
+async function shakeHands(stream: ClientStream, { domain }: Target, secret: string): Promise<void> {
+  stream.open(`to='gateway.${domain}'`, NS.component);
+  // The header is no element, so nothing else tells that it has come.
+  await new Promise<void>((resolve) => stream.line.loop.io(200, resolve));
+  await ask(stream, `<handshake>${hash('sha1', stream.id + secret)}</handshake>`);
+}
+
+async function gateway(stream: ClientStream, target: Target): Promise<void> {
+  await shakeHands(stream, target, COMPONENT_SECRET);
+  stream.send(`<message from="bot@gateway.${target.domain}" to="${target.account}"><body>x</body></message>`);
+}

@@ -1,0 +1,69 @@
+/** What clients put into their messages and requests. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+
+const body = '<body>x</body>';
+const composing = `<composing xmlns="${NS.chatStates}"/>`;
+const hint = (name: string): string => `<${name} xmlns="${NS.hints}"/>`;
+const lasting = { isStored: true, isArchived: true, isCopied: true };
+const passing = { isStored: false, isArchived: false, isCopied: true };
+
+/** The contents of messages. `isStored`: it waits for an absent user (XEP-0160 §3, XEP-0334). `isArchived`: XEP-0313
+ *  §6.1.1. `isCopied`: XEP-0280 §6.1. */
+export const contents = {
+  text: { ...lasting, xml: body },
+  receipt: { ...lasting, xml: '<received xmlns="urn:xmpp:receipts" id="x"/>' },
+  'chat state': { ...passing, xml: composing },
+  'stored chat state': { ...lasting, xml: composing + hint('store') },
+  'no-store': { ...passing, xml: body + hint('no-store') },
+  'no-permanent-store': { ...lasting, xml: body + hint('no-permanent-store'), isArchived: false },
+  private: { ...lasting, xml: `${body}<private xmlns="${NS.carbons}"/>`, isCopied: false },
+  long: { ...lasting, xml: `<body>${'x'.repeat(6_000)}</body>` },
+};
+
+export type Content = keyof typeof contents;
+
+/** Whom a request concerns: the bare and the full JID of somebody, and the sender's own domain. */
+export interface Addresses {
+  readonly bare: string;
+  readonly full: string;
+  readonly domain: string;
+}
+
+export type Iq = readonly [type: 'get' | 'set', payload: string, to?: string];
+
+export const ping = `<ping xmlns="${NS.ping}"/>`;
+const pubsub = (children: string): string => `<pubsub xmlns="${NS.pubsub}">${children}</pubsub>`;
+
+export const requests = {
+  ping: ({ domain }) => ['get', ping, domain],
+  'ping a client': ({ full }) => ['get', ping, full],
+  'ask a client': ({ full }) => ['get', `<query xmlns="${NS.version}"/>`, full],
+  'ask an account': ({ bare }) => ['get', `<query xmlns="${NS.discoInfo}"/>`, bare],
+  'last activity': ({ bare }) => ['get', `<query xmlns="${NS.last}"/>`, bare],
+  'list resources': ({ bare }) => ['get', `<query xmlns="${NS.discoItems}"/>`, bare],
+  'list rooms': ({ domain }) => ['get', `<query xmlns="${NS.discoItems}"/>`, `rooms.${domain}`],
+  'no such service': ({ domain }) => ['get', '<query xmlns="urn:example:none"/>', domain],
+  'no such domain': () => ['get', ping, 'nowhere.test'],
+  'no payload': ({ domain }) => ['get', '', domain],
+  'bind again': () => ['set', `<bind xmlns="${NS.bind}"/>`],
+  'upload slot': ({ domain }) => ['get', `<request xmlns="${NS.upload}" filename="a" size="0"/>`, `upload.${domain}`],
+  'read the archive': () => ['set', `<query xmlns="${NS.archive}"/>`],
+  'write a note': () => ['set', `<query xmlns="${NS.private}"><note xmlns="urn:example:note"/></query>`],
+  'write a vCard': () => ['set', `<vCard xmlns="${NS.vcardTemp}"><FN>x</FN></vCard>`],
+  'read a vCard': ({ bare }) => ['get', `<vCard xmlns="${NS.vcardTemp}"/>`, bare],
+  publish: () => ['set', pubsub('<publish node="urn:example:n"><item><a xmlns="urn:example:n"/></item></publish>')],
+  'read items': ({ bare }) => ['get', pubsub('<items node="urn:example:n"/>'), bare],
+  'enable push': ({ domain }) => ['set', `<enable xmlns="${NS.push}" jid="pubsub.${domain}" node="n"/>`],
+  'push to a client': ({ full }) => ['set', `<enable xmlns="${NS.push}" jid="${full}" node="n"/>`],
+  'disable push': ({ domain }) => ['set', `<disable xmlns="${NS.push}" jid="pubsub.${domain}"/>`],
+} satisfies Record<string, (addresses: Addresses) => Iq>;
+
+export type Request = keyof typeof requests;
+
+/** A submitted form that configures a room (XEP-0045 §10.2). */
+export function roomForm(fields: Readonly<Record<string, string>>): string {
+  const xml = Object.entries(fields).map(([name, value]) => {
+    return `<field var="muc#roomconfig_${name}"><value>${value}</value></field>`;
+  });
+  return `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit">${xml.join('')}</x></query>`;
+}

@@ -1,0 +1,162 @@
+/** One connection as its client has it: bytes become elements, and the stream closes as RFC 6120 §4.4 says.
+ *  Not here: what is said over it (login.ts, session.ts, scripted-peers.ts). @module */
+import type { Element } from 'ltx';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { attach, close } from '../environment/line.ts';
+import type { End, Line } from '../environment/line.ts';
+import type { Peer, Server } from '../environment/server.ts';
+import { tcpFraming, webSocketFraming } from './framing.ts';
+import type { Decoded, Framing } from './framing.ts';
+
+/** An element, the closing tag, or the end of the connection. */
+export type Heard = Element | 'closing tag' | 'disconnected';
+
+/** The stream has ended before the element that was awaited. */
+export class StreamEnded extends Error {}
+
+export class ClientStream {
+  readonly line: Line;
+  readonly server: Server;
+  /** `closing`: the client has sent its closing tag. `over`: it reads no more. */
+  state: 'open' | 'closing' | 'over' = 'open';
+  /** The condition of the server's stream error. */
+  error: string | undefined;
+  /** The `id` of the server's last header. */
+  id = '';
+  hasClosingTag = false;
+  /** When the client closed the stream of its own accord, and when the server closed its socket. */
+  closedAt: number | undefined;
+  releasedAt: number | undefined;
+  /** Since when the client has read nothing, because it has stopped or its line has died. */
+  deafSince: number | undefined;
+  wasDeaf = false;
+  wasSlow = false;
+  readonly #end: End;
+  readonly #framing: Framing;
+  /** A WebSocket has no half-close (RFC 6455 §7.1.1). */
+  readonly #canHalfClose: boolean;
+  readonly #onFault: (fault: string) => void;
+  readonly #inbox: Heard[] = [];
+  #unread: readonly Element[] | undefined;
+  #listener: ((heard: Heard) => void) | undefined;
+
+  /** @param onFault told when the server sends what is no stream */
+  constructor(line: Line, server: Server, peer: Peer, onFault: (fault: string) => void) {
+    this.line = line;
+    this.server = server;
+    this.#end = line.initiator;
+    this.#framing = peer.transport === 'websocket' ? webSocketFraming() : tcpFraming();
+    this.#canHalfClose = peer.transport !== 'websocket';
+    this.#onFault = onFault;
+    attach(this.#end, { data: (bytes) => this.#read(bytes), end: () => this.hangUp(), reset: () => this.#over() });
+    server.accept(line.acceptor, peer).once('close', () => (this.releasedAt = line.loop.now));
+  }
+
+  open(attributes: string, xmlns: string = NS.client): void {
+    this.#end.output.write(this.#framing.open(attributes, xmlns));
+  }
+
+  send(xml: string): void {
+    if (this.state === 'open') this.#end.output.write(this.#framing.element(xml));
+  }
+
+  /** Sends the closing tag, and reads on.
+   *  @param isHalfClosed FIN follows at once */
+  close(isHalfClosed = false): void {
+    if (this.state !== 'open') return;
+    this.state = 'closing';
+    if (!this.hasClosingTag) this.closedAt = this.line.loop.now;
+    this.#end.output.write(this.#framing.close);
+    if (isHalfClosed && this.#canHalfClose) this.#end.output.end();
+  }
+
+  /** Closes the socket, whatever the state of the stream. */
+  hangUp(): void {
+    if (this.state !== 'over') close(this.#end);
+    this.#over();
+  }
+
+  /** The line dies under the client, which gives the connection up. */
+  cut(how: 'reset' | 'silence' | 'hang-up'): void {
+    if (this.state === 'over') return how === 'reset' ? this.line.reset() : undefined;
+    this.#becomeDeaf();
+    if (how === 'silence') this.line.silence();
+    else if (how === 'reset') this.line.reset();
+    this.hangUp();
+  }
+
+  /** @param bytesPerSecond 0 stops reading */
+  readAt(bytesPerSecond: number): void {
+    if (this.state === 'over') return;
+    const { input } = this.#end;
+    if (bytesPerSecond === 0) {
+      this.#becomeDeaf();
+      return input.pause();
+    }
+    this.deafSince = undefined;
+    this.wasSlow ||= bytesPerSecond < Infinity;
+    input.bytesPerSecond = bytesPerSecond;
+    input.resume();
+  }
+
+  /** The elements that the server's kernel has accepted in full, and that the client will never read. */
+  unread(): readonly Element[] {
+    const decode = (): Decoded[] => this.#framing.decode(this.#end.input.unread);
+    return (this.#unread ??= decode().flatMap((event) => (event.type === 'element' ? event.element : [])));
+  }
+
+  /** The next element.
+   *  @throws (rejects) StreamEnded */
+  async next(): Promise<Element> {
+    const heard = this.#inbox.shift() ?? (await new Promise<Heard>((resolve) => this.#listenOnce(resolve)));
+    if (typeof heard === 'string') throw new StreamEnded();
+    return heard;
+  }
+
+  /** From now on the listener hears everything, beginning with what `next` has not taken. */
+  listen(listener: (heard: Heard) => void): void {
+    this.#listener = listener;
+    for (const heard of this.#inbox.splice(0)) listener(heard);
+  }
+
+  #listenOnce(listener: (heard: Heard) => void): void {
+    this.#listener = (heard) => {
+      this.#listener = undefined;
+      listener(heard);
+    };
+  }
+
+  #becomeDeaf(): void {
+    this.deafSince ??= this.line.loop.now;
+    this.wasDeaf = true;
+  }
+
+  #read(bytes: Buffer): void {
+    for (const event of this.#framing.decode(bytes)) {
+      if (event.type === 'error') this.#onFault(`the server sends what is no stream: ${event.condition}`);
+      else if (event.type === 'header') this.id = event.header.id ?? '';
+      else if (event.type === 'reply') {
+        this.#end.output.write(event.bytes);
+        if (event.isLast) this.#end.output.end();
+      } else if (event.type === 'end') {
+        this.hasClosingTag = true;
+        this.#tell('closing tag');
+        this.close();
+      } else {
+        if (event.element.is('error', NS.streams)) this.error = event.element.getChildElements()[0]?.name;
+        this.#tell(event.element);
+      }
+    }
+  }
+
+  #over(): void {
+    if (this.state === 'over') return;
+    this.state = 'over';
+    this.#tell('disconnected');
+  }
+
+  #tell(heard: Heard): void {
+    if (this.#listener === undefined) this.#inbox.push(heard);
+    else this.#listener(heard);
+  }
+}

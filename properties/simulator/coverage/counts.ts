@@ -1,0 +1,70 @@
+/** Counts what has happened in all histories: the inputs of the cores, the transitions of their machines, and the
+ *  premises of the theorems. Whatever there is and has not happened is known, too. @module */
+import type { AnyStateNode } from 'xstate';
+import { catalogue } from '../../../machines/catalogue.ts';
+import type { Input, Order } from '../../../src/core/input.ts';
+import type { Transition } from '../../../src/core/observer.ts';
+import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
+import { statements } from '../check.ts';
+import type { CoreWrapper } from '../environment/server.ts';
+import type { Statement } from '../theorem.ts';
+
+/** How often each thing has happened, by its name; 0 for what never has. */
+export type Tally = Map<string, number>;
+
+const bump = (tally: Tally, key: string, by = 1): void => void tally.set(key, (tally.get(key) ?? 0) + by);
+
+function pathOf(value: unknown): string {
+  if (typeof value === 'string') return value;
+  const [[state, inner] = ['', '']] = Object.entries(value as object);
+  return `${state}.${pathOf(inner)}`;
+}
+
+const nodesOf = (node: AnyStateNode): AnyStateNode[] => [node, ...Object.values(node.states).flatMap(nodesOf)];
+const isWithin = (path: string, ancestor: string): boolean => ancestor === '' || `${path}.`.startsWith(`${ancestor}.`);
+
+/** Every transition of the catalogue, the innermost source first. Guarded alternatives with one target count as one. */
+const defined = catalogue.flatMap(({ name: machine, step }) =>
+  nodesOf(step.machine.root as AnyStateNode)
+    .reverse()
+    .flatMap((node) =>
+      [...node.transitions.values()].flat().map(({ eventType: event, target }) => {
+        const [source, to] = [node.path.join('.'), target?.[0]?.path.join('.')];
+        const label = event.replace(/^xstate\.after\.(\w+)\..*/, 'after $1');
+        return { machine, event, source, to, name: `${machine}: ${source || '*'} / ${label}${to ? ` → ${to}` : ''}` };
+      }),
+    ),
+);
+
+export class Counts {
+  readonly inputs: Tally = new Map(inputTypes.map((type) => [type, 0]));
+  readonly premises = new Map<Statement, number>(statements.map((statement) => [statement, 0]));
+  /** By machine, state, event and next state. */
+  readonly #steps: Tally = new Map();
+
+  readonly onPremise = (theorem: Statement): void => void this.premises.set(theorem, (this.premises.get(theorem) ?? 0) + 1);
+
+  readonly onTransition = ({ machine, from, event, to, ignored }: Transition): void => {
+    if (!ignored) bump(this.#steps, `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`);
+  };
+
+  readonly wrapCore: CoreWrapper = (core) => {
+    const take = (told: Input | Order, at: number): ReturnType<typeof tell> => {
+      bump(this.inputs, told.type);
+      return tell(core, told, at);
+    };
+    core.observe({ onTransition: this.onTransition });
+    return { ...core, step: take, order: take };
+  };
+
+  get transitions(): Tally {
+    const tally: Tally = new Map(defined.toReversed().map(({ name }) => [name, 0]));
+    for (const [key, count] of this.#steps) {
+      const [machine, from = '', event, to = ''] = key.split(' ');
+      const enabled = defined.filter((each) => each.machine === machine && each.event === event && isWithin(from, each.source));
+      const taken = enabled.find((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
+      if (taken !== undefined) bump(tally, taken.name, count);
+    }
+    return tally;
+  }
+}

@@ -1,0 +1,116 @@
+/** The simulated event loop: one thread, on which time passes only between tasks. Promises and `process.nextTick` are
+ *  Node's own, and run to their end after each task. @module */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Clock, Timeout } from '../../../src/runtime/clock.ts';
+import { Agenda } from '../../world/agenda.ts';
+
+/** More tasks than any history needs: whatever causes them never ends. */
+const MAX_TASKS = 400_000;
+
+/** The processor time that passes between two readings of a clock, so that turns and shares run out. */
+const READING_MS = 0.02;
+
+/** The tasks have no end. */
+export class Livelock extends Error {}
+
+/** The clock of one process. */
+export interface ProcessClock extends Clock {
+  /** The process has ended: none of its timeouts fires any more. */
+  stop(): void;
+  /** The timeouts that have neither fired nor been cleared. */
+  readonly timeouts: ReadonlySet<Timeout>;
+}
+
+export class EventLoop {
+  readonly #agenda = new Agenda();
+  /** I/O tasks that are scheduled, and those that have run. */
+  #pending = 0;
+  #done = 0;
+  #hasRun = false;
+  #threads: Promise<unknown>[] = [];
+
+  /** Milliseconds since the history began. */
+  get now(): number {
+    return this.#agenda.now;
+  }
+
+  /** Schedules I/O. The world is not at rest before it has run. */
+  io(delayMs: number, task: () => void): void {
+    this.#pending += 1;
+    this.after(delayMs, () => {
+      this.#pending -= 1;
+      this.#done += 1;
+      task();
+    });
+  }
+
+  /** Schedules a task that nobody waits for. */
+  after(delayMs: number, task: () => void): void {
+    this.#agenda.after(delayMs, () => {
+      this.#hasRun = true;
+      task();
+    });
+  }
+
+  /** Makes work in Node's thread pool take one simulated millisecond, however long it really takes. */
+  thread<T>(work: Promise<T>): Promise<T> {
+    this.#threads.push(work.catch(() => {}));
+    return new Promise((resolve) => this.io(1, () => resolve(work)));
+  }
+
+  /** @param latenessMs how late the next timeout fires */
+  clock(latenessMs: () => number): ProcessClock {
+    let processorTime = 0;
+    let isStopped = false;
+    const timeouts = new Set<Timeout>();
+    return {
+      timeouts,
+      now: () => (processorTime = Math.max(processorTime, this.now) + READING_MS),
+      afterReading: (run) => this.io(0, () => void (isStopped || run())),
+      setTimeout: (run, delayMs) => {
+        const timeout: Timeout = { unref: () => {} };
+        timeouts.add(timeout);
+        this.#agenda.after(Math.max(1, Math.ceil(delayMs)) + latenessMs(), () => {
+          if (!timeouts.delete(timeout) || isStopped) return;
+          this.#hasRun = true;
+          run();
+        });
+        return timeout;
+      },
+      clearTimeout: (timeout) => void (timeout && timeouts.delete(timeout)),
+      stop: () => void (isStopped = true),
+    };
+  }
+
+  /** Lets time pass.
+   *  @throws (rejects) Livelock */
+  async pass(ms: number): Promise<void> {
+    let isOver = false;
+    this.#agenda.after(ms, () => (isOver = true));
+    await this.#runUntil(() => isOver);
+  }
+
+  /** Runs until there has been no I/O for so long.
+   *  @throws (rejects) Livelock */
+  async rest(quietMs: number): Promise<void> {
+    for (let before = -1; before !== this.#done || this.#pending > 0; ) {
+      await this.#runUntil(() => this.#pending === 0);
+      before = this.#done;
+      await this.pass(quietMs);
+    }
+  }
+
+  async #runUntil(isOver: () => boolean): Promise<void> {
+    this.#hasRun = true;
+    do {
+      if (this.#hasRun) await this.#drain();
+      if (this.#agenda.ticks > MAX_TASKS) throw new Livelock();
+    } while (!isOver() && this.#agenda.tick());
+  }
+
+  async #drain(): Promise<void> {
+    this.#hasRun = false;
+    await nextTurn();
+    if (this.#threads.length > 0) await Promise.all(this.#threads.splice(0));
+  }
+}

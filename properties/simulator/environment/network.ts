@@ -1,0 +1,69 @@
+/** The network between the servers: it finds them, shows their certificates, and fails. Spec: RFC 6120 §3.2.
+ *  It stands in for src/runtime/outgoing.ts, which needs the DNS and real sockets. @module */
+import type { ConnectFailure } from '../../../src/core/input.ts';
+import type { Connect } from '../../../src/runtime/performer.ts';
+import type { Settings } from '../generator/settings.ts';
+import type { Random } from '../../world/random.ts';
+import type { EventLoop } from './event-loop.ts';
+import { Line } from './line.ts';
+import type { Server } from './server.ts';
+import type { Site } from './site.ts';
+
+/** Links carry what many clients say, and their kernels' buffers grow with that. */
+const LINK_BUFFER_BYTES = 65_536;
+
+export class Network {
+  readonly #loop: EventLoop;
+  readonly #random: Random;
+  readonly #settings: Settings;
+  readonly #siteOf: (domain: string) => Site | undefined;
+  #links: Line[] = [];
+  #partitionedUntil = 0;
+
+  constructor(loop: EventLoop, random: Random, settings: Settings, siteOf: (domain: string) => Site | undefined) {
+    this.#loop = loop;
+    this.#random = random;
+    this.#settings = settings;
+    this.#siteOf = siteOf;
+  }
+
+  /** How the server of a domain connects to others. */
+  connectorOf(domain: string): Connect {
+    return (request, signal) => {
+      const { server } = this.#siteOf(domain) as Site;
+      return new Promise((resolve) => {
+        const isWanted = (): boolean => !signal.aborted && server.state !== 'ended';
+        this.#loop.io(1 + this.#settings.latencyMs, () => resolve(isWanted() ? this.#dial(server, request) : undefined));
+      });
+    };
+  }
+
+  /** Breaks one link, or all for a partition. A silent link comes back after the time. */
+  fail(how: 'reset' | 'silence' | 'partition', forMs: number): void {
+    this.#links = this.#links.filter(({ state }) => state !== 'reset');
+    if (how === 'partition') this.#partitionedUntil = this.#loop.now + forMs;
+    const hit = how === 'partition' ? this.#links : this.#links.filter(() => this.#random.chance(0.6));
+    for (const line of hit) {
+      if (how === 'reset') line.reset();
+      else line.silence();
+      this.#loop.after(forMs, () => line.restore());
+    }
+  }
+
+  #dial(from: Server, request: Parameters<Connect>[0]): ConnectFailure | undefined {
+    const to = this.#siteOf(request.domain);
+    if (to === undefined || !to.config.s2s.enabled) return 'remote-server-not-found';
+    if (to.server.state !== 'running' || this.#loop.now < this.#partitionedUntil) return 'remote-server-timeout';
+    const { links, latencyMs } = this.#settings;
+    const line = new Line(this.#loop, this.#random, { latencyMs, bufferBytes: LINK_BUFFER_BYTES }, false);
+    const transport = this.#random.chance(0.5) ? 'tls' : 'starttls';
+    const namesOf = (domain: string): readonly string[] | undefined => {
+      const own = this.#siteOf(domain)?.domain ?? '';
+      return links === 'certified' || (links === 'mixed' && this.#random.chance(0.5)) ? [own, `*.${own}`] : undefined;
+    };
+    this.#links.push(line);
+    to.server.accept(line.acceptor, { kind: 'server', transport, certified: namesOf(request.from) });
+    from.accept(line.initiator, { kind: 'server', transport, certified: namesOf(request.domain), asked: request.stream });
+    return undefined;
+  }
+}

@@ -1,0 +1,185 @@
+/** One process of the server that people run, in a simulated world. Configuration, core, monitors, driver, SASL and
+ *  connections are the real ones, made by the functions that `waystate serve` uses. Simulated are the clock, the
+ *  sockets, the TLS handshake and the delay of the store. @module */
+import type { IncomingMessage } from 'node:http';
+import { WebSocketServer } from 'ws';
+import type { Config } from '../../../src/cli/config.ts';
+import { Files } from '../../../src/cli/files.ts';
+import { coreConfigWith, featuresOf } from '../../../src/cli/start-core.ts';
+import { saslOptionsOf, stopTimeoutOf } from '../../../src/cli/start-runtime.ts';
+import type { CoreConfig } from '../../../src/core/config.ts';
+import type { PeerKind, StreamId } from '../../../src/core/input.ts';
+import { createCore } from '../../../src/core/server.ts';
+import type { Core } from '../../../src/core/server.ts';
+import type { Credentials } from '../../../src/core/store.ts';
+import { Monitors } from '../../../src/monitors/monitors.ts';
+import type { Authenticator } from '../../../src/runtime/authenticator.ts';
+import { peerSecurity, plainSecurity, tlsSecurity } from '../../../src/runtime/channel.ts';
+import type { Security } from '../../../src/runtime/channel.ts';
+import type { Surroundings } from '../../../src/runtime/connection.ts';
+import { createDriver } from '../../../src/runtime/driver.ts';
+import type { Driver } from '../../../src/runtime/driver.ts';
+import { surroundingsOf } from '../../../src/runtime/listener.ts';
+import { Liveness } from '../../../src/runtime/liveness.ts';
+import type { Log } from '../../../src/runtime/log.ts';
+import type { Connect } from '../../../src/runtime/performer.ts';
+import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
+import type { Secured } from '../../../src/runtime/securing.ts';
+import { TcpConnection } from '../../../src/runtime/tcp.ts';
+import type { TcpSurroundings } from '../../../src/runtime/tcp.ts';
+import { WebSocketConnection } from '../../../src/runtime/websocket.ts';
+import type { Random } from '../../world/random.ts';
+import { DiskFailure } from './disk.ts';
+import type { Disk } from './disk.ts';
+import type { EventLoop, ProcessClock } from './event-loop.ts';
+import type { End } from './line.ts';
+import { SimulatedSocket } from './socket.ts';
+
+/** 2026-01-01, the time of day at which each history begins. */
+const EPOCH = 1_767_225_600_000;
+
+const upgrade = {
+  method: 'GET',
+  headers: { upgrade: 'websocket', 'sec-websocket-version': '13', 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' },
+} as unknown as IncomingMessage;
+
+/** How a connection begins: plain with STARTTLS, under TLS (XEP-0368), or as a WebSocket under TLS. */
+export type Transport = 'starttls' | 'tls' | 'websocket';
+
+/** Who is at the other end of a connection. */
+export interface Peer {
+  readonly kind: PeerKind;
+  readonly transport: Transport;
+  /** The names in its certificate, if that is trusted. */
+  readonly certified?: readonly string[] | undefined;
+  /** The name under which the core has asked for the connection. */
+  readonly asked?: StreamId;
+}
+
+/** Puts something around a core: a recorder, a counter, or a fault. */
+export type CoreWrapper = (core: Core, config: CoreConfig, settings: Config) => Core;
+
+export interface ServerParts {
+  readonly loop: EventLoop;
+  readonly random: Random;
+  readonly config: Config;
+  readonly disk: Disk;
+  readonly connect: Connect;
+  /** The keys of the one password that everybody has. */
+  readonly credentials: Credentials;
+  /** How late a timer can fire. */
+  readonly timerLatenessMs: number;
+  /** How far the time of day has jumped ahead. */
+  readonly clockSkewMs: () => number;
+  readonly wrapCore: CoreWrapper;
+  /** Told of each error in the log, and of each violation that a monitor finds. */
+  readonly onError: (source: 'log' | 'monitor', sentence: string) => void;
+}
+
+export class Server {
+  state: 'running' | 'stopping' | 'ended' = 'running';
+  readonly core: Core;
+  readonly driver: Driver;
+  readonly sockets = new Set<SimulatedSocket>();
+  readonly #config: Config;
+  readonly #clock: ProcessClock;
+  readonly #surroundings: (kind: PeerKind) => Surroundings;
+  readonly #webSockets: WebSocketServer;
+
+  constructor(parts: ServerParts) {
+    const { loop, random, config, connect, credentials, onError } = parts;
+    const now = (): number => EPOCH + Math.floor(loop.now) + parts.clockSkewMs();
+    const entropy = (length: number): Uint8Array => Uint8Array.from({ length }, () => random.next());
+    const log = logTo(onError);
+    const secret = `the secret of ${config.domain}`.padEnd(32, '.');
+    const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
+    const files = Files.of(config, log)?.core;
+    const coreConfig = coreConfigWith(config, { secret, components, startedAt: now(), ...(files && { files }) });
+    const core = parts.wrapCore(createCore(coreConfig, featuresOf(config)), coreConfig, config);
+    const store = parts.disk.open(() => this.state !== 'ended');
+    const sasl = saslAuthenticator({ ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now });
+    const authenticator = inThreadsOf(loop, sasl);
+    this.#config = config;
+    this.#clock = loop.clock(() => random.below(parts.timerLatenessMs + 1));
+    this.core = new Monitors(core, {
+      onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
+    }).core;
+    const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
+    const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect };
+    this.driver = createDriver({ ...options, core: this.#whileRunning(this.core) }, this.#clock);
+    const liveness = new Liveness(config.limits, this.#clock);
+    const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
+    this.#surroundings = (kind) => surroundingsOf(listening, liveness, kind, false);
+    const maxPayload = config.limits.maxStanzaBytes;
+    this.#webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload });
+  }
+
+  get timeouts(): number {
+    return this.#clock.timeouts.size;
+  }
+
+  /** Takes in one end of a line. */
+  accept(end: End, peer: Peer): SimulatedSocket {
+    const socket = new SimulatedSocket(end);
+    this.sockets.add(socket.once('close', () => this.sockets.delete(socket)));
+    const surroundings = this.#surroundings(peer.kind);
+    const { policy } = surroundings;
+    const isClient = peer.kind === 'client';
+    const security = isClient ? tlsSecurity(policy, new Map()) : peerSecurity(policy, true, false, peer.certified);
+    const plain = isClient ? plainSecurity(policy, true) : peerSecurity(policy, false, peer.kind === 'server');
+    const tcp: TcpSurroundings = { ...surroundings, plain, secure: async () => secured(socket, security) };
+    if (peer.transport === 'starttls') TcpConnection.plain(tcp, socket.asSocket, peer.asked);
+    else if (peer.transport === 'tls') TcpConnection.secure(tcp, secured(socket, security), peer.asked);
+    else {
+      this.#webSockets.handleUpgrade(upgrade, socket, Buffer.alloc(0), (webSocket) => {
+        WebSocketConnection.begin(surroundings, socket.asSocket, webSocket, security);
+      });
+    }
+    return socket;
+  }
+
+  /** SIGTERM. */
+  async stop(): Promise<void> {
+    this.state = 'stopping';
+    await this.driver.stop(stopTimeoutOf(this.#config));
+    this.kill();
+  }
+
+  /** SIGKILL: the kernel closes the sockets. */
+  kill(): void {
+    this.state = 'ended';
+    this.#clock.stop();
+    for (const socket of this.sockets) socket.destroy();
+  }
+
+  /** The sockets of a killed process still emit events here, which no core may see. */
+  #whileRunning(core: Core): Pick<Core, 'step' | 'order'> {
+    return {
+      step: (input, at) => (this.state === 'ended' ? [] : core.step(input, at)),
+      order: (order, at) => (this.state === 'ended' ? [] : (core.order?.(order, at) ?? [])),
+    };
+  }
+}
+
+/** The handshake takes no bytes, and the same socket goes on. */
+function secured(socket: SimulatedSocket, security: Security): Secured {
+  return { socket: socket.removeAllListeners('end').resume() as unknown as Secured['socket'], security };
+}
+
+/** Hashing takes simulated time, or the order of events would depend on the machine. */
+function inThreadsOf(loop: EventLoop, authenticator: Authenticator): Authenticator {
+  return {
+    ...authenticator,
+    begin: (channel, mechanism, inTurn = (task) => task(), agent) =>
+      authenticator.begin(channel, mechanism, (task) => inTurn(() => loop.thread(task())), agent),
+  };
+}
+
+function logTo(onError: ServerParts['onError']): Log {
+  const error: Log['error'] = ({ err, operation }, sentence) => {
+    // A request for an account that has just been removed is refused by the store, and the core expects that.
+    const isExpected = err instanceof DiskFailure || (operation !== undefined && /no account/.test(String(err)));
+    if (!isExpected) onError('log', `${sentence}: ${err instanceof Error ? err.stack : String(err)}`);
+  };
+  return { debug: () => {}, info: () => {}, warn: () => {}, error };
+}

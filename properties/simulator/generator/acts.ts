@@ -1,0 +1,87 @@
+/** All that a client, an operator or the network can do in a history. A new input of the server gets an act here, and
+ *  its effect in ../perform.ts; the coverage table fails until it has. @module */
+import fc from 'fast-check';
+import { contents, requests } from '../client/stanzas.ts';
+import type { Content, Request } from '../client/stanzas.ts';
+import { endings, stages } from '../client/scripted-peers.ts';
+import { DEVICES, oneOf } from './settings.ts';
+
+const keysOf = <K extends string>(table: Readonly<Record<K, unknown>>): fc.Arbitrary<K> =>
+  oneOf(...(Object.keys(table) as K[]));
+
+/** A device by its number. The first is chosen most often, so that the acts of a history concern each other. */
+const device = fc.oneof(fc.nat(DEVICES - 1), oneOf(0, 0, 0, 1));
+/** Whoever writes is mostly somebody else. */
+const sender = fc.oneof(fc.nat(DEVICES - 1), oneOf(2, 2, 4));
+const isFull = fc.boolean();
+/** A room by its number; odd ones are at the second server, if there is one. */
+const room = oneOf(0, 0, 1, 1, 1, 3);
+const server = oneOf(0, 0, 1);
+
+const content = fc.oneof({ weight: 2, arbitrary: fc.constant<Content>('text') }, { weight: 1, arbitrary: keysOf(contents) });
+const type = oneOf('chat', 'chat', 'chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'groupchat', 'error');
+
+/** The parameters of each kind of act. `by` is the device that acts; it logs in first if it has to. */
+const parameters = {
+  login: { by: device },
+  /** A second login while the old connection stays open: it resumes the session, or conflicts with it. */
+  relogin: { by: device, resume: fc.boolean() },
+  close: { by: device, how: oneOf('tag', 'tag', 'tag', 'unavailable first', 'half-close', 'stream error', 'bad XML') },
+  message: { by: sender, to: device, isFull, type, content },
+  /** Messages of 6 kB, more than a socket takes. */
+  burst: { by: sender, to: device, isFull, count: oneOf(8, 20, 20, 32) },
+  misaddress: { by: device, to: oneOf('no such account', 'the domain', 'no such domain', 'malformed'), type },
+  presence: { by: device, priority: oneOf(0, 0, 0, 1, 5, -1) },
+  unavailable: { by: device },
+  invisible: { by: device, is: oneOf(true, true, false), probe: fc.boolean() },
+  directed: { by: device, to: device, isFull, type: oneOf('available', 'available', 'unavailable', 'probe', 'error') },
+  subscription: {
+    by: device,
+    to: sender,
+    isReversed: fc.boolean(),
+    type: oneOf('subscribe', 'subscribe', 'subscribed', 'subscribed', 'unsubscribe', 'unsubscribed'),
+  },
+  roster: { by: device, to: sender, change: oneOf('get', 'set', 'remove') },
+  block: { by: device, to: sender, is: oneOf(true, true, false), how: oneOf('command', 'command', 'list') },
+  clientState: { by: device, isActive: oneOf(false, false, true) },
+  carbons: { by: device, is: oneOf(true, true, false) },
+  request: { by: device, to: sender, what: keysOf<Request>(requests) },
+  join: { by: device, room, nick: oneOf('own', 'own', 'own', 'shared', 'other') },
+  leave: { by: device, room },
+  say: { by: device, room },
+  moderate: {
+    by: device,
+    room,
+    to: device,
+    what: oneOf('kick', 'ban', 'member', 'mute', 'members only', 'persistent', 'destroy', 'invite', 'private', 'subject'),
+  },
+  /** How fast a device reads from now on. */
+  read: { by: device, speed: oneOf('stopped', 'stopped', 'slow', 'slow', 'full') },
+  /** The oldest connection of a device dies. */
+  cut: { by: device, how: oneOf('reset', 'reset', 'silence', 'hang-up') },
+  link: { how: oneOf('reset', 'reset', 'silence', 'partition'), forMs: oneOf(500, 8_000, 120_000) },
+  disk: { server, how: oneOf('stall', 'stall', 'fail', 'flaky'), forMs: oneOf(100, 3_000, 8_000) },
+  clock: { server, aheadMs: oneOf(3_600_000, 40 * 86_400_000) },
+  restart: { server, signal: oneOf('SIGTERM', 'SIGTERM', 'SIGKILL') },
+  password: { by: device, who: oneOf('operator', 'user') },
+  remove: { by: device, who: oneOf('operator', 'user') },
+  groups: { server, is: oneOf(true, true, false) },
+  announce: { to: device },
+  peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
+};
+
+export type Kind = keyof typeof parameters;
+
+/** What follows an act: the next one at once, a few milliseconds, a rest (until nothing is under way), or a rest and
+ *  then so many seconds. */
+export type Pause = 'none' | 'moment' | 'rest' | 10 | 130 | 700;
+
+type Values<Model> = { readonly [Key in keyof Model]: Model[Key] extends fc.Arbitrary<infer Value> ? Value : never };
+export type ActOf<K extends Kind> = { readonly do: K; readonly then: Pause } & Values<(typeof parameters)[K]>;
+export type Act = { [K in Kind]: ActOf<K> }[Kind];
+
+export const kinds = Object.keys(parameters) as Kind[];
+
+export function actOf(kind: Kind, then: fc.Arbitrary<Pause>): fc.Arbitrary<Act> {
+  return fc.record({ do: fc.constant(kind), ...parameters[kind], then }) as fc.Arbitrary<Act>;
+}

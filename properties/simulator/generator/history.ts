@@ -1,0 +1,65 @@
+/** The generator of histories. Each history has a few subjects and leaves the others out, since rare acts meet only
+ *  where few kinds compete (swarm testing: Groce and others, ISSTA 2012). @module */
+import fc from 'fast-check';
+import { actOf } from './acts.ts';
+import type { Act, Kind, Pause } from './acts.ts';
+import { oneOf, settings } from './settings.ts';
+import type { Settings } from './settings.ts';
+
+/** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
+export interface History {
+  readonly settings: Settings;
+  readonly acts: readonly Act[];
+}
+
+type Weights = Partial<Record<Kind, number>>;
+
+const always: Weights = { message: 10, login: 3, close: 2, presence: 2, unavailable: 1 };
+
+const backlogs: Weights = { read: 6, burst: 6, cut: 3, relogin: 2, close: 2, login: 2 };
+const rooms: Weights = { join: 9, say: 4, leave: 2, close: 2, unavailable: 1 };
+const connections: Weights = { cut: 5, relogin: 3, login: 3 };
+
+/** What is listed twice is chosen twice as often. */
+const subjects: readonly Weights[] = [
+  backlogs,
+  backlogs,
+  rooms,
+  rooms,
+  connections,
+  connections,
+  { join: 9, moderate: 8, say: 2 },
+  { presence: 6, unavailable: 3, directed: 6, invisible: 2, login: 3 },
+  { subscription: 14, roster: 4, presence: 4 },
+  { block: 7, presence: 3, directed: 2, subscription: 2 },
+  { clientState: 4, carbons: 4, presence: 3, login: 3 },
+  { request: 12, misaddress: 2, announce: 1 },
+  { link: 4, join: 2 },
+  { disk: 4, clock: 1 },
+  { restart: 2 },
+  { password: 2, remove: 2, groups: 1 },
+  { peer: 8 },
+];
+
+/** Histories at rest show exactly who must have read what; hasty ones have the races. */
+const paces: readonly fc.Arbitrary<Pause>[] = [
+  oneOf(...Array<Pause>(20).fill('rest'), 'moment', 'none', 10, 130, 700),
+  oneOf(...Array<Pause>(10).fill('rest'), ...Array<Pause>(8).fill('moment'), 'none', 'none', 'none', 10, 130),
+  oneOf(...Array<Pause>(10).fill('none'), ...Array<Pause>(8).fill('moment'), 'rest', 'rest', 'rest', 10),
+];
+
+/** @param length how many acts a history has at most */
+export function histories(length = 40): fc.Arbitrary<History> {
+  const chosen = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
+  const acts = fc.tuple(chosen, oneOf(...paces)).chain(([some, pace]) => {
+    const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
+    const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
+    return fc.array(act, { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' });
+  });
+  return fc.record({ settings, acts });
+}
+
+/** The history of a seed. */
+export function historyOf(seed: number, length?: number): History {
+  return fc.sample(histories(length), { seed, numRuns: 1, unbiased: true })[0] as History;
+}

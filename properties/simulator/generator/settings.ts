@@ -1,0 +1,123 @@
+/** What stays the same throughout a history: the servers' configuration, the network, the store and the devices. Most
+ *  histories have the default configuration. The others change keys that are read from the configuration's schema, so
+ *  a new switch or limit is covered without an entry here. @module */
+import fc from 'fast-check';
+import { configKeys } from '../../../src/cli/config-schema.ts';
+import type { DiskOptions } from '../environment/disk.ts';
+import type { LineOptions } from '../environment/line.ts';
+import type { Transport } from '../environment/server.ts';
+
+/** The people; with two servers the last one lives at the second. Each has two devices. */
+export const PEOPLE = ['juliet', 'romeo', 'nurse'] as const;
+export const DEVICE_NAMES = ['phone', 'desk'] as const;
+export const DEVICES = PEOPLE.length * DEVICE_NAMES.length;
+
+/** How a device logs in and reads. */
+export interface Profile {
+  readonly transport: Transport;
+  /** `sasl2` binds in the same round trip (XEP-0386); `token` does too, with a token once it has one (XEP-0484). */
+  readonly login: 'plain' | 'scram' | 'sasl2' | 'token';
+  /** Stream management (XEP-0198). */
+  readonly management: 'none' | 'acks' | 'resumption';
+  /** The priority of the presence that follows each login; null for none. */
+  readonly presence: number | null;
+  readonly carbons: boolean;
+  readonly roster: boolean;
+  readonly push: boolean;
+  readonly inactive: boolean;
+}
+
+export interface Settings extends LineOptions, DiskOptions {
+  /** Decides latencies and the sizes of packets. */
+  readonly seed: number;
+  readonly servers: 1 | 2;
+  /** Keys of the configuration file that differ from the defaults. */
+  readonly config: Readonly<Record<string, boolean | number>>;
+  /** Everybody begins with everybody as a contact. */
+  readonly contacts: boolean;
+  readonly timerLatenessMs: number;
+  /** How servers know each other: by certificates, by dialback, or differently each time. */
+  readonly links: 'certified' | 'dialback' | 'mixed';
+  readonly profiles: readonly Profile[];
+}
+
+export const plainProfile: Profile = {
+  transport: 'tls',
+  login: 'plain',
+  management: 'none',
+  presence: null,
+  carbons: false,
+  roster: false,
+  push: false,
+  inactive: false,
+};
+
+/** What a failing history is reduced towards. */
+export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
+  servers: 1,
+  config: {},
+  contacts: false,
+  store: 'memory',
+  storeLatencyMs: 0,
+  latencyMs: 0,
+  timerLatenessMs: 0,
+  bufferBytes: 16_384,
+  links: 'certified',
+};
+
+/** Keys of what lies outside the simulation: files, processes, listeners and the ports of operators. */
+const outside = /^(memory|insecurePlain|monitors|(store|nodes|tls|webSocket|calls|record|inspector|health)\.)/;
+
+/** Limits below these would keep a well-behaved client from logging in or being answered in time. */
+const floors: readonly (readonly [key: RegExp, floor: number])[] = [
+  [/^limits\.max(Depth|Attributes|ElementsUnauthenticated)$/, 16],
+  [/^limits\.stanzasPerSecond/, 20],
+  [/^limits\.bytesPerSecond/, 50_000],
+  [/^limits\.maxStanzaBytes/, 20_000],
+  [/^rooms\.limits\.nickCharacters$/, 32],
+  [/^accounts\.resourceLimit$/, 3],
+  [/Ms$/, 5_000],
+];
+
+const change = fc.oneof(
+  ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {
+    if (outside.test(key)) return [];
+    // What decides where a message waits is changed more often.
+    const weight = /^(offline|archive|resumption|streamManagement|push|accounts\.(backlog|draining))|Queued/.test(key) ? 6 : 1;
+    if (node.type === 'boolean') return [{ weight, arbitrary: fc.constant([key, node.default !== true]) }];
+    if (node.type !== 'integer' || node.default === undefined) return [];
+    const least = Math.max(node.minimum ?? 0, floors.find(([pattern]) => pattern.test(key))?.[1] ?? 0);
+    return [{ weight, arbitrary: fc.constantFrom(0, 1, 4).map((more) => [key, least + more]) }];
+  }),
+);
+
+/** One of the values, each as often as it is listed. */
+export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
+
+const profile: fc.Arbitrary<Profile> = fc.record({
+  transport: oneOf('tls', 'tls', 'starttls', 'websocket'),
+  login: oneOf('plain', 'scram', 'scram', 'sasl2', 'token'),
+  management: oneOf('none', 'none', 'none', 'acks', 'resumption', 'resumption'),
+  presence: oneOf(null, null, null, 0, 0, 0, 1, 5, -1),
+  carbons: oneOf(false, false, true),
+  roster: oneOf(false, true),
+  push: oneOf(false, false, true),
+  inactive: oneOf(false, false, false, false, true),
+});
+
+export const settings: fc.Arbitrary<Settings> = fc.record({
+  seed: fc.nat(),
+  servers: oneOf(1, 2),
+  config: fc.oneof(
+    { weight: 3, arbitrary: fc.constant({}) },
+    { weight: 2, arbitrary: fc.array(change, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
+  ),
+  contacts: oneOf(true, false),
+  store: oneOf('memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'sqlite'),
+  storeLatencyMs: oneOf(0, 2, 2, 40),
+  latencyMs: oneOf(0, 2, 2, 30),
+  timerLatenessMs: oneOf(0, 0, 50),
+  bufferBytes: oneOf(4_096, 16_384, 16_384, 65_536),
+  links: oneOf('certified', 'dialback', 'mixed'),
+  profiles: fc.array(profile, { minLength: DEVICES, maxLength: DEVICES }),
+});

@@ -1,0 +1,78 @@
+/** T1.b, which speaks of two runs: a history, and the same with other broadcast presence. @module */
+import { bareOf } from '../../src/judges/presence.ts';
+import type { Message } from './client/session.ts';
+import type { Act } from './generator/acts.ts';
+import type { History } from './generator/history.ts';
+import type { Judge, Statement } from './theorem.ts';
+import { describe, isSteady, readersOf, readingsOf } from './theorems/messages.ts';
+import type { World } from './world.ts';
+
+export const independence: Statement = {
+  number: 'T1.b',
+  name: 'other presence, the same messages',
+  statement:
+    'With its broadcast presence removed or changed, and all else the same, each account reads the same messages: ' +
+    'the same at once, and the same in the end.',
+  exempt: 'negative priorities, which stay as they are; messages that race with a change or a fault, which T3 judges',
+  spec: ['RFC 6121 §1.3', 'DESIGN D3'],
+};
+
+/** The same history with the presence of its devices removed or, for every other seed, turned into its opposite. Joins,
+ *  subscriptions and faults stay. So does all presence of a device that ever opts out, since it can opt in again. */
+export function withOtherPresence({ settings, acts }: History): History {
+  const isRemoved = settings.seed % 2 === 0;
+  const optsOut = (device: number): boolean =>
+    (settings.profiles[device]?.presence ?? 0) < 0 ||
+    acts.some((act) => act.do === 'presence' && act.by === device && act.priority < 0);
+  const profiles = settings.profiles.map((profile, device) =>
+    optsOut(device) ? profile : { ...profile, presence: isRemoved || profile.presence !== null ? null : (device as 0) },
+  );
+  const other = (act: Act): Act => {
+    if ((act.do !== 'presence' && act.do !== 'unavailable') || optsOut(act.by)) return act;
+    const { by, then } = act;
+    if (isRemoved) return { do: 'login', by, then };
+    return act.do === 'presence' ? { do: 'unavailable', by, then } : { do: 'presence', by, priority: 5, then };
+  };
+  return { settings: { ...settings, profiles }, acts: acts.map(other) };
+}
+
+/** What became of each steady message, by the act that sent it. */
+export type Outcomes = Map<string, { readonly message: Message; readonly outcome: string }>;
+
+/** Notes the outcomes of one run. */
+export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
+  const sent: Message[] = [];
+  const steady: Message[] = [];
+  const note = (when: string, message: Message, isRead: boolean): void => {
+    const outcome = `${isRead ? 'read' : 'not read'} ${when}`;
+    outcomes.set(`${message.id} ${when}`, { message, outcome });
+  };
+  return {
+    sent: (message) => void sent.push(message),
+    rested(phase) {
+      const now = sent.splice(0).filter((message) => isSteady(world, message) && !message.content.endsWith('chat state'));
+      for (const message of now) note('at once', message, readersOf(world, message).length > 0);
+      steady.push(...now);
+      if (phase !== 'last login') return;
+      for (const message of steady) {
+        const { to, from, sentAt } = message;
+        const { conditions } = world;
+        const isUndisturbed =
+          conditions.isResponsive(bareOf(to), sentAt) &&
+          !conditions.mayBlock(bareOf(to), from.account, sentAt) &&
+          !conditions.happened(['crash', 'removal', 'clock'], to, sentAt) &&
+          world.hasDefaultLimits;
+        if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
+      }
+    },
+  };
+}
+
+/** One item for each outcome that both runs have: the fault, or undefined. */
+export function compare(one: Outcomes, other: Outcomes): (string | undefined)[] {
+  return [...one].flatMap(([key, { message, outcome }]) => {
+    const twin = other.get(key);
+    if (twin === undefined) return [];
+    return twin.outcome === outcome ? [undefined] : `${describe(message)} is ${outcome}; with other presence it is ${twin.outcome}`;
+  });
+}

@@ -1,0 +1,303 @@
+/** Carries out each kind of act, and notes what it means for the theorems' premises. @module */
+import { parse } from 'ltx';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import { NS } from '../../src/core/xml/namespaces.ts';
+import type { Device } from './client/device.ts';
+import { PASSWORD } from './client/login.ts';
+import { endings, stages } from './client/scripted-peers.ts';
+import type { Message, Session } from './client/session.ts';
+import { contents, requests, roomForm } from './client/stanzas.ts';
+import type { Content, Iq } from './client/stanzas.ts';
+import { StreamEnded } from './client/stream.ts';
+import { DISK_RECOVERY_MS, LINK_RECOVERY_MS } from './conditions.ts';
+import type { Incident } from './conditions.ts';
+import type { Site } from './environment/site.ts';
+import type { Act, ActOf, Kind } from './generator/acts.ts';
+import { DOMAINS } from './world.ts';
+import type { World } from './world.ts';
+
+/** The speeds at which clients read, in bytes a second. */
+export const speeds = { stopped: 0, slow: 40_000, full: Infinity };
+
+const deviceOf = ({ devices }: World, number: number): Device => devices[number] as Device;
+const siteOf = ({ sites }: World, number: number): Site => sites[number % sites.length] as Site;
+const homeOf = (world: World, { account }: Device): Site => world.siteOf(account) as Site;
+const roomOf = (world: World, number: number): string =>
+  `${number < 2 ? 'hall' : 'crypt'}@rooms.${siteOf(world, number).domain}`;
+const nickOf = ({ account, name }: Device): string => `${account.split('@')[0]}-${name}`;
+
+/** The device that an act is addressed to, if it is of another account than the actor's; else one that is. */
+function otherOf(world: World, { by, to }: { readonly by: number; readonly to: number }): Device {
+  const isOwn = deviceOf(world, to).account === deviceOf(world, by).account;
+  return deviceOf(world, isOwn ? (to + 2) % world.devices.length : to);
+}
+
+/** Does something that changes what a session is or gets. */
+function change(world: World, by: number, act: (session: Session) => void): void {
+  deviceOf(world, by).online((session) => {
+    world.conditions.change(session.account);
+    act(session);
+  });
+}
+
+/** @param id names the act that sends it, so that it is the same in a history with other presence */
+export function messageOf(world: World, id: string, from: Session, to: string, type: string, content: Content = 'text'): Message {
+  const target = !to.includes('@rooms.') ? 'account' : to.includes('/') ? 'occupant' : 'room';
+  const xml = `<message to="${to}" type="${type}" id="${id}">${contents[content].xml}</message>`;
+  return { id, to, type, content, target, xml, from, sentAt: world.loop.now, isAccepted: false };
+}
+
+export function enter(session: Session, room: string, nick: string): void {
+  session.rooms.add(room);
+  session.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"><history maxstanzas="0"/></x></presence>`);
+}
+
+function note(world: World, kind: Incident['kind'], of: string, isByOperator = true): void {
+  const online = new Set(world.sessions.filter((each) => !world.hasEnded(each)).map(({ account }) => account));
+  world.conditions.incidents.push({ kind, of, at: world.loop.now, isByOperator, online });
+  for (const account of world.accounts) world.conditions.change(account);
+}
+
+function failLinks({ conditions, loop }: World, forMs: number): void {
+  conditions.linksFailedUntil = Math.max(conditions.linksFailedUntil, loop.now + forMs + LINK_RECOVERY_MS);
+}
+
+const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: string) => void } = {
+  login: (world, { by }) => deviceOf(world, by).online(() => {}),
+  relogin: (world, { by, resume }) => {
+    world.conditions.noteUnresponsive(deviceOf(world, by).account);
+    deviceOf(world, by).logIn(resume);
+  },
+  close: (world, { by, how }) => change(world, by, (session) => close(session, how)),
+  message: (world, { by, to, isFull, type, content }, id) => {
+    const { jid, account } = deviceOf(world, to);
+    deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, isFull ? jid : account, type, content)]));
+  },
+  burst: (world, act, id) => {
+    const to = otherOf(world, act)[act.isFull ? 'jid' : 'account'];
+    deviceOf(world, act.by).online((from) => {
+      from.write(Array.from({ length: act.count }, (_, index) => messageOf(world, `${id}.${index + 1}`, from, to, 'chat', 'long')));
+    });
+  },
+  misaddress: (world, { by, to, type }, id) => {
+    const { domain } = deviceOf(world, by);
+    const addresses = {
+      'no such account': `tybalt@${siteOf(world, 1).domain}`,
+      'the domain': domain,
+      'no such domain': 'tybalt@nowhere.test',
+      malformed: `@${domain}`,
+    };
+    deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, addresses[to], type)]));
+  },
+  presence: (world, { by, priority }) => change(world, by, (session) => session.broadcast(priority)),
+  unavailable: (world, { by }) => change(world, by, (session) => session.broadcast(undefined)),
+  invisible: (world, { by, is, probe }) =>
+    change(world, by, (session) => {
+      if (is && !session.isInvisible) session.endDirected();
+      if (!is && session.isInvisible) session.priority = undefined;
+      session.isInvisible = is;
+      session.wasInvisible ||= is;
+      session.request(['set', is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`]);
+    }),
+  directed: (world, act) => deviceOf(world, act.by).online((session) => direct(world, session, act)),
+  subscription: (world, { isReversed, type, ...pair }) => {
+    const [one, other] = [deviceOf(world, pair.by), otherOf(world, pair)];
+    const [from, { account: to }] = isReversed ? [other, one] : [one, other];
+    from.online((session) => {
+      if (type === 'subscribed') world.conditions.approvals.add(`${session.account} ${to}`);
+      session.send(`<presence to="${to}" type="${type}"/>`);
+    });
+  },
+  roster: (world, act) =>
+    deviceOf(world, act.by).online((session) => {
+      if (act.change === 'get') return session.requestRoster();
+      const rest = act.change === 'set' ? `name="n${world.nextNumber()}"><group>g</group></item>` : 'subscription="remove"/>';
+      session.request(['set', `<query xmlns="${NS.roster}"><item jid="${otherOf(world, act).account}" ${rest}</query>`]);
+    }),
+  block: (world, act) => change(world, act.by, (session) => block(world, session, act)),
+  clientState: (world, { by, isActive }) =>
+    change(world, by, (session) => {
+      session.isActive = isActive;
+      session.stream.send(`<${isActive ? 'active' : 'inactive'} xmlns="${NS.clientState}"/>`);
+    }),
+  carbons: (world, { by, is }) =>
+    change(world, by, (session) => {
+      session.hasCarbons = is;
+      session.request(['set', `<${is ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
+    }),
+  request: (world, { by, to, what }) => {
+    const addresses = { bare: deviceOf(world, to).account, full: deviceOf(world, to).jid, domain: deviceOf(world, by).domain };
+    // What a client reads in its archive is not sent to it again.
+    if (what === 'read the archive') change(world, by, (session) => session.request(requests[what]()));
+    else deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
+  },
+  join: (world, { by, room, nick }) => {
+    const own = nickOf(deviceOf(world, by));
+    const nicks = { own, shared: own.split('-')[0] as string, other: `${own}-2` };
+    change(world, by, (session) => enter(session, roomOf(world, room), nicks[nick]));
+  },
+  leave: (world, { by, room }) =>
+    change(world, by, (session) => {
+      const jid = roomOf(world, room);
+      session.rooms.delete(jid);
+      const nick = session.view.rooms.get(jid)?.nick ?? nickOf(deviceOf(world, by));
+      session.send(`<presence to="${jid}/${nick}" type="unavailable"/>`);
+    }),
+  say: (world, { by, room }, id) =>
+    deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, roomOf(world, room), 'groupchat')])),
+  moderate,
+  read: (world, { by, speed }) =>
+    change(world, by, ({ account, stream }) => {
+      if (speed === 'stopped') world.conditions.noteUnresponsive(account);
+      stream.readAt(speeds[speed]);
+    }),
+  cut: (world, { by, how }) => {
+    const { sessions, account } = deviceOf(world, by);
+    const oldest = sessions.flatMap(({ streams }) => streams).find(({ releasedAt, line }) => {
+      return releasedAt === undefined && line.state !== 'reset';
+    });
+    world.conditions.noteUnresponsive(account);
+    oldest?.cut(how);
+  },
+  link: (world, { how, forMs }) => {
+    failLinks(world, forMs);
+    world.network.fail(how, forMs);
+  },
+  disk: (world, { server, how, forMs }) => {
+    const { conditions, loop } = world;
+    const { disk } = siteOf(world, server);
+    if (how === 'stall') {
+      conditions.diskStalledUntil = Math.max(conditions.diskStalledUntil, loop.now + forMs);
+      return disk.stall(forMs);
+    }
+    conditions.diskFailedUntil = Math.max(conditions.diskFailedUntil, loop.now + forMs + DISK_RECOVERY_MS);
+    disk.fail(forMs, how === 'fail' ? 1 : 0.3);
+  },
+  clock: (world, { server, aheadMs }) => {
+    if (aheadMs >= 86_400_000) note(world, 'clock', siteOf(world, server).domain);
+    siteOf(world, server).clockSkewMs += aheadMs;
+  },
+  restart: (world, { server, signal }) => {
+    const site = siteOf(world, server);
+    if (site.server.state !== 'running') return;
+    note(world, signal === 'SIGKILL' ? 'crash' : 'stop', site.domain);
+    failLinks(world, 0);
+    site.restart(signal);
+  },
+  password: (world, { by, who }) => {
+    const device = deviceOf(world, by);
+    const { account } = device;
+    if (who === 'operator') {
+      note(world, 'password', account);
+      return homeOf(world, device).server.driver.feed({ type: 'password.changed', account: account as BareJid });
+    }
+    device.online((session) => {
+      const fields = `<username>${account.split('@')[0]}</username><password>${PASSWORD}</password>`;
+      note(world, 'password', account, false);
+      session.request(['set', `<query xmlns="${NS.register}">${fields}</query>`]);
+    });
+  },
+  remove: (world, { by, who }) => {
+    const device = deviceOf(world, by);
+    const noteRemoval = (): void => note(world, 'removal', device.account, who === 'operator');
+    if (who === 'operator') {
+      noteRemoval();
+      return homeOf(world, device).server.driver.feed({ type: 'account.removing', account: device.account as BareJid });
+    }
+    device.online((session) => {
+      noteRemoval();
+      session.request(['set', `<query xmlns="${NS.register}"><remove/></query>`]);
+    });
+  },
+  groups: (world, { server, is }) => {
+    world.conditions.hasGroups = true;
+    siteOf(world, server).server.driver.feed({ type: 'groups.changed', groups: is ? { All: ['@all'] } : {} });
+  },
+  announce: (world, { to }) => {
+    const device = deviceOf(world, to);
+    const element = parse(`<message to="${device.account}" type="chat"><body>x</body></message>`);
+    homeOf(world, device).server.driver.feed({ type: 'stanza.submitted', element });
+  },
+  peer: (world, { to, stage, ending }) => {
+    const { account, domain } = deviceOf(world, to);
+    const [kind, begin] = stages[stage];
+    const certified = world.nextNumber() % 2 === 0 ? ['padua.test'] : undefined;
+    const stream = world.connect(domain, { kind, transport: 'starttls', certified });
+    if (stream === undefined) return;
+    const target = { account, domain, otherDomain: DOMAINS.find((other) => other !== domain) as string };
+    Promise.resolve(begin(stream, target))
+      .then(() => endings[ending](stream, target))
+      .catch((error: unknown) => (error instanceof StreamEnded ? undefined : Promise.reject(error)));
+  },
+};
+
+/** @param number the place of the act in its history */
+export function perform(world: World, act: Act, number: number): void {
+  (performers[act.do] as (world: World, act: Act, id: string) => void)(world, act, `m${number}`);
+}
+
+export function close(session: Session, how: ActOf<'close'>['how']): void {
+  const { stream, counts } = session;
+  if (how === 'unavailable first') session.broadcast(undefined);
+  if (counts?.isEnabled === true) stream.send(counts.ackXml);
+  if (how === 'stream error') stream.send(`<error xmlns="${NS.streams}"><reset xmlns="${NS.xmppStreams}"/></error>`);
+  if (how === 'bad XML') stream.send('<a></b>');
+  stream.close(how === 'half-close');
+}
+
+function direct(world: World, session: Session, act: ActOf<'directed'>): void {
+  const { type } = act;
+  const other = otherOf(world, act);
+  const to = act.isFull && type !== 'probe' ? other.jid : other.account;
+  session.everDirected.add(other.account);
+  if (type === 'available') session.directed.add(to);
+  else if (type === 'unavailable') session.directed.delete(to);
+  session.send(`<presence to="${to}"${type === 'available' ? '' : ` type="${type}"`} id="directed"/>`);
+}
+
+function block(world: World, session: Session, act: ActOf<'block'>): void {
+  const { conditions, loop } = world;
+  const { account: jid } = otherOf(world, act);
+  const key = `${session.account} ${jid}`;
+  const entry = conditions.blocks.get(key) ?? { state: 'off', changedAt: 0, pending: 0 };
+  const isAlone = entry.pending === 0;
+  conditions.blocks.set(key, Object.assign(entry, { state: 'unsure', changedAt: loop.now, pending: entry.pending + 1 }));
+  if (act.how === 'list') {
+    conditions.withLists.add(session.account);
+    const privacy = (child: string): Iq => ['set', `<query xmlns="${NS.privacy}">${child}</query>`];
+    session.request(privacy(`<list name="l"><item type="jid" value="${jid}" action="deny" order="1"/></list>`));
+    return session.request(privacy(act.is ? '<active name="l"/>' : '<active/>'));
+  }
+  const name = act.is ? 'block' : 'unblock';
+  session.request(['set', `<${name} xmlns="${NS.blocking}"><item jid="${jid}"/></${name}>`], ({ attrs }) => {
+    entry.pending -= 1;
+    entry.changedAt = loop.now;
+    if (isAlone && entry.pending === 0 && attrs.type === 'result') entry.state = act.is ? 'on' : 'off';
+  });
+}
+
+/** The room's owner acts if it is there; others are mostly refused. */
+function moderate(world: World, { by, room, to, what }: ActOf<'moderate'>, id: string): void {
+  const jid = roomOf(world, room);
+  const owner = world.devices.find(({ session }) => session?.view.rooms.get(jid)?.isOwner) ?? deviceOf(world, by);
+  const target = deviceOf(world, to);
+  const nick = target.session?.view.rooms.get(jid)?.nick ?? nickOf(target);
+  const item = (attributes: string): string => `<query xmlns="${NS.mucAdmin}"><item ${attributes}/></query>`;
+  owner.online((session) => {
+    if (what === 'private') return session.write([messageOf(world, id, session, `${jid}/${nick}`, 'chat')]);
+    if (what === 'subject') return session.send(`<message to="${jid}" type="groupchat"><subject>x</subject></message>`);
+    const invitation = `<x xmlns="${NS.mucUser}"><invite to="${target.account}"/></x>`;
+    if (what === 'invite') return session.send(`<message to="${jid}">${invitation}</message>`);
+    const payloads = {
+      kick: item(`nick="${nick}" role="none"`),
+      mute: item(`nick="${nick}" role="visitor"`),
+      ban: item(`jid="${target.account}" affiliation="outcast"`),
+      member: item(`jid="${target.account}" affiliation="member"`),
+      'members only': roomForm({ membersonly: '1' }),
+      persistent: roomForm({ persistentroom: '1' }),
+      destroy: `<query xmlns="${NS.mucOwner}"><destroy/></query>`,
+    };
+    for (const account of world.accounts) world.conditions.change(account);
+    session.request(['set', payloads[what], jid]);
+  });
+}

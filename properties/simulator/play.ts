@@ -1,0 +1,190 @@
+/** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
+ *  login of every account; and everybody's leaving. @module */
+import { NS } from '../../src/core/xml/namespaces.ts';
+import { Device } from './client/device.ts';
+import type { Session } from './client/session.ts';
+import { Livelock } from './environment/event-loop.ts';
+import type { Act, Pause } from './generator/acts.ts';
+import type { History } from './generator/history.ts';
+import { plainProfile } from './generator/settings.ts';
+import { close, enter, messageOf, perform, speeds } from './perform.ts';
+import type { Judge, Phase, Statement, Theorem } from './theorem.ts';
+import { comesToRest } from './theorems/resources.ts';
+import { World } from './world.ts';
+import type { Wrappers } from './world.ts';
+
+/** Longer than the server waits before it asks for an acknowledgement, so that a rest includes those. */
+const QUIET_MS = 1_200;
+/** Longer than any deadline of a connection or a link that has failed. */
+const DEADLINES_MS = 140_000;
+
+export interface Failure {
+  readonly theorem: Statement;
+  readonly fault: string;
+}
+
+export interface PlayOptions extends Wrappers {
+  readonly theorems: readonly Theorem[];
+  /** Told of each occurrence of a theorem's premise. */
+  readonly onPremise?: (theorem: Statement) => void;
+  /** Sees all that the judges see, and each act. */
+  readonly watch?: (world: World) => Judge & { act?(act: Act): void };
+}
+
+/** Ends a run at its first failure. */
+class Refuted extends Error {}
+
+/** @returns the first failure; undefined when all theorems hold */
+export async function play(history: History, options: PlayOptions): Promise<Failure | undefined> {
+  const run = new Run(history, options);
+  try {
+    await run.play();
+  } catch (error) {
+    if (error instanceof Livelock) run.failure ??= { theorem: comesToRest, fault: 'something is under way without end' };
+    else if (!(error instanceof Refuted)) throw error;
+  } finally {
+    await run.end();
+  }
+  return run.failure;
+}
+
+class Run {
+  readonly world: World;
+  failure: Failure | undefined;
+  readonly #history: History;
+  readonly #watcher: ReturnType<NonNullable<PlayOptions['watch']>> | undefined;
+
+  constructor(history: History, options: PlayOptions) {
+    const world = new World(history.settings, options);
+    const judges = options.theorems.map((theorem) =>
+      theorem.judge(world, (fault) => {
+        options.onPremise?.(theorem);
+        if (typeof fault === 'string') this.failure ??= { theorem, fault };
+      }),
+    );
+    this.world = world;
+    this.#history = history;
+    this.#watcher = options.watch?.(world);
+    world.judges = this.#watcher === undefined ? judges : [this.#watcher, ...judges];
+  }
+
+  async play(): Promise<void> {
+    await this.world.populate();
+    await this.#rest('acts');
+    let pause: Pause = 'rest';
+    for (const [index, act] of this.#history.acts.entries()) {
+      // Where the history is at rest, a login that an act needs is a step of its own.
+      const device = 'by' in act && act.do !== 'cut' ? this.world.devices[act.by] : undefined;
+      if (device !== undefined && device.session === undefined && pause !== 'none' && pause !== 'moment') {
+        device.logIn(true);
+        await this.#rest('acts');
+      }
+      this.#watcher?.act?.(act);
+      perform(this.world, act, index + 1);
+      await this.#pause((pause = act.then));
+    }
+    await this.#heal();
+    const last = await this.#logInLast();
+    for (const session of last) readArchive(session);
+    await this.#rest('archives');
+    await this.#leave(last);
+  }
+
+  async end(): Promise<void> {
+    this.world.judges = [];
+    for (const { server, disk } of this.world.sites) {
+      server.kill();
+      await disk.direct.close();
+    }
+  }
+
+  async #pause(pause: Pause): Promise<void> {
+    if (pause === 'none') return;
+    if (pause === 'moment') return this.world.loop.pass(4);
+    await this.#rest('acts');
+    if (pause !== 'rest') await this.#wait(pause * 1_000, 'acts');
+  }
+
+  /** Readers go on, dead lines are found, and some of the clients that were cut off come back. */
+  async #heal(): Promise<void> {
+    const { world } = this;
+    await this.#rest('acts');
+    for (const stream of world.streams) stream.readAt(speeds.full);
+    await this.#rest('acts');
+    const { linksFailedUntil, diskFailedUntil } = world.conditions;
+    const isWaiting = world.streams.some(({ line, releasedAt }) => line.state === 'silent' && releasedAt === undefined);
+    const recoveryMs = Math.max(linksFailedUntil, diskFailedUntil) - world.loop.now;
+    await this.#wait(Math.max(isWaiting ? DEADLINES_MS : 35_000, recoveryMs), 'acts');
+    // TCP's keepalive finds the dead lines to which nothing was written.
+    for (const { line } of world.streams) if (line.state === 'silent') line.reset();
+    const away = world.devices.filter(({ sessions }) => world.unresponsive.includes(sessions.at(-1) as Session));
+    for (const [index, device] of away.entries()) if ((index + world.settings.seed) % 2 === 0) device.logIn(true);
+    await this.#rest('acts');
+    await this.#wait(world.unresponsive.length > 0 ? world.resumptionMs + 20_000 : 0, 'healed');
+  }
+
+  /** Everybody leaves, and each account logs in with a new device that becomes available and enters the rooms. */
+  async #logInLast(): Promise<Session[]> {
+    const { world } = this;
+    const rooms = new Set(world.sessions.flatMap((session) => [...session.rooms, ...session.view.rooms.keys()]));
+    for (const session of world.connected) close(session, 'tag');
+    await this.#rest('acts');
+    const profile = { ...plainProfile, login: 'scram', presence: 0, roster: true } as const;
+    const devices = world.accounts.map((account) => new Device(world, account, 'last', profile));
+    for (const device of devices) device.logIn(false);
+    await this.#rest('acts');
+    const sessions = devices.flatMap(({ session }) => session ?? []);
+    // What is said finds the occupants that a failure has left behind (XEP-0045 §18.1.2).
+    for (const session of rooms.size > 0 ? sessions : []) {
+      for (const room of rooms) enter(session, room, `${session.account.split('@')[0]}-last`);
+      await this.#rest('acts');
+    }
+    for (const session of rooms.size > 0 ? sessions : []) {
+      session.write([...rooms].map((room) => messageOf(world, `last${world.nextNumber()}`, session, room, 'groupchat')));
+    }
+    await this.#rest('last login');
+    return sessions;
+  }
+
+  /** One client vanishes first, so that it can be seen who is told. */
+  async #leave([first, ...others]: readonly Session[]): Promise<void> {
+    const { world } = this;
+    first?.stream.cut('reset');
+    await this.#rest('acts');
+    for (const session of others) close(session, 'tag');
+    for (const stream of world.streams) if (!others.some((each) => each.stream === stream)) stream.hangUp();
+    await this.#rest('acts');
+    await this.#wait(2 * (world.config.s2s.idleMs + DEADLINES_MS), 'empty');
+  }
+
+  async #wait(ms: number, phase: Phase): Promise<void> {
+    await this.world.loop.pass(ms);
+    await this.#rest(phase);
+  }
+
+  async #rest(phase: Phase): Promise<void> {
+    const { world } = this;
+    const { conditions, loop } = world;
+    do await loop.rest(QUIET_MS);
+    while (world.sites.some(({ server }) => server.state !== 'running'));
+    for (const { account } of world.unresponsive) conditions.noteUnresponsive(account);
+    // The operator makes a removed account again, so that its name is used by somebody new.
+    for (const { kind, of, at } of conditions.incidents) {
+      if (kind === 'removal' && at >= conditions.restedAt) await world.siteOf(of)?.addAccount(of);
+    }
+    await world.readRosters();
+    for (const judge of world.judges) judge.rested?.(phase);
+    if (this.failure !== undefined) throw new Refuted();
+    world.noteRest();
+  }
+}
+
+/** Reads an archive page by page (XEP-0313 §4.3). */
+function readArchive(session: Session, after?: string): void {
+  const set = after === undefined ? '' : `<set xmlns="${NS.resultSets}"><after>${after}</after></set>`;
+  session.request(['set', `<query xmlns="${NS.archive}">${set}</query>`], (answer) => {
+    const fin = answer.getChild('fin', NS.archive);
+    const last = fin?.getChild('set', NS.resultSets)?.getChildText('last');
+    if (fin?.attrs['complete'] !== 'true' && last != null) readArchive(session, last);
+  });
+}

@@ -1,0 +1,40 @@
+/** Every theorem of the simulation that one run can show. @module */
+import type { Theorem } from '../theorem.ts';
+import { archives, conservation, once, order, setAside } from './conservation.ts';
+import { boundedDrain, echo, goodbye } from './goodbyes.ts';
+import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
+import { choice, copies, reach } from './reach.ts';
+import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
+import { answers, continuity, liveness, resumption } from './sessions.ts';
+import { occupants, roomMessages, rosters } from './views.ts';
+
+/** The two guarantees first, then by number. At a rest they are judged in this order. */
+export const theorems: readonly Theorem[] = [
+  reach,
+  choice,
+  goodbye,
+  echo,
+  boundedDrain,
+  conservation,
+  once,
+  setAside,
+  nothingStranded,
+  answers,
+  order,
+  roomMessages,
+  strangers,
+  authenticity,
+  beliefs,
+  toldOnce,
+  occupants,
+  rosters,
+  continuity,
+  liveness,
+  nothingLeft,
+  resumption,
+  blocking,
+  noErrors,
+  monitors,
+  copies,
+  archives,
+];

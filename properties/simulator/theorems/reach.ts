@@ -1,0 +1,90 @@
+/** T1.a and T13 for messages that are sent while nothing else happens: exactly who reads them, and who has copies.
+ *  Not here: all other messages (conservation.ts), T1.b, which compares two runs (../independence.ts). @module */
+import { bareOf } from '../../../src/judges/presence.ts';
+import { dueTo, reachFault } from '../../../src/judges/reach.ts';
+import type { Message, Session } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import type { Check, Judge, Theorem } from '../theorem.ts';
+import type { World } from '../world.ts';
+import { describe, isSteady, readersOf } from './messages.ts';
+
+/** Judges each steady message at the rest that follows it. */
+function eachSteady(world: World, judge: (message: Message) => void): Judge {
+  const sent: Message[] = [];
+  return {
+    sent: (message) => void sent.push(message),
+    rested: () => sent.splice(0).forEach((message) => isSteady(world, message) && judge(message)),
+  };
+}
+
+/** A chat state waits for a client that nobody looks at (XEP-0352 §5). */
+const mayWait = ({ connected }: World, { content, to }: Message): boolean =>
+  content.endsWith('chat state') && connected.some(({ account, isActive }) => account === bareOf(to) && !isActive);
+
+export const reach: Theorem = {
+  number: 'T1.a',
+  name: 'presence never decides whether a message is delivered',
+  statement:
+    'A message to a user with a connected resource that has not opted out is read at once by a client of that user; ' +
+    'one to a connected full JID by that client.',
+  exempt: 'messages that race with a change or a fault, which T3 judges; chat states for an inactive client',
+  spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
+  judge: (world, check) =>
+    eachSteady(world, (message) => {
+      if (mayWait(world, message)) return;
+      const readers = readersOf(world, message).map(({ jid }) => jid);
+      const fault = reachFault(message, world.connected, readers);
+      if (fault !== undefined || dueTo(message, world.connected).length > 0) check(fault);
+    }),
+};
+
+/** Available resources before connected ones, and of those the highest priority. */
+function chosenFor(message: Message, connected: readonly Session[]): Session[] {
+  const due = dueTo(message, connected);
+  const eligible = connected.filter(({ jid }) => due.includes(jid));
+  const rankOf = ({ priority }: Session): number => (priority === undefined ? -200 : message.type === 'headline' ? 0 : priority);
+  return eligible.filter((session) => eligible.every((other) => rankOf(other) <= rankOf(session)));
+}
+
+const namesOf = (sessions: readonly Session[]): string => sessions.map(({ jid }) => jid).sort().join(', ') || 'nobody';
+
+export const choice: Theorem = {
+  number: 'T1',
+  name: 'presence chooses which resources get a message',
+  statement:
+    'A message to a bare JID is read by the available resources with the highest priority, or by all connected ones ' +
+    'where none is available, and by no others.',
+  exempt: 'as for T1.a',
+  spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D3'],
+  judge: (world, check) =>
+    eachSteady(world, (message) => {
+      if (mayWait(world, message)) return;
+      const [chosen, readers] = [namesOf(chosenFor(message, world.connected)), namesOf(readersOf(world, message))];
+      check(chosen !== readers && `${describe(message)} is for ${chosen}, and is read by ${readers}`);
+    }),
+};
+
+function judgeCopies(world: World, check: Check, message: Message): void {
+  const { from, to, type, content, id } = message;
+  const readings = world.readings.get(id) ?? [];
+  const isSelf = from.account === bareOf(to);
+  if (type !== 'chat' || isSelf || world.bounces.has(id) || !world.conditions.isSteady(from.account)) return;
+  for (const session of world.connected) {
+    const isConcerned = session !== from && (session.account === from.account || session.account === bareOf(to));
+    const isSure = world.conditions.isKnown(session) && !world.conditions.withLists.has(session.account);
+    if (!isConcerned || !isSure || (!contents[content].isStored && readersOf(world, message).length === 0)) continue;
+    const own = readings.filter((reading) => reading.session === session);
+    const isDue = session.hasCarbons && contents[content].isCopied && !own.some(({ how }) => how === 'live');
+    const copies = own.filter(({ how }) => how === 'sent' || how === 'received').length;
+    check(copies !== Number(isDue) && !mayWait(world, message) && `${session.jid} has ${copies} copies of ${describe(message)}`);
+  }
+}
+
+export const copies: Theorem = {
+  number: 'T13',
+  name: 'each device that wants copies has one',
+  statement: 'A client that has enabled carbons, and neither sends nor gets a chat message of its user, reads one copy.',
+  exempt: 'as for T1.a',
+  spec: ['XEP-0280 §6'],
+  judge: (world, check) => eachSteady(world, (message) => judgeCopies(world, check, message)),
+};

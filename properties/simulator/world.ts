@@ -1,0 +1,251 @@
+/** The world of one history: servers, network and devices, and the record of what the devices have sent and read.
+ *  Not here: what happens in it (perform.ts), in which order (play.ts), and what must hold (theorems/). @module */
+import type { Element } from 'ltx';
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { FullStore } from '../../src/core/pubsub/operations.ts';
+import type { Credentials, RosterRecord } from '../../src/core/store.ts';
+import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
+import { messageIn } from '../world/copies.ts';
+import type { Heard as HeardMessage } from '../world/copies.ts';
+import { Device } from './client/device.ts';
+import type { DeviceHost, Login } from './client/device.ts';
+import { PASSWORD } from './client/login.ts';
+import { COMPONENT_SECRET } from './client/scripted-peers.ts';
+import type { Message, Session } from './client/session.ts';
+import { ClientStream } from './client/stream.ts';
+import type { Heard } from './client/stream.ts';
+import { Conditions, siteOf } from './conditions.ts';
+import { Disk } from './environment/disk.ts';
+import { EventLoop } from './environment/event-loop.ts';
+import { Line } from './environment/line.ts';
+import { Network } from './environment/network.ts';
+import type { CoreWrapper, Peer } from './environment/server.ts';
+import { Site, configOf } from './environment/site.ts';
+import { DEVICE_NAMES, PEOPLE, plainProfile } from './generator/settings.ts';
+import type { Settings } from './generator/settings.ts';
+import { Random } from '../world/random.ts';
+import type { Judge } from './theorem.ts';
+
+export const DOMAINS = ['verona.test', 'mantua.test'] as const;
+
+/** One iteration: hashing is not what is checked here. */
+const credentials: Credentials = {
+  'SCRAM-SHA-1': await scramKeys('SCRAM-SHA-1', PASSWORD, Buffer.from('salt'), 1),
+  'SCRAM-SHA-256': await scramKeys('SCRAM-SHA-256', PASSWORD, Buffer.from('salt'), 1),
+};
+
+/** What is put around the real parts, to watch them or to make them wrong. */
+export interface Wrappers {
+  readonly wrapCore?: CoreWrapper;
+  readonly wrapStore?: (store: FullStore) => FullStore;
+}
+
+/** One time that a client has read a message. */
+export interface Reading extends HeardMessage {
+  readonly session: Session;
+  readonly at: number;
+  /** The client had sent available presence with a priority that is not negative. */
+  readonly wasAvailable: boolean;
+}
+
+export class World implements DeviceHost {
+  readonly loop = new EventLoop();
+  readonly conditions = new Conditions(this.loop);
+  readonly settings: Settings;
+  readonly network: Network;
+  readonly sites: readonly Site[];
+  readonly accounts: readonly string[];
+  readonly devices: Device[];
+  readonly sessions: Session[] = [];
+  /** Every connection of a client or a scripted peer. */
+  readonly streams: ClientStream[] = [];
+  /** By `id`: each message, each time that somebody has read it, and each error for it that its sender has read. */
+  readonly messages = new Map<string, Message>();
+  readonly readings = new Map<string, Reading[]>();
+  readonly bounces = new Map<string, Element[]>();
+  /** The ids of the messages that a server says it has bounced: the error may have found no sender to read it. */
+  readonly reportedBounces = new Set<string>();
+  /** The stored rosters at the last rest, by owner and contact. */
+  readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
+  /** What the servers have logged, what their monitors have found, and what clients could not make sense of. */
+  readonly errors: { readonly source: 'log' | 'monitor' | 'count'; readonly sentence: string }[] = [];
+  /** When the world was at rest, and the last of these times at which each session was connected and reading. */
+  readonly rests: number[] = [];
+  readonly readUntil = new Map<Session, number>();
+  judges: readonly Judge[] = [];
+  readonly #random: Random;
+  #numbers = 0;
+
+  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore }: Wrappers) {
+    const { loop } = this;
+    const random = new Random(settings.seed);
+    const domains = DOMAINS.slice(0, settings.servers);
+    this.settings = settings;
+    this.#random = random.fork();
+    this.network = new Network(loop, random.fork(), settings, (domain) => this.siteOf(domain));
+    this.sites = domains.map((domain) => {
+      const components = [{ domain: `gateway.${domain}`, secret: COMPONENT_SECRET }];
+      return new Site({
+        loop,
+        credentials,
+        random: random.fork(),
+        config: configOf({ domain, components, 'ports.component': 5347, ...settings.config }),
+        disk: new Disk(loop, random.fork(), settings, wrapStore),
+        connect: this.network.connectorOf(domain),
+        timerLatenessMs: settings.timerLatenessMs,
+        wrapCore: (core, ...rest) => {
+          core.observe({ onFate: ({ fate, id }) => void (fate === 'bounced' && this.reportedBounces.add(id ?? '')) });
+          return wrapCore(core, ...rest);
+        },
+        onError: (source, sentence) => void this.errors.push({ source, sentence }),
+      });
+    });
+    this.accounts = PEOPLE.map((name, index) => `${name}@${index < PEOPLE.length - 1 ? domains[0] : domains.at(-1)}`);
+    const owners = this.accounts.flatMap((account) => DEVICE_NAMES.map((name) => [account, name] as const));
+    this.devices = owners.map(([account, name], index) => {
+      return new Device(this, account, name, settings.profiles[index] ?? plainProfile);
+    });
+  }
+
+  /** Makes the accounts, and the subscriptions that they begin with. */
+  async populate(): Promise<void> {
+    for (const account of this.accounts) {
+      const site = this.siteOf(account) as Site;
+      await site.addAccount(account);
+      for (const jid of this.settings.contacts ? this.accounts.filter((other) => other !== account) : []) {
+        const record = { jid: jid as BareJid, groups: [], subscription: 'both', approved: false, listed: true } as const;
+        await site.disk.direct.perform({ op: 'roster.write', account: account as BareJid, record });
+        this.conditions.approvals.add(`${account} ${jid}`);
+      }
+    }
+  }
+
+  async readRosters(): Promise<void> {
+    for (const account of this.accounts) {
+      const { disk } = this.siteOf(account) as Site;
+      const { records } = await disk.direct.perform({ op: 'roster.read', account: account as BareJid });
+      this.rosters.set(account, new Map(records.map((record) => [record.jid, record])));
+    }
+  }
+
+  noteRest(): void {
+    const { now } = this.loop;
+    this.conditions.restedAt = now;
+    this.rests.push(now);
+    for (const session of this.connected) this.readUntil.set(session, now);
+  }
+
+  /** The site that has an address or a domain. */
+  siteOf(jid: string): Site | undefined {
+    const domain = siteOf(jid);
+    return this.sites.find((site) => site.domain === domain);
+  }
+
+  /** The configuration, which is the same at each site but for the domain. */
+  get config(): Site['config'] {
+    return (this.sites[0] as Site).config;
+  }
+
+  /** Whether the configuration lets links come up, and carry all that a history sends. */
+  get areLinksSound(): boolean {
+    return !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+  }
+
+  /** Whether no limit is lower than by default that can end a session or refuse a message. */
+  get hasDefaultLimits(): boolean {
+    return !this.#isChanged(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
+  }
+
+  /** Whether the server reads as fast as by default. */
+  get isPrompt(): boolean {
+    return !this.#isChanged(/PerSecond|burstMs/);
+  }
+
+  /** The sessions that are open at both ends, and whose clients read. */
+  get connected(): Session[] {
+    return this.sessions.filter(({ stream }) => {
+      return stream.state === 'open' && stream.deafSince === undefined && stream.releasedAt === undefined;
+    });
+  }
+
+  /** The sessions that may still have a route, though their clients don't read. */
+  get unresponsive(): Session[] {
+    const { connected } = this;
+    return this.sessions.filter((session) => !connected.includes(session) && !this.hasEnded(session));
+  }
+
+  /** Whether a session can have no route any more. */
+  hasEnded(session: Session): boolean {
+    const { stream, counts, jid } = session;
+    if (stream.server.state === 'ended' || this.sessions.findLast((other) => other.jid === jid) !== session) return true;
+    if (stream.releasedAt === undefined) return false;
+    const isClosed = stream.hasClosingTag && (stream.closedAt !== undefined || stream.error !== undefined);
+    if (counts === undefined || (counts.isEnabled && counts.id === undefined) || isClosed) return true;
+    return this.loop.now > stream.releasedAt + this.resumptionMs + 10_000;
+  }
+
+  /** How long a session may be resumed. */
+  get resumptionMs(): number {
+    const { seconds = 0, longestSeconds = 0 } = this.config.resumption ?? {};
+    return Math.min(seconds, longestSeconds) * 1_000;
+  }
+
+  connect(domain: string, peer: Peer): ClientStream | undefined {
+    const server = this.siteOf(domain)?.server;
+    if (server?.state !== 'running') return undefined;
+    const line = new Line(this.loop, this.#random, this.settings, true);
+    const stream = new ClientStream(line, server, peer, (sentence) => this.errors.push({ source: 'log', sentence }));
+    this.streams.push(stream);
+    return stream;
+  }
+
+  nextNumber(): number {
+    return (this.#numbers += 1);
+  }
+
+  loginBegun({ account }: Login): void {
+    this.conditions.change(account);
+  }
+
+  loginEnded(login: Login, session: Session | undefined): void {
+    this.conditions.change(login.account);
+    if (session !== undefined && session !== login.resuming) this.sessions.push(session);
+    for (const judge of this.judges) judge.loggedIn?.(login, session);
+  }
+
+  sent(message: Message): void {
+    if (this.messages.has(message.id)) return;
+    this.messages.set(message.id, message);
+    for (const judge of this.judges) judge.sent?.(message);
+  }
+
+  heard(session: Session, heard: Heard): void {
+    if (typeof heard === 'string') this.conditions.change(session.account);
+    else this.#record(session, heard);
+    for (const judge of this.judges) judge.heard?.(session, heard);
+  }
+
+  miscounted({ jid }: Session, fault: string): void {
+    this.errors.push({ source: 'count', sentence: `${jid}: ${fault}` });
+  }
+
+  #isChanged(keys: RegExp): boolean {
+    return Object.keys(this.settings.config).some((key) => keys.test(key));
+  }
+
+  #record(session: Session, element: Element): void {
+    const heard = messageIn(element, session.account);
+    const sent = this.messages.get(heard?.message.attrs.id ?? '');
+    if (heard === undefined || sent === undefined) return;
+    if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
+      const wasAvailable = session.priority !== undefined && !session.hasOptedOut;
+      append(this.readings, sent.id, { ...heard, session, at: this.loop.now, wasAvailable });
+    } else if (heard.how === 'live') append(this.bounces, sent.id, heard.message);
+  }
+}
+
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [item]);
+  else list.push(item);
+}
