@@ -69,7 +69,7 @@ describe.runIf(isInstalled)(isInstalled ? 'steps in a browser' : 'steps in a bro
     await arrow('room.entered').waitFor();
     await pictured(`${name}-middle`);
     juliet.send('</stream:stream>');
-    await arrow('route.closed').waitFor();
+    await arrow('route.closed').last().waitFor();
     await arrow('drain.begun').first().click();
     await page.locator('aside.arrow', { hasText: 'RFC 6120 §4.4' }).waitFor();
     await pictured(`${name}-end`);
