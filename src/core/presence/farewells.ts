@@ -99,12 +99,13 @@ export function replaceSession(kernel: Kernel, full: FullJid): void {
   for (const [room, farewell] of [...(kernel.farewells.get(full) ?? [])]) advance(kernel, full, room, farewell, { type: 'session.replaced' });
 }
 
-/** At the deadline the server says what the rooms still owe, in their names (DESIGN D5); last of all over a route that has
- *  just closed. */
+/** The server says what the rooms still owe, in their names, to a route that can wait no longer: at its deadline, or
+ *  because its full JID is bound anew (DESIGN D5). */
 export function speakForRooms(kernel: Kernel, resource: Resource): void {
   if (resource.stream.state.value === 'closed') return;
-  for (const [room, { state, nick }] of kernel.farewells.get(resource.jid) ?? []) {
-    if (state.context.visits > 0) kernel.send(resource.stream, serialize(goodbye(room, nick, resource.jid)));
+  for (const [room, { state, nick, isSaid }] of kernel.farewells.get(resource.jid) ?? []) {
+    if (state.context.visits === 0 || isSaid === true) continue;
+    kernel.send(resource.stream, serialize(goodbye(room, nick, resource.jid)));
   }
 }
 

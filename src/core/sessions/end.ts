@@ -89,6 +89,8 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
   for (const effect of effects) {
     switch (effect.type) {
       case 'closeRoute':
+        // A session that is replaced can't wait for rooms elsewhere, and its client may still read.
+        if (event.type === 'route.abandoned') speakForRooms(kernel, resource);
         closeRoute(kernel, resource);
         break;
       case 'startTimer': {

@@ -88,6 +88,14 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     expect(await rest(juliet)).toEqual([`${full} unavailable`, `${occupant('garden')} unavailable 110`, 'closed']);
   });
 
+  test('a session whose full JID is bound anew is told in the name of each room elsewhere (DESIGN D5)', async () => {
+    await enter('garden', 'crypt');
+    await here.connect('juliet', 'balcony');
+    const heard = await rest(juliet);
+    expect(heard.slice(0, 2)).toEqual(['garden', 'crypt'].map((room) => `${occupant(room)} unavailable 110 333`));
+    expect(heard.at(-1)).toBe('closed');
+  });
+
   test('of two requests to enter that are under way together the room refuses one and grants the next: its goodbye is waited for (XEP-0045 §7.2.8)', async () => {
     const other = occupant('garden').replace('jules', 'ju');
     juliet.send(join('garden') + join('garden').replace(occupant('garden'), other));
