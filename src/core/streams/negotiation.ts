@@ -12,6 +12,7 @@ import { bindingError, bindRequestOf, bindResource, bindResultXml } from '../ses
 import { isBarred } from '../sessions/expel.ts';
 import { dropClaim, resumeSession, resumedXml } from '../sessions/resumption.ts';
 import { failedXml } from '../stanzas/acknowledgements.ts';
+import { write } from '../write.ts';
 import { forgetRequest } from './acknowledgements.ts';
 import type { IqAnswer } from '../feature.ts';
 import type { Input, StreamHeader } from '../input.ts';
@@ -204,7 +205,10 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       break;
     case 'refuseBind': {
       const bounce = stream.bindRequest && bounceOf(stream.bindRequest, bindingError(kernel, effect.params.condition));
-      if (bounce !== undefined) kernel.send(stream, serialize(bounce));
+      if (bounce === undefined) break;
+      // On a bound stream the error is a stanza like any other, which the client counts (XEP-0198 §4).
+      if (stream.isBound && stream.resource !== undefined) write(kernel, stream.resource, serialize(bounce));
+      else kernel.send(stream, serialize(bounce));
       break;
     }
     case 'resumeSession':

@@ -58,6 +58,13 @@ const say = (id: string, to = 'juliet@localhost', type = 'chat'): void => romeo.
 const timersOf = (name: string): string[] => [...world.timers.keys()].filter((timer) => timer.startsWith(name));
 const expire = (): void => timersOf('session').forEach((timer) => world.fire(timer));
 
+test('the error for a second request to bind is counted like any stanza (XEP-0198 §4)', async () => {
+  const juliet = await connect('balcony');
+  juliet.send('<iq type="set" id="again"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq>');
+  juliet.send(`<a xmlns="${sm}" h="1"/><r xmlns="${sm}"/>`);
+  expect(await heardBy(juliet)).toEqual(['iq error again', 'a h=1']);
+});
+
 describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
   test('what the client has not acknowledged goes to another one, with the time at which it came, and then others are told', async () => {
     const phone = await connect('phone', { presence: '<presence to="romeo@localhost/orchard"/>' });
