@@ -1,73 +1,62 @@
-/** `npm run properties`: every theorem over random histories. Options: `--runs N`, `--seed N`, `--only NAME`
- *  and `--path P` narrow the search; `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart; `--traces DIR`
- *  is where a failure is saved, `--json FILE` keeps a summary. @module */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** `npm run properties`: every theorem over random histories of the whole server, then over those of the core alone, and
+ *  what these have covered. It ends at the first failure. Options: `--thorough` plays ten times as many; `--runs N`,
+ *  `--seed N`, `--only NAME` and `--path P` narrow the search; `--judge monitors` lets only the live monitors judge;
+ *  `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart; `--coverage` lists every count;
+ *  `--traces DIR` is where a failure is saved, `--unreduced` saves it as it was found, `--json FILE` keeps a summary.
+ *  @module */
+import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { encodeTrace } from '../src/core/traces/trace.ts';
-import { coreNamed, traceOf } from './random-trace.ts';
-import { check } from './theorem.ts';
-import type { Failure, Theorem } from './theorem.ts';
-import { allTheorems as theorems } from './theorems.ts';
+import { FunctionCoverage } from './simulator/coverage/functions.ts';
 
 const { values } = parseArgs({
   options: {
-    runs: { type: 'string', default: '3000' }, seed: { type: 'string' }, only: { type: 'string' }, path: { type: 'string' },
-    core: { type: 'string' }, traces: { type: 'string', default: 'traces' }, json: { type: 'string' },
+    thorough: { type: 'boolean', default: false },
+    runs: { type: 'string' },
+    seed: { type: 'string' },
+    only: { type: 'string' },
+    path: { type: 'string' },
+    judge: { type: 'string' },
+    core: { type: 'string' },
+    coverage: { type: 'boolean', default: false },
+    traces: { type: 'string', default: 'traces' },
+    unreduced: { type: 'boolean', default: false },
+    json: { type: 'string' },
   },
 });
-const runs = Number(values.runs);
-const seed = values.seed === undefined ? Date.now() % 0x7fffffff : Number(values.seed);
-const chosen = theorems.filter(({ name }) => values.only === undefined || name === values.only);
-const search = {
-  runs, seed,
-  ...(values.path !== undefined && { path: values.path }),
-  ...(values.core !== undefined && { makeCore: coreNamed(values.core) }),
-};
-
-/** Tells on a terminal how far it is, a few times a second. */
-function progressOf(began: number): (played: number) => void {
-  let told = began;
-  return (played) => {
-    const now = performance.now();
-    if (!process.stdout.isTTY || now - told < 200) return;
-    told = now;
-    const rate = Math.round(played / ((now - began) / 1000));
-    process.stdout.write(`\r  ${played <= runs ? `${played} of ${runs} histories` : `shrinking: ${played - runs}`}, ${rate}/s \x1b[K`);
-  };
+if (values.judge !== undefined && values.judge !== 'monitors') {
+  console.error(`--judge takes monitors, and not "${values.judge}"`);
+  process.exit(2);
 }
 
-/** Saves the trace of a failure, and prints the way to it. */
-function tell(theorem: Theorem, failure: Failure): void {
-  const file = join(values.traces, `${theorem.name.replace(/\W+/g, '-')}-${failure.seed}.jsonl`);
-  const again = `npm run waystate -- replay ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`}`;
-  mkdirSync(values.traces, { recursive: true });
-  writeFileSync(file, encodeTrace(traceOf(theorem, failure, { again, ...(values.core !== undefined && { core: values.core }) })));
-  console.log(`  FAILED  ${failure.fault}\n${failure.dialogue}\n  trace: ${file}\n  again: ${again}`);
-}
+// V8 counts the functions of only those modules that are loaded after this.
+const functions = await FunctionCoverage.start();
+const { numberOf } = await import('./simulator/campaign.ts');
+const { checkCluster, checkCore, checkServer, reportCoverage } = await import('./stages.ts');
 
-const summary: { readonly name: string; readonly runs: number; readonly seed: number; readonly premises: number }[] = [];
+const { only, path, core, judge, traces, thorough: isThorough } = values;
+const runs = numberOf('runs', values.runs);
+const seed = numberOf('seed', values.seed) ?? Date.now() % 0x7fff_0000;
+const scale = isThorough ? 10 : 1;
+const isOfCoreOnly = core !== undefined || path !== undefined;
+const isWhole = !isOfCoreOnly && only === undefined && judge === undefined;
 
-/** Checks one theorem; false when it does not hold, or nothing was seen of it. */
-function holds(theorem: Theorem): boolean {
-  console.log(`\n${theorem.name}\n  ${theorem.statement}\n  ${theorem.formula}   (${theorem.spec.join(', ')})\n  bounds: ${theorem.bounds}`);
-  const began = performance.now();
-  const verdict = check(theorem, { ...search, progress: progressOf(began) });
-  const rate = Math.round(verdict.runs / ((performance.now() - began) / 1000));
-  if (process.stdout.isTTY) process.stdout.write('\r\x1b[K');
-  if (verdict.failure !== undefined) tell(theorem, verdict.failure);
-  else if (verdict.premises === 0) console.log(`  VACUOUS  the premise never occurred in ${verdict.runs} histories`);
-  else {
-    summary.push({ name: theorem.name, runs: verdict.runs, seed, premises: verdict.premises });
-    console.log(`  holds in ${verdict.runs} histories (${rate}/s); the premise occurred ${verdict.premises} times`);
-    return true;
+async function holds(): Promise<boolean> {
+  const serverOptions = { seed, only, traces, functions, isUnreduced: values.unreduced, isMonitorsOnly: judge !== undefined };
+  const server = isOfCoreOnly ? undefined : await checkServer({ ...serverOptions, runs: runs ?? 600 * scale });
+  if (server === 'failed' || judge !== undefined) return server !== 'failed';
+  const summary = checkCore({ seed, only, path, core, traces, runs: runs ?? (isWhole ? 60 * scale : 3_000) });
+  if (summary === 'failed') return false;
+  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
+  if (server === undefined && summary.length === 0) {
+    console.log(`there is no theorem "${only}"`);
+    return false;
   }
-  return false;
+  if (!isWhole || server === undefined) return true;
+  if (!checkCluster(seed, Math.ceil((runs ?? 600 * scale) / 30))) return false;
+  return reportCoverage(server, { isEnforced: runs === undefined, isThorough, isListed: values.coverage });
 }
 
 console.log(`seed ${seed}`);
-const failed = chosen.filter((theorem) => !holds(theorem)).length;
-if (chosen.length === 0) console.log(`there is no theorem "${values.only}"`);
-else console.log(failed === 0 ? '\nAll theorems hold in these histories.' : `\n${failed} failed`);
-if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
-process.exitCode = failed === 0 && chosen.length > 0 ? 0 : 1;
+const isHolding = await holds();
+console.log(isHolding ? '\nAll theorems hold in these histories.' : '\n1 failed');
+process.exitCode = isHolding ? 0 : 1;

@@ -3,6 +3,7 @@ import type { Element } from 'ltx';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile, plainSettings } from './generator/settings.ts';
+import { independence } from './independence.ts';
 import { play } from './play.ts';
 import type { Failure } from './play.ts';
 import { theorems } from './theorems/all.ts';
@@ -10,7 +11,7 @@ import type { World, Wrappers } from './world.ts';
 
 const MAX_LINE = 150;
 
-const shortName = (jid: string): string => jid.replace('@verona.test', '');
+const shortName = (jid: string): string => jid.replaceAll('@verona.test', '');
 
 /** The entries of an object that differ from those of a plain one. */
 function differences(of: object, plain: object): string[] {
@@ -33,7 +34,7 @@ function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act): st
 /** An element without its namespaces and the tedious children. */
 function sketchOf(element: Element): string {
   const xml = element.toString().replace(/<(stanza-id|occupant-id|body)\b.*?(\/>|<\/\1>)| (xmlns|stamp|xml:lang)="[^"]*"/g, '');
-  return shortName(xml.replaceAll('@verona.test', '').replaceAll('"', "'"));
+  return shortName(xml).replaceAll('"', "'");
 }
 
 /** Plays a history again, up to its failure. */
@@ -41,6 +42,8 @@ export async function dialogueOf(history: History, failure: Failure, wrappers: W
   const { settings } = history;
   const lines: string[] = [];
   const devices = new Set<string>();
+  /** T1.b is judged after the run, and nothing that follows the last login bears on it. */
+  let isDone = false;
   let repeated: { readonly key: string; count: number } | undefined;
   await play(history, {
     ...wrappers,
@@ -64,9 +67,12 @@ export async function dialogueOf(history: History, failure: Failure, wrappers: W
         heard({ jid }, heard) {
           const isRoutine = typeof heard !== 'string' && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result');
           const text = typeof heard === 'string' ? heard : sketchOf(heard);
-          if (!isRoutine) say(`    ${shortName(jid)} ← ${text}`, `${jid} ${text.replace(/\d+/g, '')}`);
+          if (!isRoutine && !isDone) say(`    ${shortName(jid)} ← ${text}`, `${jid} ${text.replace(/\d+/g, '')}`);
         },
-        rested: (phase) => void (phase === 'acts' || say(`— ${phase}`)),
+        rested(phase) {
+          if (phase !== 'acts' && !isDone) say(`— ${phase}`);
+          isDone ||= phase === 'last login' && failure.theorem === independence;
+        },
       };
     },
   });

@@ -43,9 +43,15 @@ export type Outcomes = Map<string, { readonly message: Message; readonly outcome
 export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
   const sent: Message[] = [];
   const steady: Message[] = [];
+  // Presence is traffic, and traffic decides when a dead line is noticed: so who is connected can differ, too.
+  const keys = new Map<Message, string>();
+  const keyOf = ({ id, to }: Message): string => {
+    const connected = world.connected.filter(({ account }) => account === bareOf(to));
+    return `${id} ${to} ${connected.map(({ jid }) => jid).sort().join()}`;
+  };
   const note = (when: string, message: Message, isRead: boolean): void => {
-    const outcome = `${isRead ? 'read' : 'not read'} ${when}`;
-    outcomes.set(`${message.id} ${when}`, { message, outcome });
+    keys.set(message, keys.get(message) ?? keyOf(message));
+    outcomes.set(`${keys.get(message)} ${when}`, { message, outcome: `${isRead ? 'read' : 'not read'} ${when}` });
   };
   return {
     sent: (message) => void sent.push(message),

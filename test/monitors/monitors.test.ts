@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
-import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
 import type { Violation } from '../../src/monitors/monitors.ts';

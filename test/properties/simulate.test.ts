@@ -7,6 +7,7 @@ import type { CheckOptions } from '../../properties/simulator/check.ts';
 import { dialogueOf } from '../../properties/simulator/dialogue.ts';
 import { kinds } from '../../properties/simulator/generator/acts.ts';
 import { historyOf } from '../../properties/simulator/generator/history.ts';
+import type { History } from '../../properties/simulator/generator/history.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import { isFull } from '../effort.ts';
@@ -51,7 +52,8 @@ describe('the whole server', () => {
   });
 
   test('leaves a trace that is replayed without it, also of two servers and a restart', async () => {
-    const isWanted = ({ settings, acts }) => settings.servers === 2 && acts.some((act) => act.do === 'restart');
+    const isWanted = ({ settings, acts }: History) =>
+      settings.servers === 2 && acts.some((act) => act.do === 'restart');
     const trace = decodeTrace(encodeTrace(await traceOf(seeds(200).map((seed) => historyOf(seed)).find(isWanted)!)));
     expect(trace.steps.map(({ label }) => label)).toContainEqual(expect.stringMatching(/\.test: the server starts anew$/));
     const replayed = decodeTrace(encodeTrace({ ...trace, steps: [...replayers.simulation!(trace)] }));

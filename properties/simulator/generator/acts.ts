@@ -83,5 +83,6 @@ export type Act = { [K in Kind]: ActOf<K> }[Kind];
 export const kinds = Object.keys(parameters) as Kind[];
 
 export function actOf(kind: Kind, then: fc.Arbitrary<Pause>): fc.Arbitrary<Act> {
-  return fc.record({ do: fc.constant(kind), ...parameters[kind], then }) as fc.Arbitrary<Act>;
+  const model: Record<string, fc.Arbitrary<unknown>> = { do: fc.constant(kind), ...parameters[kind], then };
+  return fc.record(model) as fc.Arbitrary<Act>;
 }

@@ -1,0 +1,1 @@
+export const exceptions: readonly { pattern: RegExp; kind: 'impossible' | 'rare' | 'elsewhere'; reason: string }[] = [];

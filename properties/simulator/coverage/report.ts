@@ -1,0 +1,60 @@
+/** The table of coverage, and the gaps that fail a run. @module */
+import type { Counts, Tally } from './counts.ts';
+import { exceptions } from './exceptions.ts';
+import type { AreaCoverage } from './functions.ts';
+
+/** The share of each area's functions that must run. */
+const LEAST_SHARE = 0.95;
+
+export interface ReportOptions {
+  /** What is rare must occur, too. */
+  readonly isThorough: boolean;
+  /** Every count is listed, and not only the sums. */
+  readonly isListed: boolean;
+}
+
+const exceptionOf = (name: string): (typeof exceptions)[number] | undefined =>
+  exceptions.find(({ pattern }) => pattern.test(name));
+
+function talliesOf({ inputs, transitions, premises }: Counts): [title: string, Tally][] {
+  const byName = new Map([...premises].map(([{ number, name }, count]) => [`${number} ${name}`, count]));
+  return [
+    ['input types', inputs],
+    ['machine transitions', transitions],
+    ['theorem premises', byName],
+  ];
+}
+
+const shareOf = ({ total, missed }: AreaCoverage): number => (total - missed.length) / total;
+
+/** Whatever can occur and has not. */
+export function gapsOf(counts: Counts, areas: readonly AreaCoverage[], { isThorough }: ReportOptions): string[] {
+  const isDue = (name: string): boolean => {
+    const kind = exceptionOf(name)?.kind;
+    return kind === undefined || (kind === 'rare' && isThorough);
+  };
+  return [
+    ...talliesOf(counts).flatMap(([, tally]) => [...tally].flatMap(([name, count]) => (count === 0 && isDue(name) ? name : []))),
+    ...areas.flatMap((each) => (shareOf(each) >= LEAST_SHARE ? [] : `functions of the ${each.area}: ${each.missed.join(', ')}`)),
+  ];
+}
+
+export function tableOf(counts: Counts, areas: readonly AreaCoverage[], { isListed }: ReportOptions): string {
+  const row = (covered: number, total: number, what: string): string =>
+    `  ${String(covered).padStart(4)} of ${String(total).padEnd(4)} ${what}`;
+  const line = (count: number, name: string): string => {
+    const exception = count === 0 ? exceptionOf(name) : undefined;
+    return `    ${String(count).padStart(12)}  ${name}${exception ? `  (${exception.kind}: ${exception.reason})` : ''}`;
+  };
+  const tallies = talliesOf(counts).flatMap(([title, tally]) => {
+    const missing = [...tally].filter(([, count]) => count === 0).map(([name]) => exceptionOf(name)?.kind ?? 'missed');
+    const kinds = [...new Set(missing)].map((kind) => `${missing.filter((each) => each === kind).length} ${kind}`);
+    const sum = row(tally.size - missing.length, tally.size, kinds.length > 0 ? `${title} (${kinds.join(', ')})` : title);
+    return [sum, ...(isListed ? [...tally].map(([name, count]) => line(count, name)) : [])];
+  });
+  const functions = areas.flatMap((each) => [
+    row(each.total - each.missed.length, each.total, `functions of the ${each.area} (${(100 * shareOf(each)).toFixed(1)} %)`),
+    ...(isListed ? each.missed.map((name) => line(0, name)) : []),
+  ]);
+  return [`Coverage${isListed ? '' : ' (--coverage lists each count)'}`, ...tallies, ...functions].join('\n');
+}
