@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import packageFile from '../../package.json' with { type: 'json' };
 import type { Project } from '../package/installed.ts';
-import { released, releasedModule } from './declarations.ts';
+import { released, releasedModule, secondRelease } from './declarations.ts';
 import { judge } from './judge.ts';
 import { projectOfThen } from './project.ts';
 
@@ -54,6 +54,7 @@ beforeAll(() => {
   programs = readdirSync(join(project.folder, 'programs'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts')).map((name) => join(project.folder, 'programs', name));
   faults = judge(project.folder, [
     { name: 'today', exports: released },
+    { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
     { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
     { name: 'grown', exports: released, module: changed(growth) },
   ], programs);
@@ -71,6 +72,11 @@ describe('api', () => {
     const found = faults.get('today') ?? [];
     expect(found.filter((fault) => !(fault in corrected))).toEqual([]);
     expect(Object.keys(corrected).filter((fault) => !found.includes(fault))).toEqual([]);
+  });
+
+  test('every export of 0.2.0 is there, and can stand where it stood', () => {
+    expect(secondRelease.exports).toHaveLength(371);
+    expect(faults.get('second')?.filter((fault) => !(fault in corrected))).toEqual([]);
   });
 
   test('every program of then compiles under strict options', () => {

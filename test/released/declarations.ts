@@ -14,22 +14,40 @@ export interface Released {
   readonly kind: 'value' | 'class' | 'type';
 }
 
-const report = readFileSync(join(import.meta.dirname, 'api-report.md'), 'utf8');
-const sections = [...report.matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(([, from = '', text = '']) => ({ from, text }));
+/** What a release exported. */
+export interface Release {
+  /** Every export, by the entry point that the report has it under. */
+  readonly exports: readonly Released[];
+  /** The report as one module. Whoever has an object of a class has got it from today's, so that is what the name
+   *  stands for; what the class was has `Then` behind its name. */
+  readonly module: string;
+}
 
-/** Every export, by the entry point that the report has it under. */
-export const released: readonly Released[] = sections.flatMap(({ from, text }) => [...text.matchAll(/^(\w+) (\w+)/gm)].map(([, keyword = '', name = '']) => {
-  const kind = keyword === 'class' ? 'class' : keyword === 'function' || keyword === 'const' ? 'value' : 'type';
-  return { from, name, kind } as const;
-}));
+/** @param unnamed what this report speaks of beside unnamed.d.ts */
+function releaseOf(file: string, unnamed = ''): Release {
+  const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
+  const sections = [...read(file).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)]
+    .map(([, from = '', text = '']) => ({ from, text }));
+  const exports = sections.flatMap(({ from, text }) =>
+    [...text.matchAll(/^(\w+) (\w+)/gm)].map(([, keyword = '', name = '']) => {
+      const kind = keyword === 'class' ? 'class' : keyword === 'function' || keyword === 'const' ? 'value' : 'type';
+      return { from, name, kind } as const;
+    }));
+  const classes = exports.filter(({ kind }) => kind === 'class')
+    .map(({ from, name }) => `import { ${name} } from '${from}';\nexport { ${name} };`);
+  const declarations = sections.map(({ text }) => text.replaceAll('import("./step.ts").', '')
+    .replace(/^class (\w+)/gm, 'class $1Then').replace(/^(?=\w)/gm, 'export declare '));
+  const texts = [read('unnamed.d.ts'), unnamed, 'declare const brand: unique symbol;', ...classes, ...declarations];
+  return { exports, module: withoutIdentity(texts.join('\n')) };
+}
 
-/** The report as one module. Whoever has an object of a class has got it from today's, so that is what the name stands for; what the class was has
- *  `Then` behind its name. */
-export const releasedModule: string = withoutIdentity([
-  readFileSync(join(import.meta.dirname, 'unnamed.d.ts'), 'utf8'), 'declare const brand: unique symbol;',
-  ...released.filter(({ kind }) => kind === 'class').map(({ from, name }) => `import { ${name} } from '${from}';\nexport { ${name} };`),
-  ...sections.map(({ text }) => text.replaceAll('import("./step.ts").', '').replace(/^class (\w+)/gm, 'class $1Then').replace(/^(?=\w)/gm, 'export declare ')),
-].join('\n'));
+export const { exports: released, module: releasedModule } = releaseOf('api-report.md');
+
+/** Release 0.2.0. */
+export const secondRelease = releaseOf(
+  'api-report-0.2.0.md',
+  "import type { ActorOptions, ActorRefFrom, AnyActorLogic, AnyActorRef } from 'xstate';",
+);
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
@@ -73,6 +91,8 @@ const given: readonly string[] = ['EmbeddedStore', 'Inspector', 'RunningServer',
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
   Awaitable: '<string>', NonEmpty: '<string>', Reach: '<string>', EffectOf: '<typeof machines.routeMachine>', Step: '<typeof machines.routeMachine>', Stepper: '<typeof machines.routeMachine>',
+  ActorStep: '<typeof machines.routeMachine>', ActorTheorem: '<{}>',
+  Connection: '<string, string>', ConnectionCalls: '<string, string>',
 };
 
 /** What the statements need beside `was`, the release, and the entry points by their short names. */

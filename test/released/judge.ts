@@ -11,15 +11,17 @@ export interface Candidate {
   /** A module that stands for all entry points; those of the installed package when left out. */
   readonly module?: string;
   readonly exports: readonly Released[];
+  /** The module of the release that it is held against; that of 0.1.0 when left out. */
+  readonly against?: string;
 }
 
 const shortNameOf = (from: string): string => from.replace('waystate/', '');
 const entryPoints = [...new Set(released.map(({ from }) => from))];
 
 /** The module that holds the one against the other, each statement on a line of its own, and what each line is about. */
-function comparisonOf({ module, exports }: Candidate, name: string): { readonly text: string; readonly about: ReadonlyMap<number, string> } {
+function comparisonOf({ module, exports, against }: Candidate, name: string): { readonly text: string; readonly about: ReadonlyMap<number, string> } {
   const lines = [
-    "import type * as was from './released.ts';",
+    `import type * as was from './${against === undefined ? '' : `${name}-`}released.ts';`,
     ...entryPoints.map((from) => `import * as ${shortNameOf(from)} from '${module === undefined ? from : `./${name}-module.js`}';`), ...parts.split('\n'),
   ];
   const about = new Map<number, string>();
@@ -42,8 +44,12 @@ function comparisonOf({ module, exports }: Candidate, name: string): { readonly 
 export function judge(folder: string, candidates: readonly Candidate[], programs: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const comparisons = candidates.map((candidate) => ({ ...comparisonOf(candidate, candidate.name), ...candidate, file: join(folder, `${candidate.name}.ts`) }));
   const release = join(folder, 'released.ts');
+  const releases = new Map([[release, comparable(releasedModule)]]);
+  for (const { name, against } of candidates) {
+    if (against !== undefined) releases.set(join(folder, `${name}-released.ts`), comparable(against));
+  }
   const virtual = new Map([
-    [release, comparable(releasedModule)],
+    ...releases,
     ...comparisons.flatMap(({ name, file, text, module }) => [[file, text] as const, ...(module === undefined ? [] : [[join(folder, `${name}-module.d.ts`), module] as const])]),
   ]);
   const options: ts.CompilerOptions = {
@@ -67,7 +73,7 @@ export function judge(folder: string, candidates: readonly Candidate[], programs
     }));
   };
   return new Map([
-    ['the release', faultsIn(release).map(({ words }) => words.join(' '))],
+    ['the release', [...releases.keys()].flatMap(faultsIn).map(({ words }) => words.join(' '))],
     ...comparisons.map(({ name, file, about }) => [name, byCause(faultsIn(file).map(({ line, words }) => ({ words, about: about.get(line) ?? 'the comparison' })))] as const),
     ...programs.map((file) => [file, faultsIn(file).map(({ line, words }) => `line ${line}: ${words.join(' ')}`)] as const),
   ]);
