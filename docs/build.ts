@@ -18,7 +18,8 @@ const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/'
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** Large data that only the inspector's page reads. src/inspector/files.ts unpacks it. */
-const isCompressed = (file: string): boolean => /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$/.test(file);
+const isCompressed = (file: string): boolean =>
+  /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');

@@ -1,5 +1,6 @@
 /** Every source has its types: the project's, and those of the inspector's page. It is a test, so that the compiler works while others
- *  do. It is the native compiler, which takes a sixth of the time; the build and TypeDoc need the other one's API. @module */
+ *  do. It is the native compiler, which takes a sixth of the time; the build and TypeDoc need the other one's API.
+ *  @module */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,7 +9,8 @@ const root = join(import.meta.dirname, '..');
 
 const complaintsIn = (project: string): Promise<string> => new Promise((resolve, reject) => {
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  execFile(process.execPath, [tsc, '-p', project, '--pretty', 'false', '--singleThreaded'], { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
+  const args = [tsc, '-p', project, '--pretty', 'false', '--singleThreaded'];
+  execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (error, stdout, stderr) => {
     if (error === null || stdout !== '') resolve(stdout);
     else reject(new Error(stderr || error.message));
   });

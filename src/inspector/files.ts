@@ -35,7 +35,8 @@ export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; r
     const type = types[extname(name)];
     if (type === undefined || name === 'tsconfig.json') return [];
     const bytes = readFileSync(join(folder, stored));
-    return [[name === 'index.html' ? '/' : `/${name}`, { type, body: name === stored ? bytes : gunzipSync(bytes) }] as const];
+    const body = name === stored ? bytes : gunzipSync(bytes);
+    return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
   });
   const files = new Map([...page, ...machineTexts()]);
   const first = files.get('/');

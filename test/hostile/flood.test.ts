@@ -37,7 +37,7 @@ async function untilServed(localAddress: string): Promise<StreamClient> {
 }
 
 describe('flood: of stanzas', () => {
-  it('flood: a client is read at its rate and no faster, while others are served (RFC 6120 §13.12 rule 6)', async () => {
+  it('flood: a client is read at its rate and no faster, and others are served (RFC 6120 §13.12 rule 6)', async () => {
     const [burst, batch, stepMs] = [100, 50, 10];
     // One stanza a millisecond. The clock stands during the log-ins, so their rate is raised out of the way.
     const { clock, logIn } = await steppedServer({

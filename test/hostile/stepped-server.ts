@@ -41,7 +41,9 @@ class SteppedClock implements Clock {
 
   advance(ms: number): void {
     this.#now += ms;
-    for (const [timeout, { at, run }] of [...this.#pending]) if (at <= this.#now && this.#pending.delete(timeout)) run();
+    for (const [timeout, { at, run }] of [...this.#pending]) {
+      if (at <= this.#now && this.#pending.delete(timeout)) run();
+    }
   }
 }
 
@@ -49,7 +51,8 @@ class SteppedClock implements Clock {
 export async function steppedServer(limits: Partial<Limits>) {
   const [clock, store] = [new SteppedClock(), memoryStore()];
   const pass = (): void => {};
-  const shared = { authenticator: saslAuthenticator({ store }), log: { debug: pass, info: pass, warn: pass, error: pass } };
+  const log = { debug: pass, info: pass, warn: pass, error: pass };
+  const shared = { authenticator: saslAuthenticator({ store }), log };
   const core = createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures);
   const driver = createDriver({ ...shared, core, store, deriveCredentials }, clock);
   const listeners = await startListeners({

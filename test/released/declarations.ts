@@ -91,13 +91,14 @@ const given: readonly string[] = ['EmbeddedStore', 'Inspector', 'RunningServer',
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
   Awaitable: '<string>', NonEmpty: '<string>', Reach: '<string>', EffectOf: '<typeof machines.routeMachine>', Step: '<typeof machines.routeMachine>', Stepper: '<typeof machines.routeMachine>',
-  ActorStep: '<typeof machines.routeMachine>', ActorTheorem: '<{}>',
+  ActorStep: '<{ route: ActorRefFrom<typeof machines.routeMachine> }>',
+  ActorTheorem: '<{ route: ActorRefFrom<typeof machines.routeMachine> }>',
   Connection: '<string, string>', ConnectionCalls: '<string, string>',
 };
 
 /** What the statements need beside `was`, the release, and the entry points by their short names. */
 export const parts = `
-import type { StateMachine } from 'xstate';
+import type { ActorRefFrom, StateMachine } from 'xstate';
 type Parts<M> = M extends StateMachine<
   infer Context, infer Event, infer _Children, infer _Actor, infer Action, infer _Guard, infer Delay, infer Value, infer _Tag, infer _Input, infer _Output, infer _Emitted, infer _Meta, infer _Schema
 > ? { context: Context; event: Event; action: Action; effect: Action extends { type: infer Type } ? Type : never; delay: Delay; value: Value } : never;

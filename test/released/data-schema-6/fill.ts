@@ -1,6 +1,7 @@
-/** Has made the folders `sqlite` and `postgres` beside it, by `node test/released/data-schema-6/fill.ts CHECKOUT`, where
- *  CHECKOUT is one of release 0.2.0. That server takes over the data of 0.1.0, is given more through the protocol, and
- *  then says what it has. Later releases don't make them again: data that they wrote would prove nothing. @module */
+/** Has made the folders `sqlite` and `postgres` beside it, by `node test/released/data-schema-6/fill.ts CHECKOUT`,
+ *  where CHECKOUT is one of release 0.2.0. That server takes over the data of 0.1.0, is given more through the
+ *  protocol, and says what it has. Later releases don't make them again: data that they wrote would prove nothing.
+ *  @module */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,7 +44,7 @@ async function upload(visitor: Visitor, name: string, text: string): Promise<str
 }
 
 async function fill({ address }: Server): Promise<void> {
-  const logIn = (name: Name): Promise<Visitor> => Visitor.logIn(address, name, people[name], { resource: `${name} 🌹` });
+  const logIn = (name: Name) => Visitor.logIn(address, name, people[name], { resource: `${name} 🌹` });
   const [juliet, romeo, benvolio] = [await logIn('juliet'), await logIn('romeo'), await logIn('benvolio')];
   for (const visitor of [juliet, romeo]) await visitor.appear();
 
@@ -66,19 +67,21 @@ async function fill({ address }: Server): Promise<void> {
   await benvolio.until((stanza) => stanza.is('message') && stanza.attrs.id === 's1');
 
   // Nodes (XEP-0163): the defaults, a bookmark (XEP-0402), and a private node with several items and a member.
-  await publish(romeo, 'http://jabber.org/protocol/nick', 'current', '<nick xmlns="http://jabber.org/protocol/nick">Ромео</nick>');
+  const nick = 'http://jabber.org/protocol/nick';
+  await publish(romeo, nick, 'current', `<nick xmlns="${nick}">Ромео</nick>`);
   const isPrivate = { 'pubsub#access_model': 'whitelist', 'pubsub#max_items': 'max' };
   const bookmark = '<conference xmlns="urn:xmpp:bookmarks:1" name="Crypt" autojoin="true"><nick>R</nick></conference>';
   await publish(romeo, 'urn:xmpp:bookmarks:1', 'crypt@rooms.localhost', bookmark, isPrivate);
   for (const day of ['lunedì', 'martedì']) {
     await publish(juliet, 'urn:example:diary', day, `<entry xmlns="urn:example:diary">${day} &lt;3</entry>`, isPrivate);
   }
-  const member = `<affiliations node="urn:example:diary"><affiliation jid="${at('nurse')}" affiliation="member"/></affiliations>`;
+  const nurse = `<affiliation jid="${at('nurse')}" affiliation="member"/>`;
+  const member = `<affiliations node="urn:example:diary">${nurse}</affiliations>`;
   await juliet.must('set', `<pubsub xmlns="${pubsub}#owner">${member}</pubsub>`);
   for (const visitor of [juliet, romeo, benvolio]) await visitor.leave();
 }
 
-async function withServer<T>(data: string, store: string | undefined, work: (server: Server) => Promise<T>): Promise<T> {
+async function withServer<T>(data: string, store: string | undefined, work: (server: Server) => Promise<T>) {
   const server = await serveSchema6(data, { store, main });
   const result = await work(server).finally(() => server.stop());
   if (server.complaints.length > 0) throw new Error(server.complaints.join('\n'));

@@ -30,7 +30,9 @@ export async function inventory(server: Server): Promise<object> {
     const messages = await archiveOf(visitor);
     const preferences = await visitor.must('get', `<prefs xmlns="${mam}"/>`);
     archives.set(name, { messages, preferences: preferences && textOf(preferences) });
-    for (const { xml } of messages) for (const [, path = ''] of xml.matchAll(/<url>http:\/\/[^/]+([^<]+)/g)) paths.add(path);
+    for (const { xml } of messages) {
+      for (const [, path = ''] of xml.matchAll(/<url>http:\/\/[^/]+([^<]+)/g)) paths.add(path);
+    }
     for (const [room, owner] of Object.entries(rooms)) {
       if (owner === name && room.startsWith('verona')) archives.set(room, await archiveOf(visitor, room));
     }
@@ -62,9 +64,10 @@ async function nodesOf(visitor: Visitor): Promise<object> {
   for (const { attrs: { node } } of listed?.getChildren('item') ?? []) {
     if (node === undefined) continue;
     const read = async (xmlns: string, name: string) =>
-      (await visitor.must('get', `<pubsub xmlns="${xmlns}"><${name} node="${escaped(node)}"/></pubsub>`))?.getChild(name);
+      (await visitor.must('get', `<pubsub xmlns="${xmlns}"><${name} node="${escaped(node)}"/></pubsub>`))
+        ?.getChild(name);
     const fields = (await read(`${pubsub}#owner`, 'configure'))?.getChild('x')?.getChildren('field') ?? [];
-    const options = fields.map((field) => [field.attrs.var, field.getChildren('value').map((value) => value.getText())]);
+    const options = fields.map((field) => [field.attrs.var, field.getChildren('value').map((each) => each.getText())]);
     nodes[node] = {
       items: (await read(pubsub, 'items'))?.getChildElements().map(textOf),
       options: Object.fromEntries(options) as object,
