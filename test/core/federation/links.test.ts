@@ -184,6 +184,19 @@ describe('links: the closing tag (RFC 6120 §4.4)', () => {
     for (let times = 0; times < 2; times += 1) here.fire('link verona.test mantua.test use');
   };
 
+  test('the answer to the other server\'s ping is no use of a link', async () => {
+    const { juliet } = await begin({ ...verona, config: { streamManagement: false } }, mantua);
+    juliet.send(message('romeo@mantua.test/orchard', 'one'));
+    await net.settle();
+    here.fire('link verona.test mantua.test use');
+    there.feed({ type: 'stream.silent', stream: 'server-2' });
+    await net.settle();
+    expect(net.said.at(-1)).toMatch(/^verona\.test → mantua\.test: <iq .*alive-server-2/);
+    here.fire('link verona.test mantua.test use');
+    await net.settle();
+    expect(net.lines).toEqual([]);
+  });
+
   test('what the other server has sent before it saw ours arrives', async () => {
     const { juliet, romeo } = await begin(verona, mantua);
     juliet.send(message('romeo@mantua.test/orchard', 'one'));
