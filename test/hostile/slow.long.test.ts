@@ -8,7 +8,7 @@ import { besiege, expectExpelled } from './siege.ts';
 
 const siege = besiege({
   unauthenticatedTimeoutMs: 3_000,
-  limits: { maxQueuedBytes: 1 << 16, bytesPerSecond: 1 << 30, closeTimeoutMs: 3_000, tlsHandshakeTimeoutMs: 1_500 },
+  limits: { maxQueuedBytes: 1 << 16, bytesPerSecond: 1 << 30, closeTimeoutMs: 3_000, lingerMs: 9_000, tlsHandshakeTimeoutMs: 1_500 },
 });
 
 describe.concurrent('slow: to speak, or to authenticate', () => {
