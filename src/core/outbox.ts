@@ -26,7 +26,7 @@ export interface OwedMessage {
 export interface Parcel {
   xml: string;
   receipt: Receipt | undefined;
-  /** The client has answered a question that came behind it. */
+  /** The client has answered a ping that came behind it. */
   isRead?: true;
 }
 
@@ -55,6 +55,8 @@ export class Outbox {
   movedAt = 0;
   /** What was written last when the client was asked. */
   asked: Parcel | undefined;
+  /** The ping that is to show whether the client has read more than it counts, and what was written last before it. */
+  check: { readonly id: string; readonly last: Parcel } | undefined;
   /** The client has closed its stream in order. */
   isClosed = false;
   /** Stanzas of the client that are done with, behind one that is not, or since nothing is acknowledged any more. */

@@ -10,6 +10,7 @@ import type { Kernel } from './kernel.ts';
 import type { Outbox, Receipt } from './outbox.ts';
 import type { Resource } from './resources.ts';
 import { ackXml, requestXml, tooHighXml } from './stanzas/acknowledgements.ts';
+import { pingXml } from './stanzas/ping.ts';
 import { detached, flat } from './xml/detached.ts';
 
 /** Sends a stanza to a client.
@@ -129,13 +130,28 @@ export function advanceOutbox(kernel: Kernel, resource: Resource, event: Acknowl
         break;
     }
   }
-  if (isAnswer) noteRead(outbox);
+  if (isAnswer) checkShortCount(kernel, resource, outbox);
 }
 
-/** A client that answers has read what came before the question, whatever it counts: some forget the answers to their own requests. */
-function noteRead({ written, asked }: Outbox): void {
-  const last = asked === undefined ? -1 : written.indexOf(asked);
-  for (const parcel of written.slice(0, last + 1)) parcel.isRead = true;
+/** A count falls short of the request that it follows. Either the client miscounts, as some do that forget the answers
+ *  to their own requests, or it has sent the count unasked and has not read the rest (XEP-0198 §4). Only a question
+ *  with an `id` can tell, so it is pinged. */
+function checkShortCount(kernel: Kernel, resource: Resource, outbox: Outbox): void {
+  const { written, asked, check } = outbox;
+  if (asked === undefined || check !== undefined || !resource.isReachable) return;
+  const short = written.slice(0, written.indexOf(asked) + 1);
+  const last = written.at(-1);
+  if (last === undefined || short.every(({ receipt, isRead }) => receipt === undefined || isRead === true)) return;
+  outbox.check = { id: resource.nextRequestId(), last };
+  writeNow(kernel, resource, pingXml(kernel.config.domain, resource.jid, outbox.check.id));
+}
+
+/** A client has answered a request of the server. If that was the ping after a short count, it has read all before. */
+export function noteRead({ outbox }: Resource, id: string): void {
+  if (outbox?.check?.id !== id) return;
+  const { written, check } = outbox;
+  outbox.check = undefined;
+  for (const parcel of written.slice(0, written.indexOf(check.last) + 1)) parcel.isRead = true;
 }
 
 const timerOf = ({ generation }: Resource): string => `ack ${generation}`;

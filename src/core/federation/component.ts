@@ -19,7 +19,7 @@ import { REDACTED } from '../watching/redaction.ts';
 import { returnError } from '../destination.ts';
 import type { Service } from '../service.ts';
 import { streamErrorXml } from '../streams/error.ts';
-import { pingXml } from '../streams/silence.ts';
+import { pingXml } from '../stanzas/ping.ts';
 import type { Task } from '../task.ts';
 import { serialize } from '../xml/writer.ts';
 import { Inbox, keepsItsOrder } from './inbox.ts';

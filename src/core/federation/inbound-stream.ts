@@ -7,7 +7,7 @@ import type { EffectOf } from '../../../machines/step.ts';
 import type { Channel, Input, StreamHeader, StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
 import { streamErrorXml } from '../streams/error.ts';
-import { pingXml } from '../streams/silence.ts';
+import { pingXml } from '../stanzas/ping.ts';
 import { NS } from '../xml/namespaces.ts';
 import { verdictXml } from './dialback.ts';
 import type { Pair } from './dialback.ts';

@@ -9,7 +9,7 @@ import type { Kernel } from '../kernel.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { languageOf } from '../stanzas/language.ts';
 import { streamErrorXml } from '../streams/error.ts';
-import { pingXml } from '../streams/silence.ts';
+import { pingXml } from '../stanzas/ping.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from './acknowledgements.ts';
 import { dialbackXml, pairOf, swapped, verdictXml } from './dialback.ts';

@@ -78,7 +78,7 @@ type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
 type Savings = 'upTo' | 'retryAt';
 export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>>;
 export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'pages'>>;
-type OfOneStream = 'asked' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
+type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
 
 /** Turns a detached session into plain data. The session is unusable afterwards. */

@@ -10,7 +10,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import { put } from '../messages/held.ts';
-import { write } from '../write.ts';
+import { noteRead, write } from '../write.ts';
 import { isTold } from '../presence/told.ts';
 import { admits, isAllowed, refusalOf } from '../privacy/filter.ts';
 import type { Account, Resource } from '../resources.ts';
@@ -40,6 +40,7 @@ export function receiveIq(kernel: Kernel, resource: Resource, iq: Element, to: J
   }
   if (to?.local !== undefined && to.resource !== undefined) return deliverIq(kernel, asker, iq, to);
   if (!isRequest(iq)) {
+    noteRead(resource, iq.attrs.id ?? '');
     if (!takeAnswer(kernel, iq, from)) settleRequest(kernel, resource, iq.attrs.id ?? '', { type: 'answer.received' });
     return undefined;
   }

@@ -1,19 +1,10 @@
 /** A peer that is silent though something is on its way to it: it is asked whether it is there.
  *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (src/runtime/liveness.ts). @module */
-import { Element } from 'ltx';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel.ts';
 import { advanceOutbox } from '../write.ts';
 import type { Stream } from '../resources.ts';
-import { serialize } from '../xml/writer.ts';
-import { NS } from '../xml/namespaces.ts';
-
-/** A ping from this server (XEP-0199 §4.1). Nobody waits for the answer: any sign of life will do. */
-export function pingXml(from: string, to: string, id: string): string {
-  const iq = new Element('iq', { type: 'get', from, to, id });
-  iq.c('ping', { xmlns: NS.ping });
-  return serialize(iq);
-}
+import { pingXml } from '../stanzas/ping.ts';
 
 /** Asks the other end of a stream, whatever it is. The question is marked as one: in a cluster the process that has
  *  the socket can't tell it from other output, and must not give up a peer that could not be asked. */

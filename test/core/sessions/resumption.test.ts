@@ -331,10 +331,24 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     for (const timer of timersOf('ack')) world.fire(timer);
     expect(await heardBy(phone)).toEqual(['message chat 1', 'r']);
     phone.send(`<a xmlns="${sm}" h="1"/>`);
+    const ping = await phone.next() as Element;
+    phone.send(`<iq type="result" id="${ping.attrs['id']}" to="localhost"/>`);
     phone.close();
     const desk = await world.connect('juliet', 'desk');
     desk.send('<presence/>');
     expect(await heardBy(desk)).toEqual(['presence']);
+  });
+
+  test('a count that is sent unasked before the closing tag is no answer: the rest comes again', async () => {
+    const phone = await connect('phone', { presence: '<presence/>' });
+    say('1');
+    await world.settle();
+    for (const timer of timersOf('ack')) world.fire(timer);
+    phone.send(`<a xmlns="${sm}" h="1"/>`);
+    phone.close();
+    const desk = await world.connect('juliet', 'desk');
+    desk.send('<presence/>');
+    expect(await heardBy(desk)).toContain('message chat 1 late');
   });
 
   test('a request for a session with such a count is refused, and harms nothing', async () => {
