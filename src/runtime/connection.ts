@@ -7,6 +7,7 @@
  *  holds reading back when it came too fast. @module */
 import type { ServerHeader } from '../core/effect.ts';
 import type { Channel, PeerKind, StreamId } from '../core/input.ts';
+import type { Transition } from '../core/observer.ts';
 import { requestXml } from '../core/stanzas/acknowledgements.ts';
 import type { ReaderEvent } from '../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
@@ -42,6 +43,8 @@ export interface Surroundings {
   /** What may come before authentication, and after it; both made of `limits`. */
   readonly regimes: { readonly stranger: Regime; readonly trusted: Regime };
   readonly log: Log;
+  /** Told of each step of a connection's transport machine, as a core's observer is of the core's machines. */
+  readonly onTransition?: (transition: Transition) => void;
 }
 
 export abstract class Connection implements Transport, Flushable, Taker, Governed {
@@ -178,6 +181,10 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
         if (this.#pulse !== undefined) liveness.forget(this.#pulse);
         return driver.feed({ type: 'stream.lost', stream });
     }
+  }
+
+  stepped(transition: Omit<Transition, 'of'>): void {
+    this.surroundings.onTransition?.({ ...transition, of: this.#stream });
   }
 
   delayOf(delay: string): number {

@@ -3,6 +3,7 @@
 import type { CancelTimer, EffectOf, StartTimer, TimerEvent } from '../../machines/step.ts';
 import { stepTransport } from '../../machines/transport.ts';
 import type { TransportEvent } from '../../machines/transport.ts';
+import type { Transition } from '../core/observer.ts';
 import type { Clock, Timeout } from './clock.ts';
 
 export type TransportEffect = Exclude<EffectOf<typeof stepTransport.machine>, StartTimer | CancelTimer>;
@@ -12,6 +13,7 @@ export interface Governed {
   perform(effect: TransportEffect): void;
   /** The length of one of the machine's delays if it begins now, in milliseconds. */
   delayOf(delay: string): number;
+  stepped(transition: Omit<Transition, 'of'>): void;
 }
 
 export class Lifecycle {
@@ -38,7 +40,9 @@ export class Lifecycle {
   /** @returns false when the event means nothing in this state */
   advance(event: TransportEvent | TimerEvent): boolean {
     const { state, effects, ignored } = stepTransport(this.#state, event);
+    const from = this.#state.value;
     this.#state = state;
+    this.#connection.stepped({ machine: 'transport', event, from, to: state.value, effects, ignored });
     // Timers first: the core may answer another effect with the next event at once.
     for (const effect of effects) {
       if (effect.type === 'startTimer') this.#start(effect.params);
