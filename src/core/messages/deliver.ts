@@ -161,7 +161,7 @@ const forWhoHasGone = 'XEP-0198 §5: it was for the moment, and for who has gone
 export function decideAgain(kernel: Kernel, owed: OwedMessage | UnderWay): void {
   const { xml, to } = owed;
   const account = kernel.accounts.get(to.bare);
-  if (account === undefined || !isPaced(account)) return decideOwed(kernel, owed, deliverMessage);
+  if (account === undefined || !isPaced(account)) return decideOwed(kernel, owed, decideUnlessAwaited);
   // Thousands are held in one step, so the text is parsed only when its turn comes.
   const about = 'about' in owed ? owed.about : undefined;
   const senders = sendersOf(about === undefined ? parse(xml) : { attrs: { from: about.from ?? '', type: about.type } });
@@ -169,7 +169,15 @@ export function decideAgain(kernel: Kernel, owed: OwedMessage | UnderWay): void 
   hold(kernel, account, { senders, length: xml.length, to, written: () => xml, decide: decideInTurn });
 }
 
-function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof decide | typeof deliverMessage): void {
+/** A message that is decided about again waits for held messages of its sender, but not for those on their way to the
+ *  archive, which are newer. */
+function decideUnlessAwaited(kernel: Kernel, message: Element, to: Jid): Task | undefined {
+  const account = kernel.accounts.get(to.bare);
+  const mustWait = account !== undefined && isAwaited(account, message);
+  return mustWait ? wait(kernel, account, message, to) : decide(kernel, message, to);
+}
+
+function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof decide): void {
   const message = parse(xml);
   const type = messageTypeOf(message);
   if ((type !== 'chat' && type !== 'normal') || isPassing(message)) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });

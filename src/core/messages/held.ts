@@ -97,6 +97,19 @@ export function holdFirst(kernel: Kernel, account: Account, messages: readonly H
   for (const held of [...messages, ...entries]) append(kernel, backlog, held);
 }
 
+/** Decides again about messages that were sent to a client before all that is held back now: those of them that must
+ *  wait go to the front of the backlog (RFC 6120 §10.1). */
+export function aheadOfBacklog(kernel: Kernel, account: Account, decideAgain: () => void): void {
+  const later = account.backlog === undefined ? [] : takeAll(kernel, account.backlog);
+  try {
+    decideAgain();
+  } finally {
+    for (const held of later) append(kernel, (account.backlog ??= emptyBacklog()), held);
+  }
+  // The event that releases them may have come while they were out of the backlog.
+  if (later.length > 0) resume(kernel, account);
+}
+
 /** Deals with a message that comes back from the archive in its place in the line: before what has been waiting for it.
  *  @param turn its number among the messages for the account */
 export function inTurn<R>(kernel: Kernel, account: Account, message: Element, turn: number, deal: () => R): R {

@@ -16,7 +16,7 @@ import type { Kernel } from '../kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
-import { pace, releasePresence, SLICE } from '../messages/held.ts';
+import { aheadOfBacklog, pace, releasePresence, SLICE } from '../messages/held.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../write.ts';
 import type { Resource } from '../resources.ts';
@@ -128,7 +128,7 @@ function releaseOutbox(kernel: Kernel, resource: Resource): void {
   const { outbox, account } = resource;
   if (outbox === undefined) return;
   if (outbox.written.length + outbox.waiting.length > SLICE) pace(kernel, account, outbox.length);
-  advanceOutbox(kernel, resource, { type: 'queue.released' });
+  aheadOfBacklog(kernel, account, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
 }
 
 /** The stream is lost, or another one is to have the session. */

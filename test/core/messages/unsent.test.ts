@@ -242,3 +242,33 @@ describe('who has received it is recorded', () => {
     expect(await atNextLogin()).toEqual(['1', '2']);
   });
 });
+
+describe('messages that are decided about again keep their place (RFC 6120 §10.1)', () => {
+  const acknowledging = '<enable xmlns="urn:xmpp:sm:3"/><presence/>';
+
+  test.each([['acknowledges', acknowledging], ['does not', '<presence/>']])(
+    'before later ones on their way to the archive, for a client that %s',
+    async (_how, first) => {
+      const phone = await logIn('phone', first);
+      phone.stall();
+      await say(full, '1', '2');
+      world.isStoreHeld = true;
+      await say(full, '3', '4');
+      await phone.die();
+      await world.releaseStore();
+      expect(await atNextLogin()).toEqual(['1', '2', '3', '4']);
+    },
+  );
+
+  test.each([2, 150])('%i of them, before later ones that are held back', async (count) => {
+    const ids = Array.from({ length: count }, (_, n) => `${n}`);
+    const [phone, desktop] = [await logIn('phone', acknowledging), await logIn('desktop')];
+    await say(full, ...ids);
+    desktop.congest();
+    await say(desktop.jid, 'held');
+    phone.drop();
+    await world.settle();
+    world.feed({ type: 'stream.relieved', stream: desktop.stream });
+    expect(await heard(desktop)).toEqual([...ids, 'held']);
+  });
+});
