@@ -1,11 +1,14 @@
 /** `npm run mutants`: wrong versions of every machine, each of which a theorem must refute, or which can't
  *  be told from the machine. `--scope test` takes only the scopes of the tests, `--machine NAME` one
  *  machine, `--name TEXT` the mutants whose name has it, `--json FILE` writes the counts down, `--list FILE` each mutant with what
- *  became of it, `--every-killer` counts every statement that notices a mutant and not only the first. @module */
+ *  became of it, `--every-killer` counts every statement that notices a mutant and not only the first.
+ *  `--code` applies one-line faults to the server's source instead (mutants/code/campaign.ts), with `--only TEXT`,
+ *  `--jobs N`, `--seed N`, `--judge properties|monitors`, `--timeout SECONDS` and `--json FILE`. @module */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { catalogue } from '../machines/catalogue.ts';
 import { checks } from './checks.ts';
+import { campaign } from './mutants/code/campaign.ts';
 import { listOf } from './mutants/list.ts';
 import { mutantsOf } from './mutants/operators.ts';
 import type { Mutant } from './mutants/operators.ts';
@@ -14,7 +17,13 @@ import { Trial, summaryOf } from './mutants/run.ts';
 import type { Extent, Verdict } from './mutants/run.ts';
 import survivors from './mutants/survivors.json' with { type: 'json' };
 
-const { values } = parseArgs({ options: { scope: { type: 'string' }, machine: { type: 'string' }, name: { type: 'string' }, json: { type: 'string' }, list: { type: 'string' }, 'every-killer': { type: 'boolean', default: false } } });
+const text = { type: 'string' } as const;
+const { values } = parseArgs({
+  options: {
+    scope: text, machine: text, name: text, json: text, list: text, 'every-killer': { type: 'boolean', default: false },
+    code: { type: 'boolean', default: false }, only: text, jobs: text, seed: text, judge: text, timeout: text,
+  },
+});
 const extents: Readonly<Record<string, Extent>> = { test: 'test', 'pull-request': 'pull request' };
 const extent = extents[values.scope ?? 'pull-request'];
 
@@ -46,7 +55,15 @@ function run(taken: Extent): void {
   process.exitCode = verdicts.size > 0 && summary.faults.length === 0 ? 0 : 1;
 }
 
-if (extent === undefined) {
+const misplaced = (['only', 'jobs', 'seed', 'judge', 'timeout'] as const).find((name) => values[name] !== undefined);
+
+if (values.code) {
+  const isEnough = await campaign(values).catch((error: Error) => console.error(error.message));
+  process.exitCode = isEnough === true ? 0 : 1;
+} else if (misplaced !== undefined) {
+  console.error(`--${misplaced} needs --code`);
+  process.exitCode = 1;
+} else if (extent === undefined) {
   console.error(`--scope is ${Object.keys(extents).join(' or ')}`);
   process.exitCode = 1;
 } else run(extent);

@@ -10,7 +10,8 @@ import { catalogue } from '../machines/catalogue.ts';
 const modules = [...files, ...pageModules];
 
 /** What is run from the command line, and may look at it. */
-const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts'];
+const commands = ['properties/explore.ts', 'properties/mutants.ts', 'properties/spin.ts', 'properties/prove.ts',
+  'properties/mutants/code'];
 
 describe('imports', () => {
   test.each(mayImport.map(([folder, ...others]) => ({ folder, others })))('$folder imports nothing but itself and $others', ({ folder, others }) => {
