@@ -34,6 +34,9 @@ export interface TransportContext {
   readonly isListening: boolean;
 }
 
+/** The milliseconds that this server gives a slow reader unless it is configured otherwise. */
+export const lingerDelays = { lingerTimeout: 60_000, stallTimeout: 20_000 } as const;
+
 const closing = { spec: 'RFC 6120 §4.4' } as const;
 const silence = { spec: 'RFC 6120 §4.6' } as const;
 
@@ -124,7 +127,7 @@ export const transportMachine = setup({
       meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] },
       initial: 'closing',
       after: { lingerTimeout: giveUp },
-      on: { 'peer.failed': onFault, 'socket.closed': onSocketClosed },
+      on: { 'socket.closed': onSocketClosed },
       states: {
         closing: {
           description: 'The closing tag waits in the process behind other output; the peer may still send.',
@@ -135,6 +138,7 @@ export const transportMachine = setup({
             'output.flushed': { target: 'closed', meta: closing },
             'peer.closed': [{ ...leave, guard: 'isListening', actions: [...leave.actions, 'reportEnd'] }, leave],
             'peer.hungUp': leave,
+            'peer.failed': onFault,
             'disconnect.requested': leave,
           },
         },
@@ -145,6 +149,7 @@ export const transportMachine = setup({
           on: {
             'peer.closed': [{ ...linger, guard: 'isListening', actions: [...linger.actions, 'reportEnd'] }, linger],
             'peer.hungUp': linger,
+            'peer.failed': onFault,
             'disconnect.requested': linger,
           },
         },

@@ -4,6 +4,7 @@
  *  @module */
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { stepOf } from '../../machines/step.ts';
+import { lingerDelays } from '../../machines/transport.ts';
 import { defaultConfig } from '../core/config.ts';
 import { evaluate, pathsOf } from './expression.ts';
 import type { Expression } from './expression.ts';
@@ -113,6 +114,6 @@ function deedOf(effect: unknown): Deed {
 
 /** How long a machine's timers run, by name. */
 export function delaysOf({ step }: CatalogueEntry): Readonly<Record<string, number>> {
-  const defaults: Readonly<Record<string, number>> = { ...defaultConfig.delays };
+  const defaults: Readonly<Record<string, number>> = { ...defaultConfig.delays, ...lingerDelays };
   return Object.fromEntries(Object.keys(step.machine.implementations.delays).map((name) => [name, defaults[name] ?? 0]));
 }

@@ -51,6 +51,8 @@ type Couple = Awaited<ReturnType<Site['couple']>>;
 class Site {
   #server: TestServer | undefined;
   #names = 0;
+  /** Settles when the last test that has begun has written its backlog. */
+  #filled: Promise<void> = Promise.resolve();
 
   constructor(settings: object) {
     const accounts = upTo(30).flatMap((n) => [`user${n}`, `user${n}-sender`]);
@@ -106,13 +108,19 @@ class Site {
     return { name, sender, write, logIn, available, frozenPhone, expectFates };
   }
 
-  /** A test for each row. All tests of a site begin at once, since they mostly wait. */
+  /** A test for each row. The tests of a site run side by side, since they mostly wait. They write their backlogs one
+   *  after the other, or on a busy machine a frozen phone would be given up as silent before its test goes on. */
   each<Row extends { way: Way }>(rows: readonly Row[], title: string, play: (row: Row & Couple) => Promise<void>) {
     for (const row of rows) {
       let played: Promise<void>;
       beforeAll(() => {
-        played = this.couple(row.way).then((couple) => play({ ...row, ...couple }));
-        played.catch(() => {});
+        const filled = Promise.withResolvers<void>();
+        played = this.#filled.then(async () => {
+          const couple = await this.couple(row.way);
+          await play({ ...row, ...couple, write: (...what) => couple.write(...what).then(filled.resolve) });
+        });
+        played.catch(filled.resolve);
+        this.#filled = filled.promise;
       });
       test(`${title} ${JSON.stringify(row)}`, patience, () => played);
     }
