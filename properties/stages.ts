@@ -45,7 +45,8 @@ export async function checkServer(search: ServerSearch): Promise<Explored | 'fai
   const only = search.isMonitorsOnly ? [monitors] : statements.filter(({ name }) => name === (search.only ?? name));
   if (only.length === 0) return undefined;
   const counts = new Counts();
-  const options = { only, traces, isUnreduced, wrapCore: counts.wrapCore, onPremise: counts.onPremise };
+  const { wrapCore, onPremise, onTransition } = counts;
+  const options = { only, traces, isUnreduced, wrapCore, onPremise, onTransition };
   const tell = progress();
   let played = 0;
   const more = async (count: number): Promise<boolean> => {
@@ -121,6 +122,12 @@ function report(theorem: Theorem, failure: Failure, { traces, core }: CoreSearch
 export function checkCluster(seed: number, runs: number): boolean {
   console.log(`\nT11  A cluster, whose nodes die and whose shards move: ${runs} histories`);
   const sayFailure = (text: string): void => void (text.includes('FAILED') && console.log(text));
+  const apart = { runs: Math.ceil(runs / 4), seed, makeCore: coreNamed('cluster') };
+  const broken = allTheorems.find((theorem) => check(theorem, apart).failure !== undefined);
+  if (broken !== undefined) {
+    console.log(`FAILED  ${broken.name}, with homes apart\n  again: npm run properties -- --core cluster --seed ${seed}`);
+    return false;
+  }
   return Array.from({ length: runs }).every((_, index) => simulateCluster(seed + index, sayFailure).failure === undefined);
 }
 

@@ -55,9 +55,14 @@ export class Conditions {
     this.#changedAt.set(account, this.#loop.now);
   }
 
-  /** A session of the account has a route, or may have, and its client does not read. */
-  noteUnresponsive(account: string): void {
-    this.#unresponsiveAt.set(account, this.#loop.now);
+  /** A session of the account has a route, or may have, and its client does not read; for so long from now. */
+  noteUnresponsive(account: string, forMs = 0): void {
+    this.#unresponsiveAt.set(account, Math.max(this.#unresponsiveAt.get(account) ?? 0, this.#loop.now + forMs));
+  }
+
+  /** Whether the account may have a session that no client knows of, since a login was cut off. */
+  isInDoubt(account: string): boolean {
+    return !this.isResponsive(account, this.#loop.now + 1);
   }
 
   /** Whether every client of the account has read all that it was sent, from a time until now. */

@@ -6,7 +6,7 @@ import type { Device } from './client/device.ts';
 import { PASSWORD } from './client/login.ts';
 import { endings, stages } from './client/scripted-peers.ts';
 import type { Message, Session } from './client/session.ts';
-import { contents, requests, roomForm } from './client/stanzas.ts';
+import { contents, requests, roomCommands } from './client/stanzas.ts';
 import type { Content, Iq } from './client/stanzas.ts';
 import { StreamEnded } from './client/stream.ts';
 import { DISK_RECOVERY_MS, LINK_RECOVERY_MS } from './conditions.ts';
@@ -18,6 +18,9 @@ import type { World } from './world.ts';
 
 /** The speeds at which clients read, in bytes a second. */
 export const speeds = { stopped: 0, slow: 40_000, full: Infinity };
+
+/** How long a login can be under way: behind the longest stall of a store. */
+const DOUBT_MS = 20_000;
 
 const deviceOf = ({ devices }: World, number: number): Device => devices[number] as Device;
 const siteOf = ({ sites }: World, number: number): Site => sites[number % sites.length] as Site;
@@ -43,7 +46,9 @@ function change(world: World, by: number, act: (session: Session) => void): void
 /** @param id names the act that sends it, so that it is the same in a history with other presence */
 export function messageOf(world: World, id: string, from: Session, to: string, type: string, content: Content = 'text'): Message {
   const target = !to.includes('@rooms.') ? 'account' : to.includes('/') ? 'occupant' : 'room';
-  const xml = `<message to="${to}" type="${type}" id="${id}">${contents[content].xml}</message>`;
+  // A client may name itself (RFC 6120 §8.1.2.1).
+  const sender = id.endsWith('7') ? ` from="${from.account}"` : '';
+  const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${contents[content].xml}</message>`;
   return { id, to, type, content, target, xml, from, sentAt: world.loop.now, isAccepted: false };
 }
 
@@ -90,6 +95,7 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, addresses[to], type)]));
   },
   presence: (world, { by, priority }) => change(world, by, (session) => session.broadcast(priority)),
+  keepalive: (world, { by }) => deviceOf(world, by).online(({ stream }) => stream.keepAlive()),
   unavailable: (world, { by }) => change(world, by, (session) => session.broadcast(undefined)),
   invisible: (world, { by, is, probe }) =>
     change(world, by, (session) => {
@@ -143,6 +149,12 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
       const nick = session.view.rooms.get(jid)?.nick ?? nickOf(deviceOf(world, by));
       session.send(`<presence to="${jid}/${nick}" type="unavailable"/>`);
     }),
+  status: (world, { by, room }) => {
+    const jid = roomOf(world, room);
+    const { session } = deviceOf(world, by);
+    const nick = session?.rooms.has(jid) === true ? session.view.rooms.get(jid)?.nick : undefined;
+    if (nick !== undefined) change(world, by, (own) => own.send(`<presence to="${jid}/${nick}"><show>away</show></presence>`));
+  },
   say: (world, { by, room }, id) =>
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, roomOf(world, room), 'groupchat')])),
   moderate,
@@ -158,6 +170,15 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     });
     world.conditions.noteUnresponsive(account);
     oldest?.cut(how);
+  },
+  abort: (world, { by, after }) => {
+    const device = deviceOf(world, by);
+    const { length } = world.logins;
+    device.logIn(true);
+    const { stream } = world.logins[length] ?? {};
+    // The server may have made or resumed a session, and keeps it for a client that never heard of it.
+    world.conditions.noteUnresponsive(device.account, world.resumptionMs + DOUBT_MS);
+    world.loop.io(Math.round(after * (1 + world.settings.latencyMs / 2)), () => stream?.cut('reset'));
   },
   link: (world, { how, forMs }) => {
     failLinks(world, forMs);
@@ -242,6 +263,7 @@ export function close(session: Session, how: ActOf<'close'>['how']): void {
   if (counts?.isEnabled === true) stream.send(counts.ackXml);
   if (how === 'stream error') stream.send(`<error xmlns="${NS.streams}"><reset xmlns="${NS.xmppStreams}"/></error>`);
   if (how === 'bad XML') stream.send('<a></b>');
+  if (how === 'bad frame') stream.sendGarbage();
   stream.close(how === 'half-close');
 }
 
@@ -279,25 +301,20 @@ function block(world: World, session: Session, act: ActOf<'block'>): void {
 /** The room's owner acts if it is there; others are mostly refused. */
 function moderate(world: World, { by, room, to, what }: ActOf<'moderate'>, id: string): void {
   const jid = roomOf(world, room);
-  const owner = world.devices.find(({ session }) => session?.view.rooms.get(jid)?.isOwner) ?? deviceOf(world, by);
-  const target = deviceOf(world, to);
+  const occupants = world.devices.filter(({ session }) => session?.view.rooms.get(jid)?.nick !== undefined);
+  const owner = occupants.find(({ session }) => session?.view.rooms.get(jid)?.isOwner) ?? deviceOf(world, by);
+  const others = occupants.filter(({ account }) => account !== owner.account);
+  const target = others[to % others.length] ?? deviceOf(world, to);
   const nick = target.session?.view.rooms.get(jid)?.nick ?? nickOf(target);
-  const item = (attributes: string): string => `<query xmlns="${NS.mucAdmin}"><item ${attributes}/></query>`;
+  for (const account of world.accounts) world.conditions.change(account);
+  // A client that answers a room with an error is put out (XEP-0045 §18.1.2).
+  const error = `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>`;
+  if (what === 'refuse') return target.session?.send(`<message to="${jid}" type="error">${error}</message>`);
   owner.online((session) => {
     if (what === 'private') return session.write([messageOf(world, id, session, `${jid}/${nick}`, 'chat')]);
     if (what === 'subject') return session.send(`<message to="${jid}" type="groupchat"><subject>x</subject></message>`);
     const invitation = `<x xmlns="${NS.mucUser}"><invite to="${target.account}"/></x>`;
     if (what === 'invite') return session.send(`<message to="${jid}">${invitation}</message>`);
-    const payloads = {
-      kick: item(`nick="${nick}" role="none"`),
-      mute: item(`nick="${nick}" role="visitor"`),
-      ban: item(`jid="${target.account}" affiliation="outcast"`),
-      member: item(`jid="${target.account}" affiliation="member"`),
-      'members only': roomForm({ membersonly: '1' }),
-      persistent: roomForm({ persistentroom: '1' }),
-      destroy: `<query xmlns="${NS.mucOwner}"><destroy/></query>`,
-    };
-    for (const account of world.accounts) world.conditions.change(account);
-    session.request(['set', payloads[what], jid]);
+    session.request(['set', roomCommands[what](nick, target.account), jid]);
   });
 }

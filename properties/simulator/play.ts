@@ -74,7 +74,7 @@ class Run {
     let pause: Pause = 'rest';
     for (const [index, act] of this.#history.acts.entries()) {
       // Where the history is at rest, a login that an act needs is a step of its own.
-      const device = 'by' in act && act.do !== 'cut' ? this.world.devices[act.by] : undefined;
+      const device = 'by' in act && act.do !== 'cut' && act.do !== 'abort' ? this.world.devices[act.by] : undefined;
       if (device !== undefined && device.session === undefined && pause !== 'none' && pause !== 'moment') {
         device.logIn(true);
         await this.#rest('acts');
@@ -120,7 +120,8 @@ class Run {
     const away = world.devices.filter(({ sessions }) => world.unresponsive.includes(sessions.at(-1) as Session));
     for (const [index, device] of away.entries()) if ((index + world.settings.seed) % 2 === 0) device.logIn(true);
     await this.#rest('acts');
-    await this.#wait(world.unresponsive.length > 0 ? world.resumptionMs + 20_000 : 0, 'healed');
+    const isAway = world.accounts.some((account) => !world.conditions.isResponsive(account, world.loop.now));
+    await this.#wait(isAway ? world.resumptionMs + 30_000 : 0, 'healed');
   }
 
   /** Everybody leaves, and each account logs in with a new device that becomes available and enters the rooms. */

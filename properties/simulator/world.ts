@@ -1,7 +1,9 @@
 /** The world of one history: servers, network and devices, and the record of what the devices have sent and read.
  *  Not here: what happens in it (perform.ts), in which order (play.ts), and what must hold (theorems/). @module */
 import type { Element } from 'ltx';
-import type { BareJid } from '../../machines/vocabulary.ts';
+import { stepSubscription } from '../../machines/subscription.ts';
+import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
+import type { Transition } from '../../src/core/observer.ts';
 import type { FullStore } from '../../src/core/pubsub/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
@@ -28,6 +30,8 @@ import type { Judge } from './theorem.ts';
 
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 
+const subscriptionStates = Object.keys(stepSubscription.machine.states) as SubscriptionState[];
+
 /** One iteration: hashing is not what is checked here. */
 const credentials: Credentials = {
   'SCRAM-SHA-1': await scramKeys('SCRAM-SHA-1', PASSWORD, Buffer.from('salt'), 1),
@@ -38,6 +42,8 @@ const credentials: Credentials = {
 export interface Wrappers {
   readonly wrapCore?: CoreWrapper;
   readonly wrapStore?: (store: FullStore) => FullStore;
+  /** Told of each step of each machine, in cores and connections. */
+  readonly onTransition?: (transition: Transition) => void;
 }
 
 /** One time that a client has read a message. */
@@ -57,6 +63,7 @@ export class World implements DeviceHost {
   readonly accounts: readonly string[];
   readonly devices: Device[];
   readonly sessions: Session[] = [];
+  readonly logins: Login[] = [];
   /** Every connection of a client or a scripted peer. */
   readonly streams: ClientStream[] = [];
   /** By `id`: each message, each time that somebody has read it, and each error for it that its sender has read. */
@@ -76,7 +83,7 @@ export class World implements DeviceHost {
   readonly #random: Random;
   #numbers = 0;
 
-  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore }: Wrappers) {
+  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore, onTransition }: Wrappers) {
     const { loop } = this;
     const random = new Random(settings.seed);
     const domains = DOMAINS.slice(0, settings.servers);
@@ -93,7 +100,9 @@ export class World implements DeviceHost {
         disk: new Disk(loop, random.fork(), settings, wrapStore),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,
+        observer: { ...(onTransition && { onTransition }) },
         wrapCore: (core, ...rest) => {
+          if (onTransition !== undefined) core.observe({ onTransition });
           core.observe({ onFate: ({ fate, id }) => void (fate === 'bounced' && this.reportedBounces.add(id ?? '')) });
           return wrapCore(core, ...rest);
         },
@@ -109,13 +118,17 @@ export class World implements DeviceHost {
 
   /** Makes the accounts, and the subscriptions that they begin with. */
   async populate(): Promise<void> {
+    const { contacts } = this.settings;
     for (const account of this.accounts) {
       const site = this.siteOf(account) as Site;
       await site.addAccount(account);
-      for (const jid of this.settings.contacts ? this.accounts.filter((other) => other !== account) : []) {
-        const record = { jid: jid as BareJid, groups: [], subscription: 'both', approved: false, listed: true } as const;
+      for (const jid of contacts === 'none' ? [] : this.accounts.filter((other) => other !== account)) {
+        const subscription = contacts === 'both' ? contacts : this.#random.pick(subscriptionStates);
+        const request = /In$/.test(subscription) && `<presence from="${jid}" to="${account}" type="subscribe"/>`;
+        const item = { jid: jid as BareJid, groups: [], subscription, approved: false, listed: true };
+        const record = { ...item, ...(request && { request }) };
         await site.disk.direct.perform({ op: 'roster.write', account: account as BareJid, record });
-        this.conditions.approvals.add(`${account} ${jid}`);
+        if (/^(from|both)/.test(subscription)) this.conditions.approvals.add(`${account} ${jid}`);
       }
     }
   }
@@ -179,6 +192,7 @@ export class World implements DeviceHost {
     const { stream, counts, jid } = session;
     if (stream.server.state === 'ended' || this.sessions.findLast((other) => other.jid === jid) !== session) return true;
     if (stream.releasedAt === undefined) return false;
+    if (counts?.id !== undefined && this.conditions.isInDoubt(session.account)) return false;
     const isClosed = stream.hasClosingTag && (stream.closedAt !== undefined || stream.error !== undefined);
     if (counts === undefined || (counts.isEnabled && counts.id === undefined) || isClosed) return true;
     return this.loop.now > stream.releasedAt + this.resumptionMs + 10_000;
@@ -203,8 +217,9 @@ export class World implements DeviceHost {
     return (this.#numbers += 1);
   }
 
-  loginBegun({ account }: Login): void {
-    this.conditions.change(account);
+  loginBegun(login: Login): void {
+    this.logins.push(login);
+    this.conditions.change(login.account);
   }
 
   loginEnded(login: Login, session: Session | undefined): void {

@@ -85,7 +85,7 @@ export async function campaign(options: CampaignOptions): Promise<boolean> {
   faults.forEach(pathOf);
   const isWhole = faults.length === codeFaults.length;
   const run = (fault: CodeFault | undefined, judge: Judge): Promise<Outcome> =>
-    runWith(fault, [join(root, 'properties/run.ts'), '--seed', String(seed), ...judges[judge]], timeoutMs);
+    runWith(fault, [join(root, 'properties/run.ts'), '--seed', String(seed), '--unreduced', ...judges[judge]], timeoutMs);
 
   // A run that fails by itself would find every fault.
   await inParallel(jobs, isWhole ? chosen : [], async (judge) => {

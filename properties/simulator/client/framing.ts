@@ -14,6 +14,9 @@ export interface Framing {
   open(attributes: string, xmlns: string): Buffer;
   element(xml: string): Buffer;
   readonly close: Buffer;
+  /** What keeps the line open and means nothing, and what the framing forbids. */
+  readonly keepalive: Buffer;
+  readonly garbage: Buffer;
   decode(bytes: Buffer): Decoded[];
 }
 
@@ -26,11 +29,13 @@ export function tcpFraming(): Framing {
     },
     element: (xml) => Buffer.from(xml),
     close: Buffer.from('</stream:stream>'),
+    keepalive: Buffer.from(' '),
+    garbage: Buffer.from([0xff]),
     decode: (bytes) => reader.push(bytes),
   };
 }
 
-const opcodes = { text: 1, close: 8, ping: 9, pong: 10 };
+const opcodes = { text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 
 /** A client's frame, masked with a key of zeros. */
 function frameOf(opcode: number, payload: Buffer): Buffer {
@@ -60,6 +65,7 @@ export function webSocketFraming(): Framing {
   };
   const eventsOf = (opcode: number, payload: Buffer): Decoded[] => {
     if (opcode === opcodes.text) return reader.push(payload).flatMap(meaningOf);
+    if (opcode === opcodes.pong) return [];
     const isLast = opcode === opcodes.close;
     return [{ type: 'reply', bytes: frameOf(isLast ? opcodes.close : opcodes.pong, payload), isLast }];
   };
@@ -67,6 +73,8 @@ export function webSocketFraming(): Framing {
     open: (attributes) => text(`<open xmlns='${NS.framing}' ${attributes}/>`),
     element: text,
     close: text(`<close xmlns='${NS.framing}'/>`),
+    keepalive: frameOf(opcodes.ping, Buffer.alloc(0)),
+    garbage: frameOf(opcodes.binary, Buffer.from('x')),
     decode(bytes) {
       rest = rest.length === 0 ? bytes : Buffer.concat([rest, bytes]);
       if (!isUpgraded) {

@@ -59,8 +59,20 @@ export const endings = {
       await ask(stream, auth(mechanism, '\0juliet\0wrong'));
     }
   },
-  'resumes an unknown session': (stream) => stream.send(`<resume xmlns="${NS.streamManagement}" previd="x" h="0"/>`),
-  'asks to register': (stream) => stream.send(`<iq type="get" id="r"><query xmlns="${NS.register}"/></iq>`),
+  'resumes an unknown session': (stream) =>
+    stream.send(`<resume xmlns="${NS.streamManagement}" previd="x" h="0"/>`.repeat(8)),
+  registers: (stream) => {
+    const fields = `<username>mercutio</username><password>${PASSWORD}</password>`;
+    stream.send(`<iq type="set" id="r"><query xmlns="${NS.register}">${fields}</query></iq>`);
+  },
+  'binds badly, again and again': async (stream) => {
+    for (let times = 0; times < 8; times += 1) await ask(stream, `<iq type="set"><bind xmlns="${NS.bind}"/></iq>`);
+  },
+  'begins SASL, again and again': (stream) => stream.send(auth('SCRAM-SHA-256', 'n,,n=juliet,r=nonce').repeat(8)),
+  'logs in without binding': (stream, { account }) => {
+    const response = `<initial-response>${btoa(`\0${account.split('@')[0]}\0${PASSWORD}`)}</initial-response>`;
+    stream.send(`<authenticate xmlns="${NS.sasl2}" mechanism="PLAIN">${response}</authenticate>`);
+  },
   'opens a stream to another domain': (stream) =>
     stream.send(`<stream:stream to='nowhere.test' version='1.0' xmlns='${NS.client}' xmlns:stream='${NS.streams}'>`),
 } satisfies Record<string, Step>;
@@ -72,7 +84,8 @@ async function challenged(stream: ClientStream, target: Target): Promise<void> {
 
 async function authenticated(stream: ClientStream, target: Target): Promise<void> {
   await openSecurely(stream, headerOf(target));
-  await ask(stream, auth('PLAIN', `\0${target.account.split('@')[0]}\0${PASSWORD}`));
+  const { name } = await ask(stream, auth('PLAIN', `\0${target.account.split('@')[0]}\0${PASSWORD}`));
+  if (name !== 'success') return;
   stream.open(headerOf(target));
   await stream.next();
 }

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import { Acknowledging, isStanza } from '../../world/acknowledging.ts';
-import { ping, roomForm } from './stanzas.ts';
+import { firstConfigurations, ping } from './stanzas.ts';
 import type { Content, Iq } from './stanzas.ts';
 import type { ClientStream, Heard } from './stream.ts';
 import type { View } from './view.ts';
@@ -182,7 +182,8 @@ export class Session {
         return this.#hearIq(heard);
       case 'presence': {
         const created = this.view.receivePresence(heard);
-        return created === undefined ? undefined : this.request(['set', roomForm({}), created]);
+        const form = firstConfigurations[this.#listener.nextNumber() % firstConfigurations.length] as string;
+        return created === undefined ? undefined : this.request(['set', form, created]);
       }
     }
   }

@@ -61,9 +61,41 @@ export const requests = {
 export type Request = keyof typeof requests;
 
 /** A submitted form that configures a room (XEP-0045 §10.2). */
-export function roomForm(fields: Readonly<Record<string, string>>): string {
+function roomForm(fields: Readonly<Record<string, string>>): string {
   const xml = Object.entries(fields).map(([name, value]) => {
     return `<field var="muc#roomconfig_${name}"><value>${value}</value></field>`;
   });
   return `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit">${xml.join('')}</x></query>`;
 }
+
+const item = (attributes: string): string => `<query xmlns="${NS.mucAdmin}"><item ${attributes}/></query>`;
+const role = (name: string) => (nick: string) => item(`nick="${nick}" role="${name}"`);
+const affiliation = (name: string) => (_nick: string, jid: string) => item(`jid="${jid}" affiliation="${name}"`);
+
+/** The payloads by which a room is administered, for the nickname and the bare JID of somebody (XEP-0045 §8 to §10). */
+export const roomCommands = {
+  kick: role('none'),
+  mute: role('visitor'),
+  'grant voice': role('participant'),
+  'make moderator': role('moderator'),
+  ban: affiliation('outcast'),
+  'make member': affiliation('member'),
+  'make admin': affiliation('admin'),
+  'revoke affiliation': affiliation('none'),
+  'members only': () => roomForm({ membersonly: '1' }),
+  moderated: () => roomForm({ moderatedroom: '1', persistentroom: '1' }),
+  open: () => roomForm({ membersonly: '0', moderatedroom: '0' }),
+  persistent: () => roomForm({ persistentroom: '1' }),
+  temporary: () => roomForm({ persistentroom: '0' }),
+  destroy: () => `<query xmlns="${NS.mucOwner}"><destroy/></query>`,
+} satisfies Record<string, (nick: string, jid: string) => string>;
+
+/** What the creator of a room answers to its request for a configuration; mostly that it may stay as it is. */
+export const firstConfigurations = [
+  ...Array<string>(6).fill(roomForm({})),
+  roomCommands.moderated(),
+  roomCommands.moderated(),
+  roomCommands.persistent(),
+  roomCommands.destroy(),
+  `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="cancel"/></query>`,
+];

@@ -60,6 +60,14 @@ export class ClientStream {
     if (this.state === 'open') this.#end.output.write(this.#framing.element(xml));
   }
 
+  keepAlive(): void {
+    this.#end.output.write(this.#framing.keepalive);
+  }
+
+  sendGarbage(): void {
+    this.#end.output.write(this.#framing.garbage);
+  }
+
   /** Sends the closing tag, and reads on.
    *  @param isHalfClosed FIN follows at once */
   close(isHalfClosed = false): void {

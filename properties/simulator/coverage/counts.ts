@@ -53,7 +53,6 @@ export class Counts {
       bump(this.inputs, told.type);
       return tell(core, told, at);
     };
-    core.observe({ onTransition: this.onTransition });
     return { ...core, step: take, order: take };
   };
 

@@ -19,6 +19,7 @@ export class Network {
   readonly #siteOf: (domain: string) => Site | undefined;
   #links: Line[] = [];
   #partitionedUntil = 0;
+  #unansweredUntil = 0;
 
   constructor(loop: EventLoop, random: Random, settings: Settings, siteOf: (domain: string) => Site | undefined) {
     this.#loop = loop;
@@ -38,13 +39,15 @@ export class Network {
     };
   }
 
-  /** Breaks one link, or all for a partition. A silent link comes back after the time. */
-  fail(how: 'reset' | 'silence' | 'partition', forMs: number): void {
+  /** Breaks some links, or all for a partition. A silent link comes back after the time. `unanswered`: new connections
+   *  are accepted, and then fall silent or are reset while their link is being set up. */
+  fail(how: 'reset' | 'silence' | 'partition' | 'unanswered', forMs: number): void {
+    if (how === 'unanswered') this.#unansweredUntil = this.#loop.now + forMs;
     this.#links = this.#links.filter(({ state }) => state !== 'reset');
     if (how === 'partition') this.#partitionedUntil = this.#loop.now + forMs;
     const hit = how === 'partition' ? this.#links : this.#links.filter(() => this.#random.chance(0.6));
     for (const line of hit) {
-      if (how === 'reset') line.reset();
+      if (how === 'reset' || how === 'unanswered') line.reset();
       else line.silence();
       this.#loop.after(forMs, () => line.restore());
     }
@@ -62,6 +65,11 @@ export class Network {
       return links === 'certified' || (links === 'mixed' && this.#random.chance(0.5)) ? [own, `*.${own}`] : undefined;
     };
     this.#links.push(line);
+    if (this.#loop.now < this.#unansweredUntil) {
+      const isReset = this.#random.chance(0.3);
+      this.#loop.io(this.#random.below(8 * (latencyMs + 1)), () => (isReset ? line.reset() : line.silence()));
+      this.#loop.after(this.#unansweredUntil - this.#loop.now + 1_000, () => line.restore());
+    }
     to.server.accept(line.acceptor, { kind: 'server', transport, certified: namesOf(request.from) });
     from.accept(line.initiator, { kind: 'server', transport, certified: namesOf(request.domain), asked: request.stream });
     return undefined;

@@ -72,6 +72,8 @@ export interface ServerParts {
   /** How far the time of day has jumped ahead. */
   readonly clockSkewMs: () => number;
   readonly wrapCore: CoreWrapper;
+  /** Watches the machines of the connections. */
+  readonly observer: Pick<Surroundings, 'onTransition'>;
   /** Told of each error in the log, and of each violation that a monitor finds. */
   readonly onError: (source: 'log' | 'monitor', sentence: string) => void;
 }
@@ -109,7 +111,7 @@ export class Server {
     this.driver = createDriver({ ...options, core: this.#whileRunning(this.core) }, this.#clock);
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
-    this.#surroundings = (kind) => surroundingsOf(listening, liveness, kind, false);
+    this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
     const maxPayload = config.limits.maxStanzaBytes;
     this.#webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload });
   }

@@ -1,7 +1,7 @@
 /** All that a client, an operator or the network can do in a history. A new input of the server gets an act here, and
  *  its effect in ../perform.ts; the coverage table fails until it has. @module */
 import fc from 'fast-check';
-import { contents, requests } from '../client/stanzas.ts';
+import { contents, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
 import { endings, stages } from '../client/scripted-peers.ts';
 import { DEVICES, oneOf } from './settings.ts';
@@ -26,12 +26,14 @@ const parameters = {
   login: { by: device },
   /** A second login while the old connection stays open: it resumes the session, or conflicts with it. */
   relogin: { by: device, resume: fc.boolean() },
-  close: { by: device, how: oneOf('tag', 'tag', 'tag', 'unavailable first', 'half-close', 'stream error', 'bad XML') },
+  close: { by: device, how: oneOf('tag', 'tag', 'tag', 'unavailable first', 'half-close', 'stream error', 'bad XML', 'bad frame') },
   message: { by: sender, to: device, isFull, type, content },
   /** Messages of 6 kB, more than a socket takes. */
   burst: { by: sender, to: device, isFull, count: oneOf(8, 20, 20, 32) },
   misaddress: { by: device, to: oneOf('no such account', 'the domain', 'no such domain', 'malformed'), type },
   presence: { by: device, priority: oneOf(0, 0, 0, 1, 5, -1) },
+  /** What keeps a line open: white space, or a WebSocket's ping. */
+  keepalive: { by: device },
   unavailable: { by: device },
   invisible: { by: device, is: oneOf(true, true, false), probe: fc.boolean() },
   directed: { by: device, to: device, isFull, type: oneOf('available', 'available', 'unavailable', 'probe', 'error') },
@@ -46,20 +48,27 @@ const parameters = {
   clientState: { by: device, isActive: oneOf(false, false, true) },
   carbons: { by: device, is: oneOf(true, true, false) },
   request: { by: device, to: sender, what: keysOf<Request>(requests) },
-  join: { by: device, room, nick: oneOf('own', 'own', 'own', 'shared', 'other') },
+  join: { by: device, room, nick: oneOf('own', 'own', 'own', 'shared', 'shared', 'other') },
   leave: { by: device, room },
+  /** Presence to a room that is no request to enter. */
+  status: { by: device, room },
   say: { by: device, room },
   moderate: {
     by: device,
     room,
     to: device,
-    what: oneOf('kick', 'ban', 'member', 'mute', 'members only', 'persistent', 'destroy', 'invite', 'private', 'subject'),
+    what: fc.oneof(
+      { weight: 6, arbitrary: keysOf(roomCommands) },
+      { weight: 1, arbitrary: oneOf('invite', 'private', 'private', 'subject', 'refuse') },
+    ),
   },
   /** How fast a device reads from now on. */
   read: { by: device, speed: oneOf('stopped', 'stopped', 'slow', 'slow', 'full') },
   /** The oldest connection of a device dies. */
   cut: { by: device, how: oneOf('reset', 'reset', 'silence', 'hang-up') },
-  link: { how: oneOf('reset', 'reset', 'silence', 'partition'), forMs: oneOf(500, 8_000, 120_000) },
+  /** A connection dies so many half round trips after its login began. */
+  abort: { by: device, after: fc.integer({ min: 2, max: 14 }) },
+  link: { how: oneOf('reset', 'reset', 'silence', 'partition', 'unanswered'), forMs: oneOf(500, 8_000, 120_000) },
   disk: { server, how: oneOf('stall', 'stall', 'fail', 'flaky'), forMs: oneOf(100, 3_000, 8_000) },
   clock: { server, aheadMs: oneOf(3_600_000, 40 * 86_400_000) },
   restart: { server, signal: oneOf('SIGTERM', 'SIGTERM', 'SIGKILL') },

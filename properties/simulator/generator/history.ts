@@ -16,30 +16,51 @@ type Weights = Partial<Record<Kind, number>>;
 
 const always: Weights = { message: 10, login: 3, close: 2, presence: 2, unavailable: 1 };
 
-const backlogs: Weights = { read: 6, burst: 6, cut: 3, relogin: 2, close: 2, login: 2 };
-const rooms: Weights = { join: 9, say: 4, leave: 2, close: 2, unavailable: 1 };
-const connections: Weights = { cut: 5, relogin: 3, login: 3 };
+const backlogs: Weights = { read: 7, burst: 7, cut: 4, relogin: 3, close: 2, login: 2 };
+const rooms: Weights = { join: 9, say: 3, leave: 2, status: 1, close: 2, unavailable: 1, relogin: 1 };
+const connections: Weights = { cut: 5, relogin: 3, login: 3, abort: 2, keepalive: 1 };
 
 /** What is listed twice is chosen twice as often. */
 const subjects: readonly Weights[] = [
   backlogs,
   backlogs,
+  backlogs,
   rooms,
   rooms,
   connections,
   connections,
-  { join: 9, moderate: 8, say: 2 },
-  { presence: 6, unavailable: 3, directed: 6, invisible: 2, login: 3 },
-  { subscription: 14, roster: 4, presence: 4 },
-  { block: 7, presence: 3, directed: 2, subscription: 2 },
+  { join: 14, moderate: 24, say: 2 },
+  { presence: 6, unavailable: 3, directed: 10, login: 3 },
+  { invisible: 12, presence: 10, unavailable: 4, directed: 2 },
+  { subscription: 30, roster: 6, presence: 4 },
+  { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
   { clientState: 4, carbons: 4, presence: 3, login: 3 },
   { request: 12, misaddress: 2, announce: 1 },
-  { link: 4, join: 2 },
+  { link: 5, join: 6, close: 3 },
   { disk: 4, clock: 1 },
   { restart: 2 },
   { password: 2, remove: 2, groups: 1 },
-  { peer: 8 },
+  { peer: 24 },
 ];
+
+/** The devices that act in a history, by the number that an act has drawn: all, or few that meet often. */
+const casts: readonly (readonly number[])[] = [
+  [0, 1, 2, 3, 4, 5],
+  [0, 1, 2, 3, 4, 5],
+  [0, 1, 2, 2, 2, 0],
+  [0, 1, 4, 4, 4, 0],
+  [0, 0, 2, 0, 4, 0],
+];
+
+/** @param room the one room of the history, if it has only one */
+function narrowed(act: Act, cast: readonly number[], room: number | undefined): Act {
+  return {
+    ...act,
+    ...('by' in act && { by: cast[act.by] }),
+    ...('to' in act && typeof act.to === 'number' && act.do !== 'moderate' && { to: cast[act.to] }),
+    ...('room' in act && room !== undefined && { room }),
+  } as Act;
+}
 
 /** Histories at rest show exactly who must have read what; hasty ones have the races. */
 const paces: readonly fc.Arbitrary<Pause>[] = [
@@ -51,10 +72,10 @@ const paces: readonly fc.Arbitrary<Pause>[] = [
 /** @param length how many acts a history has at most */
 export function histories(length = 40): fc.Arbitrary<History> {
   const chosen = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
-  const acts = fc.tuple(chosen, oneOf(...paces)).chain(([some, pace]) => {
+  const acts = fc.tuple(chosen, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1)).chain(([some, pace, cast, room]) => {
     const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
     const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
-    return fc.array(act, { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' });
+    return fc.array(act.map((each) => narrowed(each, cast, room)), { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' });
   });
   return fc.record({ settings, acts });
 }

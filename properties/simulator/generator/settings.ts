@@ -33,8 +33,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly servers: 1 | 2;
   /** Keys of the configuration file that differ from the defaults. */
   readonly config: Readonly<Record<string, boolean | number>>;
-  /** Everybody begins with everybody as a contact. */
-  readonly contacts: boolean;
+  /** The subscriptions at the beginning. `any`: each roster has its own idea of each contact, as after a loss. */
+  readonly contacts: 'none' | 'both' | 'any';
   readonly timerLatenessMs: number;
   /** How servers know each other: by certificates, by dialback, or differently each time. */
   readonly links: 'certified' | 'dialback' | 'mixed';
@@ -56,7 +56,7 @@ export const plainProfile: Profile = {
 export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
   servers: 1,
   config: {},
-  contacts: false,
+  contacts: 'none',
   store: 'memory',
   storeLatencyMs: 0,
   latencyMs: 0,
@@ -75,15 +75,17 @@ const floors: readonly (readonly [key: RegExp, floor: number])[] = [
   [/^limits\.bytesPerSecond/, 50_000],
   [/^limits\.maxStanzaBytes/, 20_000],
   [/^rooms\.limits\.nickCharacters$/, 32],
-  [/^accounts\.resourceLimit$/, 3],
   [/Ms$/, 5_000],
 ];
+
+/** What decides where a message waits, and who has a session, is changed more often. */
+const often =
+  /^(offline|archive|resumption|streamManagement|push|registration|accounts\.(backlog|draining|resource))|Queued/;
 
 const change = fc.oneof(
   ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {
     if (outside.test(key)) return [];
-    // What decides where a message waits is changed more often.
-    const weight = /^(offline|archive|resumption|streamManagement|push|accounts\.(backlog|draining))|Queued/.test(key) ? 6 : 1;
+    const weight = often.test(key) ? 6 : 1;
     if (node.type === 'boolean') return [{ weight, arbitrary: fc.constant([key, node.default !== true]) }];
     if (node.type !== 'integer' || node.default === undefined) return [];
     const least = Math.max(node.minimum ?? 0, floors.find(([pattern]) => pattern.test(key))?.[1] ?? 0);
@@ -112,7 +114,7 @@ export const settings: fc.Arbitrary<Settings> = fc.record({
     { weight: 3, arbitrary: fc.constant({}) },
     { weight: 2, arbitrary: fc.array(change, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
   ),
-  contacts: oneOf(true, false),
+  contacts: oneOf('none', 'both', 'any'),
   store: oneOf('memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'sqlite'),
   storeLatencyMs: oneOf(0, 2, 2, 40),
   latencyMs: oneOf(0, 2, 2, 30),

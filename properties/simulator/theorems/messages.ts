@@ -38,27 +38,27 @@ export function isSteady(world: World, { to, from, sentAt, isAccepted, target }:
  *  know whether they arrived. */
 export function lostInSockets(world: World): Set<string> {
   const ids = new Set<string>();
-  for (const { account, streams, counts } of world.sessions) {
-    for (const stream of streams.filter(({ state }) => state === 'over')) {
-      const unread = stream.unread();
-      // What is written before `<enabled/>` is not counted (XEP-0198 §4).
-      const counted = counts?.isEnabled === true ? 0 : unread.findIndex(({ name }) => name === 'enabled');
-      for (const element of counted < 0 ? unread : unread.slice(0, counted)) {
-        const heard = messageIn(element, account);
-        if (heard !== undefined && heard.how !== 'sent') ids.add(heard.message.attrs.id ?? '');
-      }
+  for (const { account, stream } of world.logins.filter(({ stream: { state } }) => state === 'over')) {
+    if (world.sessions.some(({ streams, counts }) => streams.includes(stream) && counts?.isEnabled)) continue;
+    for (const element of stream.unread()) {
+      // From here on the server counts (XEP-0198 §4).
+      if (/<(enabled|resumed)\b/.test(element.toString())) break;
+      const heard = messageIn(element, account);
+      if (heard !== undefined && heard.how !== 'sent') ids.add(heard.message.attrs.id ?? '');
     }
   }
   return ids;
 }
 
 /** Why a message may be lost whatever its clients do; undefined where it may not. */
-export function lossOf({ conditions }: World, { from, to, sentAt }: Message): string | undefined {
+export function lossOf({ conditions, config }: World, { from, to, sentAt }: Message): string | undefined {
   const account = bareOf(to);
   const isRemote = siteOf(to) !== siteOf(from.jid);
   if (conditions.mayBlock(account, from.account, sentAt)) return 'its sender is blocked';
   if (conditions.happened(['removal'], to, sentAt - REMOVAL_MS)) return 'its recipient is removed';
   if (isRemote && [from.jid, to].some((jid) => conditions.happened(['crash', 'stop'], jid, sentAt))) return 'a link ends';
+  const isLinkCut = isRemote && conditions.linksFailedUntil >= sentAt;
+  if (isLinkCut && config.streamManagement === false) return 'a link without stream management dies';
   const isInMemory = conditions.incidents.some(({ kind, of, at, online }) => {
     return kind === 'crash' && of === siteOf(to) && at >= sentAt && online.has(account);
   });

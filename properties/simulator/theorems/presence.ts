@@ -23,9 +23,10 @@ function isSubscribed({ rosters }: World, watcher: string, account: string): boo
 }
 
 /** Whether a session must believe that another is available; undefined where it may or may not. */
-function mustBelieve(world: World, watcher: Session, subject: Session): boolean | undefined {
+function mustBelieve(world: World, watcher: Session, subject: Session, disagreedAt: number): boolean | undefined {
   const { conditions } = world;
   const pairs = [[watcher.account, subject.account], [subject.account, watcher.account]] as const;
+  if (disagreedAt >= watcher.begunAt) return undefined;
   if (pairs.some(([owner, other]) => conditions.hasBlocked(owner, other, world.loop.now))) return false;
   if (pairs.some(([owner, other]) => conditions.mayBlock(owner, other, Math.min(watcher.begunAt, subject.begunAt)))) return undefined;
   const isDirected = [...subject.directed].some((to) => bareOf(to) === watcher.account);
@@ -47,12 +48,16 @@ export const beliefs: Theorem = {
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, check) => {
     const judgeOf = judgesOf();
+    /** The sessions that have read their own available presence. */
+    const listening = new Set<Session>();
+    /** By watcher and account: the first rest at which their rosters were not found to disagree any more. */
+    const disagreedAt = new Map<string, number>();
     const judge = (watcher: Session, connected: readonly Session[]): void => {
       const { believed } = judgeOf(watcher);
       const isSure = (jid: string): boolean =>
         !isOfRoom(jid) && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt) && (siteOf(jid) === siteOf(watcher.jid) || world.areLinksSound);
       for (const subject of connected.filter((each) => each !== watcher && isSure(each.jid))) {
-        const must = world.conditions.isKnown(subject) ? mustBelieve(world, watcher, subject) : undefined;
+        const must = world.conditions.isKnown(subject) ? mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${subject.account}`) ?? -1) : undefined;
         const verb = must ? 'does not know' : 'believes wrongly';
         if (must !== undefined) check(must !== believed.includes(subject.jid) && `${watcher.jid} ${verb} that ${subject.jid} is available`);
       }
@@ -72,11 +77,17 @@ export const beliefs: Theorem = {
         for (const jid of isBlocked ? judge.believed.filter((each) => bareOf(each) === from) : []) {
           judge.readPresence({ from: jid, to: session.jid, type });
         }
-        // Broadcasts reach only a resource that hears presence, and an invisible one reads no echo that says so.
-        if (session.wasInvisible) judge.forgetBroadcasts();
+        // Only an available resource is told when others go, so the answer to another's probe holds for the moment.
+        if (from === session.jid && heard.name === 'presence') listening[type === undefined ? 'add' : 'delete'](session);
+        if (session.wasInvisible || !listening.has(session)) judge.forgetBroadcasts();
       },
       rested() {
-        const { connected } = world;
+        const { connected, accounts, loop } = world;
+        for (const [watcher, account] of accounts.flatMap((one) => accounts.map((other) => [one, other] as const))) {
+          const key = `${watcher} ${account}`;
+          if (isSubscribed(world, watcher, account) === undefined) disagreedAt.set(key, Infinity);
+          else if (disagreedAt.get(key) === Infinity) disagreedAt.set(key, loop.now);
+        }
         for (const watcher of connected) if (watcher.isActive) judge(watcher, connected);
       },
     };

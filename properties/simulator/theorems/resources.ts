@@ -19,8 +19,10 @@ export const nothingStranded: Theorem = {
   judge: (world, check) => ({
     rested() {
       for (const { domain, server } of world.sites) {
-        if (world.unresponsive.some(({ account }) => account.endsWith(domain))) continue;
-        if (world.streams.some((stream) => stream.server === server && stream.deafSince !== undefined && !stream.releasedAt)) continue;
+        const own = world.accounts.filter((account) => account.endsWith(domain));
+        if (own.some((account) => !world.conditions.isResponsive(account, world.loop.now))) continue;
+        const streams = world.streams.filter((stream) => stream.server === server && stream.releasedAt === undefined);
+        if (streams.some(({ deafSince }) => deafSince !== undefined)) continue;
         const { held = 0, requests } = server.core.census();
         check(held + requests > 0 && `${domain} holds ${held} stanzas back and awaits ${requests} answers, and nothing is pending`);
       }

@@ -22,6 +22,7 @@ export const resumption: Theorem = {
   judge: (world, check) => ({
     loggedIn({ resuming }, session) {
       if (resuming === undefined || session === undefined || !world.hasDefaultLimits) return;
+      if (world.conditions.isInDoubt(resuming.account)) return;
       const { jid, stream, begunAt } = resuming;
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
       const isDue = awayMs < world.resumptionMs - 1_000 && !hasCause(world, jid, begunAt) && !stream.hasClosingTag;
@@ -40,8 +41,8 @@ export const continuity: Theorem = {
   exempt: 'a failing store; limits below the defaults',
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, check) => ({
-    loggedIn({ account, begunAt }, session) {
-      const isDue = world.hasDefaultLimits && world.conditions.diskFailedUntil < begunAt && !hasCause(world, account, begunAt);
+    loggedIn({ account, begunAt, stream }, session) {
+      const isDue = !stream.wasDeaf && world.hasDefaultLimits && world.conditions.diskFailedUntil < begunAt && !hasCause(world, account, begunAt);
       if (isDue) check(session === undefined && `${account} can't log in`);
     },
     heard(session, heard) {
