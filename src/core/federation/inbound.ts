@@ -12,6 +12,7 @@ import { domainOf } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel.ts';
 import type { PeerStream } from '../wiring.ts';
 import { markLanguage } from '../stanzas/language.ts';
+import { signOfLifeFor } from '../stanzas/ping.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../observer.ts';
 import { returnError } from '../destination.ts';
@@ -205,6 +206,9 @@ export class Inbound implements PeerStream, Resumable {
     else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
     else if (!this.#host.isHosted(to.domain)) this.#fail('host-unknown'); // §4.9.3.6
     else {
+      const { counts, isBidirectional } = this.#management;
+      const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
+      if (sign !== undefined) return void this.#stream.say(sign);
       const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
       if (addresses === undefined) return undefined;
       stanza.attrs.from = addresses.from.full ?? addresses.from.bare;

@@ -9,7 +9,7 @@ import type { Kernel } from '../kernel.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { languageOf } from '../stanzas/language.ts';
 import { streamErrorXml } from '../streams/error.ts';
-import { pingXml } from '../stanzas/ping.ts';
+import { pingXml, signOfLifeFor } from '../stanzas/ping.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from './acknowledgements.ts';
 import { dialbackXml, pairOf, swapped, verdictXml } from './dialback.ts';
@@ -96,14 +96,17 @@ export class LinkStream implements CountedStream {
     this.#owner.failed();
   }
 
-  /** Asks for a sign of life over this very stream (RFC 6120 §4.6.1): for an acknowledgement, if it gives any. Where the other server sends no stanzas over it, it answers what it is
-   *  asked about a key (XEP-0220 §2.1.2), if it knows dialback; otherwise there is nothing that it must answer here. */
+  /** Asks for a sign of life over this very stream (RFC 6120 §4.6.1): for an acknowledgement, if the other server gives
+   *  any, or else about a key (XEP-0220 §2.1.2). A ping comes last, since a server of another make may answer it over a
+   *  stream of its own. Without any of the three there is nothing that it must answer here. */
   ask(): void {
     const { from, to } = this.#pair;
     const { counts } = this.management;
+    const id = `alive-${this.id}`;
     if (counts !== undefined) counts.ask();
-    else if (this.#isBidirectional) this.say(pingXml(from, to, `alive-${this.id}`));
-    else if (this.#features?.getChild('dialback', NS.dialbackFeature) !== undefined) this.say(dialbackXml('verify', this.#pair, `alive-${this.id}`, undefined, 'none'));
+    else if (this.#features?.getChild('dialback', NS.dialbackFeature) !== undefined) {
+      this.say(dialbackXml('verify', this.#pair, id, undefined, 'none'));
+    } else if (this.#isBidirectional) this.say(pingXml(from, to, id));
   }
 
   perform(order: StreamOrder): void {
@@ -190,10 +193,19 @@ export class LinkStream implements CountedStream {
     return version === undefined ? this.#readFeatures(new Element('features')) : undefined;
   }
 
+  /** @returns false when the stanza is no request for a sign of life of this stream */
+  #answerPing(stanza: Element): boolean {
+    const { from, to } = stanza.attrs;
+    const isOfPair = from === this.#pair.to && to === this.#pair.from;
+    const sign = isOfPair && this.management.counts === undefined ? signOfLifeFor(stanza) : undefined;
+    if (sign !== undefined && !this.#isClosed) this.say(sign);
+    return sign !== undefined;
+  }
+
   #read(element: Element): LinkEvent | undefined {
     const { attrs: { xmlns, type }, name } = element;
     const isAnswered = this.#isBidirectional && this.isHeard;
-    if (xmlns === undefined && isAnswered) return this.#receive(element);
+    if (xmlns === undefined && isAnswered) return this.#answerPing(element) ? undefined : this.#receive(element);
     if (xmlns === NS.streams && name === 'features') return this.#readFeatures(element);
     if (xmlns === NS.streams && name !== 'error') return undefined;
     if (xmlns === NS.streamManagement) return this.management.read(element);

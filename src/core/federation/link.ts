@@ -242,17 +242,11 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #send(outbound: OutboundStanza): void {
     const xml = serialize(outbound.stanza);
     const counts = this.#stream?.management.counts;
-    this.#isUsed ||= !this.#isSignOfLife(outbound.stanza);
+    this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
     this.#stream?.say(xml);
     if (counts === undefined) handedOver(this.#kernel, outbound);
     else counts.track(outbound, this.#queue, xml.length);
-  }
-
-  /** Whether a stanza is this server's answer to the other server itself, as to its ping. Each answer has the peer
-   *  ask again when it is silent afterwards, so two servers would keep an unused link open for ever. */
-  #isSignOfLife({ name, attrs: { type, from, to } }: Element): boolean {
-    return name === 'iq' && (type === 'result' || type === 'error') && from === this.from && to === this.to;
   }
 
   /** Looks now and then whether the link is of use. */

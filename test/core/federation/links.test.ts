@@ -1,5 +1,6 @@
 /** Two servers that speak with each other: how a link comes up, what goes over it, and what becomes of stanzas when it
  *  does not. @module */
+import { parse } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
@@ -195,6 +196,21 @@ describe('links: the closing tag (RFC 6120 §4.4)', () => {
     here.fire('link verona.test mantua.test use');
     await net.settle();
     expect(net.lines).toEqual([]);
+  });
+
+  test('a ping for a sign of life is answered over its own stream, also where two join the servers', async () => {
+    const config = { streamManagement: false };
+    const { juliet, romeo } = await begin({ ...verona, config }, { ...mantua, config });
+    juliet.send(message('romeo@mantua.test/orchard', 'one'));
+    romeo.send(message('juliet@verona.test/balcony', 'two'));
+    await net.settle();
+    expect(net.lines).toHaveLength(2);
+    const before = there.effects.length;
+    const { of: stream = '' } = [...there.core.places()].find(({ machine }) => machine === 'peer') ?? {};
+    const xml = '<iq type="get" id="alive-1" from="verona.test" to="mantua.test"><ping xmlns="urn:xmpp:ping"/></iq>';
+    there.feed({ type: 'stream.element', stream, element: parse(xml) });
+    const answer = expect.stringContaining('type="result"');
+    expect(there.effects.slice(before)).toMatchObject([{ type: 'send', stream, xml: answer }]);
   });
 
   test('what the other server has sent before it saw ours arrives', async () => {
