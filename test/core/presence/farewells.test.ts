@@ -291,7 +291,7 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     juliet.close();
     await net.settle();
     const again = await here.connect('juliet', 'balcony');
-    expect((await rest(juliet)).at(-1)).toBe('closed');
+    expect((await rest(juliet)).slice(-2)).toEqual([`${occupant('garden')} unavailable 110 333`, 'closed']);
     juliet = again;
     juliet.send(join('garden'));
     await net.settle();
