@@ -70,11 +70,7 @@ export class RoomGoodbyes implements Watch {
 
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
-    const { machine, of, event, effects } = transition;
-    // A session that is replaced or abandoned doesn't wait for its rooms (THEOREMS U7).
-    const ended = event.type === 'resource.replaced' && machine === 'stream' ? this.#sessions.on(of)
-      : event.type === 'session.abandoned' ? this.#sessions.named(of) : undefined;
-    if (ended !== undefined) this.#visits.delete(ended);
+    const { machine, of, effects } = transition;
     // The request has passed the extensions and the limits, which the input alone doesn't say.
     if (machine !== 'farewell' || !effects.some(({ type }) => type === 'oweAnswer')) return;
     const at = of.lastIndexOf(' ');

@@ -156,7 +156,7 @@ export const watchedTheorems: readonly Monitor[] = [
   },
   {
     name: 'a route waits for its rooms',
-    statement: 'A session that ends in order is told that it has left each of its rooms before its stream is closed.',
+    statement: 'A session is told that it has left each of its rooms before its stream is closed.',
     spec: ['THEOREMS T2.c', 'XEP-0045 §7.14', 'DESIGN D5'], begin: (core) => new RoomGoodbyes(sessionsOf(core)),
   },
   {
