@@ -158,6 +158,7 @@ export class Follower {
       this.#at = this.#generations.at;
       this.count[act.isExplored ? 'explored' : 'added'] += 1;
       this.#note();
+      if (first.machine === 'stream' && first.event.type === 'resource.replaced') this.#noteSpokenFor();
       return undefined;
     }
     return { did: this.#left.filter(({ ignored }) => !ignored).map((seen) => this.#textOf(seen)).join('; '), could: [`${act.what}: ${this.#generations.taken.map((taken) => this.#textOf(taken)).join('; ') || 'nothing'}`] };
@@ -218,6 +219,16 @@ export class Follower {
     const said = this.#generations.outputs.filter(({ what }) => heard.has(what));
     this.#owed.get(this.#stream)?.push(...said);
     this.#views.push(this.#view());
+  }
+
+  /** The core also tells a replaced session, in their names, what its rooms still owe (THEOREMS T2.c). The composed
+   *  system asks for less there (U7). */
+  #noteSpokenFor(): void {
+    const { at, tables } = this.#generations;
+    for (const [room, state] of at.farewell.entries()) {
+      const { visits } = tables.farewell.state(state).context;
+      if (visits > 0) this.#owed.get(this.#stream)?.push({ what: 'goodbye', room });
+    }
   }
 
   #view(at = this.#at): View | undefined {
