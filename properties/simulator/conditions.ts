@@ -42,6 +42,8 @@ export class Conditions {
   readonly approvals = new Set<string>();
   /** The operator has put people into shared groups, which are in no stored roster. */
   hasGroups = false;
+  /** Somebody has sent more than the default limits take. */
+  isFlooded = false;
   /** By account: when a session of it last began, ended or changed, and when one was last found unresponsive. */
   readonly #changedAt = new Map<string, number>();
   readonly #unresponsiveAt = new Map<string, number>();

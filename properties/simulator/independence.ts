@@ -67,7 +67,7 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
           conditions.isResponsive(bareOf(to), sentAt) &&
           !conditions.mayBlock(bareOf(to), from.account, sentAt) &&
           !conditions.happened(['crash', 'removal', 'clock'], to, sentAt) &&
-          world.hasDefaultLimits;
+          world.isWithinLimits;
         if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
       }
     },

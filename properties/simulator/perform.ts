@@ -78,11 +78,11 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     const { jid, account } = deviceOf(world, to);
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, isFull ? jid : account, type, content)]));
   },
-  burst: (world, act, id) => {
-    const to = otherOf(world, act)[act.isFull ? 'jid' : 'account'];
-    deviceOf(world, act.by).online((from) => {
-      from.write(Array.from({ length: act.count }, (_, index) => messageOf(world, `${id}.${index + 1}`, from, to, 'chat', 'long')));
-    });
+  burst: (world, act, id) => burst(world, { ...act, content: 'long' }, id),
+  flood: (world, act, id) => {
+    if (world.conditions.isFlooded) return;
+    world.conditions.isFlooded = true;
+    burst(world, { ...act, count: act.content === 'long' ? 760 : 1_050 }, id);
   },
   misaddress: (world, { by, to, type }, id) => {
     const { domain } = deviceOf(world, by);
@@ -265,6 +265,14 @@ export function close(session: Session, how: ActOf<'close'>['how']): void {
   if (how === 'bad XML') stream.send('<a></b>');
   if (how === 'bad frame') stream.sendGarbage();
   stream.close(how === 'half-close');
+}
+
+function burst(world: World, act: Omit<ActOf<'flood'>, 'do'> & { readonly count: number }, id: string): void {
+  const to = otherOf(world, act)[act.isFull ? 'jid' : 'account'];
+  deviceOf(world, act.by).online((from) => {
+    const ids = Array.from({ length: act.count }, (_, index) => `${id}.${index + 1}`);
+    from.write(ids.map((each) => messageOf(world, each, from, to, 'chat', act.content)));
+  });
 }
 
 function direct(world: World, session: Session, act: ActOf<'directed'>): void {

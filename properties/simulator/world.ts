@@ -161,12 +161,12 @@ export class World implements DeviceHost {
 
   /** Whether the configuration lets links come up, and carry all that a history sends. */
   get areLinksSound(): boolean {
-    return !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+    return !this.conditions.isFlooded && !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
   }
 
-  /** Whether no limit is lower than by default that can end a session or refuse a message. */
-  get hasDefaultLimits(): boolean {
-    return !this.#isChanged(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
+  /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
+  get isWithinLimits(): boolean {
+    return !this.conditions.isFlooded && !this.#isChanged(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
   }
 
   /** Whether the server reads as fast as by default. */

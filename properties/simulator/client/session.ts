@@ -112,7 +112,8 @@ export class Session {
     if (counts === undefined || h === undefined) return;
     const fault = counts.handled(Number(h));
     if (fault !== undefined) this.#listener.miscounted(this, fault);
-    this.#accept(({ xml }) => !counts.left.includes(xml));
+    const unhandled = new Set(this.#unaccepted.length > 0 ? counts.left : []);
+    this.#accept(({ xml }) => !unhandled.has(xml));
   }
 
   send(stanza: string): void {

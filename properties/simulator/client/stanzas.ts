@@ -17,6 +17,7 @@ export const contents = {
   'no-store': { ...passing, xml: body + hint('no-store') },
   'no-permanent-store': { ...lasting, xml: body + hint('no-permanent-store'), isArchived: false },
   private: { ...lasting, xml: `${body}<private xmlns="${NS.carbons}"/>`, isCopied: false },
+  event: { ...passing, xml: `<event xmlns="${NS.pubsubEvent}"><items node="n"/></event>` },
   long: { ...lasting, xml: `<body>${'x'.repeat(6_000)}</body>` },
 };
 
@@ -45,6 +46,7 @@ export const requests = {
   'no such service': ({ domain }) => ['get', '<query xmlns="urn:example:none"/>', domain],
   'no such domain': () => ['get', ping, 'nowhere.test'],
   'no payload': ({ domain }) => ['get', '', domain],
+  'ask a service wrongly': ({ domain }) => ['set', '<query xmlns="urn:example:none"/>', `pubsub.${domain}`],
   'bind again': () => ['set', `<bind xmlns="${NS.bind}"/>`],
   'upload slot': ({ domain }) => ['get', `<request xmlns="${NS.upload}" filename="a" size="0"/>`, `upload.${domain}`],
   'read the archive': () => ['set', `<query xmlns="${NS.archive}"/>`],
@@ -65,7 +67,8 @@ function roomForm(fields: Readonly<Record<string, string>>): string {
   const xml = Object.entries(fields).map(([name, value]) => {
     return `<field var="muc#roomconfig_${name}"><value>${value}</value></field>`;
   });
-  return `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit">${xml.join('')}</x></query>`;
+  const type = xml.length > 0 ? `<field var="FORM_TYPE"><value>${NS.mucRoomConfig}</value></field>` : '';
+  return `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit">${type}${xml.join('')}</x></query>`;
 }
 
 const item = (attributes: string): string => `<query xmlns="${NS.mucAdmin}"><item ${attributes}/></query>`;

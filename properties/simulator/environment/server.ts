@@ -178,9 +178,9 @@ function inThreadsOf(loop: EventLoop, authenticator: Authenticator): Authenticat
 }
 
 function logTo(onError: ServerParts['onError']): Log {
-  const error: Log['error'] = ({ err, operation }, sentence) => {
+  const error: Log['error'] = ({ err }, sentence) => {
     // A request for an account that has just been removed is refused by the store, and the core expects that.
-    const isExpected = err instanceof DiskFailure || (operation !== undefined && /no account/.test(String(err)));
+    const isExpected = err instanceof DiskFailure || String(err).includes('the store has no account');
     if (!isExpected) onError('log', `${sentence}: ${err instanceof Error ? err.stack : String(err)}`);
   };
   return { debug: () => {}, info: () => {}, warn: () => {}, error };

@@ -30,6 +30,8 @@ const parameters = {
   message: { by: sender, to: device, isFull, type, content },
   /** Messages of 6 kB, more than a socket takes. */
   burst: { by: sender, to: device, isFull, count: oneOf(8, 20, 20, 32) },
+  /** More than the default limits take: over 4 MiB, or over 1,000 messages. */
+  flood: { by: sender, to: device, isFull, content: oneOf('long', 'long', 'text') },
   misaddress: { by: device, to: oneOf('no such account', 'the domain', 'no such domain', 'malformed'), type },
   presence: { by: device, priority: oneOf(0, 0, 0, 1, 5, -1) },
   /** What keeps a line open: white space, or a WebSocket's ping. */

@@ -43,6 +43,12 @@ const subjects: readonly Weights[] = [
   { peer: 24 },
 ];
 
+/** A flood takes as long as ten other histories, so it is rarer than any subject. */
+const extras = fc.oneof(
+  { weight: 40, arbitrary: fc.constant<Weights>({}) },
+  { weight: 1, arbitrary: fc.constant<Weights>({ flood: 6, read: 8, cut: 2 }) },
+);
+
 /** The devices that act in a history, by the number that an act has drawn: all, or few that meet often. */
 const casts: readonly (readonly number[])[] = [
   [0, 1, 2, 3, 4, 5],
@@ -71,7 +77,8 @@ const paces: readonly fc.Arbitrary<Pause>[] = [
 
 /** @param length how many acts a history has at most */
 export function histories(length = 40): fc.Arbitrary<History> {
-  const chosen = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
+  const several = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
+  const chosen = fc.tuple(several, extras).map(([some, extra]) => [...some, extra]);
   const acts = fc.tuple(chosen, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1)).chain(([some, pace, cast, room]) => {
     const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
     const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));

@@ -112,6 +112,7 @@ export const setAside: Theorem = {
     rested(phase) {
       const { conditions, config } = world;
       if (phase !== 'last login' || config.offline.limit < 1_000 || config.offline.asideDays < 30) return;
+      if (conditions.isFlooded) return;
       for (const message of [...world.messages.values()].filter(isDurable)) {
         const { to, from, sentAt } = message;
         const readers = readingsOf(world, message).map(({ session }) => session);

@@ -22,7 +22,7 @@ export const goodbye: Theorem = {
     'However its stream ends in order, a client that keeps reading reads its own unavailable presence, the goodbye of ' +
     'each of its rooms, local or remote, and then the closing tag.',
   exempt:
-    'a client that has stopped reading; a crash; a session that goes on without its stream. At a stop, a client that ' +
+    'a client that has stopped reading, or needs longer than `limits.lingerMs`; a crash; a session that goes on without its stream. At a stop, a client that ' +
     'may resume reads the goodbyes but no closing tag, at which it would forget its session',
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
   judge: (world, check) => {
@@ -36,10 +36,11 @@ export const goodbye: Theorem = {
           const fault = judge.read(heard);
           return fault === undefined ? undefined : check(fault);
         }
-        if (stream.hasClosingTag || stream.wasDeaf || world.conditions.happened(['crash'], jid, begunAt)) return;
-        const isResumable = counts?.id !== undefined && stream.closedAt === undefined;
+        const isTooSlow = stream.wasSlow && (world.conditions.isFlooded || 'limits.lingerMs' in world.settings.config);
+        if (stream.hasClosingTag || stream.wasDeaf || isTooSlow || world.conditions.happened(['crash'], jid, begunAt)) return;
+        const isResumable = counts?.id !== undefined;
         if (isResumable && world.conditions.happened(['stop'], jid, begunAt)) check(judge.closed());
-        else if (!isResumable) check(`${jid} keeps reading, and its connection ends without the closing tag`);
+        else if (!isResumable || stream.closedAt !== undefined) check(`${jid} keeps reading, and its connection ends without the closing tag`);
       },
     };
   },

@@ -21,7 +21,7 @@ export const resumption: Theorem = {
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, check) => ({
     loggedIn({ resuming }, session) {
-      if (resuming === undefined || session === undefined || !world.hasDefaultLimits) return;
+      if (resuming === undefined || session === undefined || !world.isWithinLimits) return;
       if (world.conditions.isInDoubt(resuming.account)) return;
       const { jid, stream, begunAt } = resuming;
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
@@ -42,12 +42,12 @@ export const continuity: Theorem = {
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, check) => ({
     loggedIn({ account, begunAt, stream }, session) {
-      const isDue = !stream.wasDeaf && world.hasDefaultLimits && world.conditions.diskFailedUntil < begunAt && !hasCause(world, account, begunAt);
+      const isDue = !stream.wasDeaf && world.isWithinLimits && world.conditions.diskFailedUntil < begunAt && !hasCause(world, account, begunAt);
       if (isDue) check(session === undefined && `${account} can't log in`);
     },
     heard(session, heard) {
       const { jid, begunAt, streams, stream } = session;
-      if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.hasDefaultLimits) return;
+      if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.isWithinLimits) return;
       const isExempt = streams.some(({ wasDeaf }) => wasDeaf) || hasCause(world, jid, begunAt) || stream.error === 'conflict';
       check(!isExempt && `the server ends the stream of ${jid} without a cause: ${stream.error ?? 'no error'}`);
     },
