@@ -6,6 +6,7 @@ import type { Input, Order } from '../core/input.ts';
 import type { Transition } from '../core/observer.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf, presenceOf } from '../judges/presence.ts';
+import type { Presence } from '../judges/presence.ts';
 import type { Fault, Watch } from './monitor.ts';
 import type { Session, Sessions } from './sessions.ts';
 import { attributeIn, unescaped } from './written.ts';
@@ -87,28 +88,35 @@ export class RoomGoodbyes implements Watch {
     if (!this.#sessions.hasGoodbyes) return undefined;
     let fault: Fault | undefined;
     for (const effect of effects) {
-      if (effect.type === 'send' && effect.xml.startsWith('<presence')) this.#read(effect.stream, effect.xml);
-      const found = effect.type === 'close' ? this.#close(effect.stream) : undefined;
+      const isPresence = effect.type === 'send' && effect.xml.startsWith('<presence');
+      const found = isPresence ? this.#read(effect.stream, effect.xml, input)
+        : effect.type === 'close' ? this.#close(effect.stream) : undefined;
       fault ??= found;
     }
     return fault;
   }
 
-  #read(stream: string, xml: string): void {
+  #read(stream: string, xml: string, input: Input | Order): Fault | undefined {
     const session = this.#sessions.on(stream);
     const visits = session && this.#visits.get(session);
-    if (session === undefined || visits === undefined) return;
+    if (session === undefined || visits === undefined) return undefined;
     const type = attributeIn(xml, ' type="');
     const isSelf = xml.includes('code="110"');
-    if (type === undefined && !isSelf) return;
+    if (type === undefined && !isSelf) return undefined;
     const from = unescaped(attributeIn(xml, ' from="') ?? '');
     const room = bareOf(from);
-    if (!visits.asked.has(room)) return;
-    visits.judge.readPresence(isSelf ? presenceOf(parse(xml)) : { from, to: session.jid, type });
+    if (!visits.asked.has(room)) return undefined;
+    const presence: Presence = isSelf ? presenceOf(parse(xml)) : { from, to: session.jid, type };
+    visits.judge.readPresence(presence);
     if (type === 'error' || !visits.judge.rooms.includes(room)) visits.asked.delete(room);
-    if (visits.asked.size > 0) return;
-    this.#visits.delete(session);
-    this.premises += 1;
+    if (visits.asked.size === 0) {
+      this.#visits.delete(session);
+      this.premises += 1;
+    }
+    // With status 333 the server speaks in the room's name, which it may do only after it has waited (DESIGN D5).
+    const isHasty = input.type === 'stream.ended' && input.stream === stream
+      && presence.codes?.includes('333') === true;
+    return isHasty ? { sentence: `${session.jid} is closed without waiting for ${room}`, of: session.jid } : undefined;
   }
 
   #close(stream: string): Fault | undefined {

@@ -156,7 +156,7 @@ test('a core whose presence closes routes is found (THEOREMS T2.a)', async () =>
   expect(broken(monitors)).toEqual(['presence never closes a route']);
 });
 
-/** A client that is in a room of a component, which has not answered when the client closes its stream. */
+/** A client that is in a room of a component, which has not said goodbye when the client closes its stream. */
 async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undefined> {
   let monitors: Monitors | undefined;
   const world = new InProcess({ config: { components: [{ domain: 'gate.localhost', secret: 'open sesame' }] }, around: (core) => (monitors = new Monitors(wrong?.(core) ?? core)).core });
@@ -164,6 +164,8 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
   const gate = new Component(world, 'gate.localhost', 'open sesame');
   const juliet = await world.connect('juliet', 'balcony');
   juliet.send('<presence to="hall@gate.localhost/jules"><x xmlns="http://jabber.org/protocol/muc"/></presence>');
+  gate.say(`<presence from="hall@gate.localhost/jules" to="juliet@localhost/balcony">
+    <x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>`);
   juliet.close();
   gate.say('<presence from="hall@gate.localhost/jules" to="juliet@localhost/balcony" type="unavailable"><x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>');
   await world.settle();
@@ -174,7 +176,10 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
 test('a core that does not wait for a room is found in the step in which the route closes (THEOREMS T2.c)', async () => {
   const wrong = wrongWires.find(({ name }) => name === 'closes a route whatever is owed to it');
   expect((await leaveRoom())?.violations).toEqual([]);
-  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([{ theorem: 'a route waits for its rooms', sentence: 'juliet@localhost/balcony is closed without having heard the goodbye of hall@gate.localhost' }]);
+  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([{ theorem: 'a route waits for its rooms', sentence: 'juliet@localhost/balcony is closed without waiting for hall@gate.localhost' }]);
+  const mute = wrongWires.find(({ name }) => name === 'keeps a room\'s goodbye to itself');
+  expect((await leaveRoom(mute?.around))?.violations.map(({ sentence }) => sentence))
+    .toEqual(['juliet@localhost/balcony is closed without having heard the goodbye of hall@gate.localhost']);
 });
 
 test('a core that lets a message overtake another is found as it does (THEOREMS T4)', async () => {
