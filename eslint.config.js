@@ -20,33 +20,33 @@ const exceptions = [
   'properties/checker/federated/world.ts',
   'properties/mutants.ts',
   'properties/mutants/mutations.ts',
-  'src/cli/config.ts',
-  'src/cli/log.ts',
-  'src/cli/printable.ts',
-  'src/cli/start-core.ts',
+  'src/cli/config/config.ts',
+  'src/cli/serve/log.ts',
+  'src/cli/terminal/printable.ts',
+  'src/cli/serve/start-core.ts',
   'src/core/features/roster.ts',
   'src/core/federation/component.ts',
   'src/core/index.ts',
-  'src/core/rooms/configuration.ts',
-  'src/core/rooms/occupants.ts',
-  'src/core/rooms/private.ts',
+  'src/core/rooms/state/configuration.ts',
+  'src/core/rooms/state/occupants.ts',
+  'src/core/rooms/use-cases/private.ts',
   'src/core/stanzas/precis-classes.ts',
-  'src/inspector/page/why.js',
+  'src/inspector/page/views/why.js',
   'src/runtime/sasl/password.ts',
-  'src/runtime/tcp.ts',
-  'test/cli/log.test.ts',
-  'test/cli/replay.long.test.ts',
-  'test/cli/secret.test.ts',
-  'test/cli/serve.test.ts',
+  'src/runtime/connection/tcp.ts',
+  'test/cli/serve/log.test.ts',
+  'test/cli/commands/replay.long.test.ts',
+  'test/cli/data/secret.test.ts',
+  'test/cli/serve/serve.test.ts',
   'test/demo/transcript.ts',
   'test/docs/examples.test.ts',
   'test/export/scion.ts',
   'test/export/scxml.long.test.ts',
   'test/hostile/flood.test.ts',
-  'test/inspector/actors.test.ts',
+  'test/inspector/record/actors.test.ts',
   'test/properties/counterexample.test.ts',
-  'test/runtime/driver.test.ts',
-  'test/runtime/tcp.test.ts',
+  'test/runtime/driver/driver.test.ts',
+  'test/runtime/connection/tcp.test.ts',
 ];
 
 const gone = exceptions.filter((file) => !existsSync(new URL(file, import.meta.url)));
@@ -58,7 +58,7 @@ const excepted = { preprocess: (text) => [text], postprocess: ([found]) => (foun
 const generated = ['dist', 'dist-site', 'docs/reference/api'];
 /** Programs of the release, and its declarations: nobody changes them. */
 const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
-const pages = ['docs/site/**/*.js', 'src/inspector/page/**/*.js'];
+const pages = ['docs/tools/site/**/*.js', 'src/inspector/page/**/*.js'];
 
 export default defineConfig(
   globalIgnores([...generated, ...released]),

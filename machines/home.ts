@@ -1,6 +1,6 @@
 /** The life of one home, the core that serves a shard of a cluster: it recovers, serves, and then stops or moves. A
  *  home whose lease ends is dropped in any state. Spec: DESIGN D13. Not here: what each state lets through, and when
- *  its work is done (src/cluster/hosted-core.ts). @module */
+ *  its work is done (src/cluster/node/hosted-core.ts). @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';

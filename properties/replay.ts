@@ -1,5 +1,5 @@
 /** How each kind of trace is played again: the same thing is done anew, on this build, and told as steps.
- *  Not here: the comparison with what was recorded (src/cli/replay.ts). @module */
+ *  Not here: the comparison with what was recorded (src/cli/commands/replay.ts). @module */
 import { replaySession } from '../src/core/traces/session-trace.ts';
 import type { Trace, TraceKind, TraceStep } from '../src/core/traces/trace.ts';
 import { replayExplorer } from './checker/trace.ts';

@@ -1,41 +1,41 @@
 /** `waystate/server`: what a core needs to be a server: sockets, TLS, SASL, timers, and stores. For Node. @module waystate/server */
 import { needNode } from './node-version.ts';
 
-export { memoryStore } from './stores/memory.ts';
-export { sqliteStore } from './stores/sqlite.ts';
-export type { EmbeddedStore } from './stores/sqlite.ts';
-export type { SqliteStoreOptions } from './stores/sqlite-database.ts';
+export { memoryStore } from './stores/memory/memory.ts';
+export { sqliteStore } from './stores/sqlite/sqlite.ts';
+export type { EmbeddedStore } from './stores/sqlite/sqlite.ts';
+export type { SqliteStoreOptions } from './stores/sqlite/sqlite-database.ts';
 export { postgresStore } from './stores/postgres.ts';
 export type { PostgresStore } from './stores/postgres.ts';
 export type { PostgresStoreOptions } from './stores/postgres/options.ts';
 
 export { startServer } from './runtime/server.ts';
 export type { RunningServer, ServerOptions } from './runtime/server.ts';
-export type { DriverOptions, TraceListener } from './runtime/driver.ts';
-export type { Connect } from './runtime/performer.ts';
-export type { ListenerAddress, ListenerKind } from './runtime/listener.ts';
-export type { WebSocketOptions } from './runtime/http-door.ts';
+export type { DriverOptions, TraceListener } from './runtime/driver/driver.ts';
+export type { Connect } from './runtime/driver/performer.ts';
+export type { ListenerAddress, ListenerKind } from './runtime/listeners/listener.ts';
+export type { WebSocketOptions } from './runtime/listeners/http-door.ts';
 export type { S2sOptions } from './runtime/outgoing.ts';
-export type { Endpoint } from './runtime/endpoint.ts';
+export type { Endpoint } from './runtime/dns/endpoint.ts';
 export { diskFiles } from './runtime/files/disk.ts';
 export type { DiskFilesOptions } from './runtime/files/disk.ts';
 export type { FilesOptions } from './runtime/files/handler.ts';
 export { memoryFiles } from './runtime/files/memory.ts';
 export type { FileStorage, KeptFile, NewFile } from './runtime/files/storage.ts';
-export { systemResolver } from './runtime/resolver.ts';
-export type { Resolver, SrvRecord } from './runtime/resolver.ts';
+export { systemResolver } from './runtime/dns/resolver.ts';
+export type { Resolver, SrvRecord } from './runtime/dns/resolver.ts';
 export { defaultLimits } from './runtime/limits.ts';
 export type { Limits } from './runtime/limits.ts';
-export { loadCertificate, selfSignedCertificate } from './runtime/certificate.ts';
-export type { KeyAndCertificate, LoadedCertificate } from './runtime/certificate.ts';
+export { loadCertificate, selfSignedCertificate } from './runtime/tls/certificate.ts';
+export type { KeyAndCertificate, LoadedCertificate } from './runtime/tls/certificate.ts';
 export { saslAuthenticator } from './runtime/sasl/authenticator.ts';
 export type { SaslOptions } from './runtime/sasl/authenticator.ts';
 export { passwordAuthenticator } from './runtime/sasl/password-authenticator.ts';
 export type { PasswordCheck, PasswordOptions, WhoAsks } from './runtime/sasl/password-authenticator.ts';
 export { deriveCredentials } from './runtime/sasl/credentials.ts';
 export type { Authenticator, InTurn, SaslChannel, SaslExchange, SaslOutcome } from './runtime/authenticator.ts';
-export { Metrics } from './runtime/metrics.ts';
-export type { Judged, Metric, Sample } from './runtime/metrics.ts';
+export { Metrics } from './runtime/driver/metrics.ts';
+export type { Judged, Metric, Sample } from './runtime/driver/metrics.ts';
 export type { Log, LogLine } from './runtime/log.ts';
 
 export { startTestServer } from './testing/server.ts';
@@ -44,7 +44,7 @@ export type { TestClock } from './testing/clock.ts';
 export type { TestLogins } from './testing/login.ts';
 export type { TestStore } from './testing/store.ts';
 export type { Interference } from './testing/wire.ts';
-export type { NamedTimers } from './runtime/timers.ts';
+export type { NamedTimers } from './runtime/driver/timers.ts';
 
 needNode('waystate/server');
 

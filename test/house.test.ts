@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { folders, importsOf, isIn, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/layers.ts';
+import { baseOfCore, folders, importsOf, isIn, mayImport, pageModules, partsOfCore, sharedByCore, simulation, sourceFiles as files, sourceOf, wholeOfCore } from '../docs/tools/layers.ts';
 import { catalogue } from '../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
@@ -35,7 +35,7 @@ describe('imports', () => {
     };
     const strays = files.filter((file) => isIn(file, 'src/core')).flatMap((file) => importsOf(file).filter((target) => isIn(target, 'src/core') && !mayUse(file, target)).map((target) => `${file} → ${target}`));
     expect(strays).toEqual([]);
-    expect(readdirSync(join(import.meta.dirname, '../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual([...partsOfCore].sort());
+    expect(readdirSync(join(import.meta.dirname, '../src/core'), { withFileTypes: true }).filter((entry) => entry.isDirectory()).map(({ name }) => name).sort()).toEqual([...baseOfCore, ...partsOfCore].sort());
   });
 
   test('machines import no package but xstate; the core none of Node\'s', () => {
@@ -46,7 +46,7 @@ describe('imports', () => {
 
   test('only interpreter.ts calls XState\'s interpreter, and connection.ts, which programs without a core use', () => {
     // The last one prints, for people, how a program calls it.
-    const allowed = ['machines/interpreter.ts', 'machines/connection.ts', 'src/cli/inspect.ts'];
+    const allowed = ['machines/interpreter.ts', 'machines/connection.ts', 'src/cli/commands/inspect.ts'];
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });

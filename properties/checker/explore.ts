@@ -1,7 +1,7 @@
 /** Breadth-first exploration of a system, to the last state that its bounds allow: what is wrong is
  *  found on the shortest way to it. Not here: the systems (composed.ts and others), what must hold of them
  *  (the systems say so themselves, step by step). @module */
-import type { Transition } from '../../src/core/observer.ts';
+import type { Transition } from '../../src/core/kernel/observer.ts';
 import { StateSet, copy } from './state-set.ts';
 
 /** One step of a system: its name, the state that it leads to, and what is wrong with it. */

@@ -1,7 +1,7 @@
 /** C9: two nodes that look like one core, for the theorems over random histories. Each account has a home of its own, and sockets go to the nodes in turn.
  *  Nothing fails, and frames and notes take no time. Spec: THEOREMS T11. @module */
-import { Node } from '../../src/cluster/node.ts';
-import type { NodeOrder } from '../../src/cluster/node.ts';
+import { Node } from '../../src/cluster/node/node.ts';
+import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
@@ -9,7 +9,7 @@ import type { Input, StreamId } from '../../src/core/input.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Census } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
-import type { StoreReply } from '../../src/core/store.ts';
+import type { StoreReply } from '../../src/core/store/store.ts';
 import { NAMES } from '../arbitrary/history.ts';
 import type { CoreMaker, Wanted } from '../world/world.ts';
 import { Notes, isForNotes } from './notes.ts';

@@ -1,8 +1,8 @@
 /** A model of the database of a cluster, and of what the members agree on through it: who has a lease, who has which shard in which epoch, and the fence.
- *  Spec: src/cluster/cluster.ts. Not here: how long the way to it takes (machine.ts). @module */
+ *  Spec: src/cluster/node/cluster.ts. Not here: how long the way to it takes (machine.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { NodeOrder } from '../../src/cluster/node.ts';
-import type { ArchivingRequest } from '../../src/core/archive/operations.ts';
+import type { NodeOrder } from '../../src/cluster/node/node.ts';
+import type { ArchivingRequest } from '../../src/core/store/archive-operations.ts';
 import { contentsOf } from '../world/contents.ts';
 import type { Contents } from '../world/contents.ts';
 import type { Request } from './event.ts';

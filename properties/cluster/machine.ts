@@ -1,10 +1,10 @@
 /** A process on a machine, from its start to its death: a real `Node`, and a model of what is around it, the driver and the membership. Spec:
- *  src/cluster/cluster.ts, src/cluster/member.ts. @module */
+ *  src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Node, NodeOrder } from '../../src/cluster/node.ts';
+import type { Node, NodeOrder } from '../../src/cluster/node/node.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input, Order, StreamId } from '../../src/core/input.ts';
-import type { StoreReply } from '../../src/core/store.ts';
+import type { StoreReply } from '../../src/core/store/store.ts';
 import type { Network } from './network.ts';
 import { leaseMs } from './database.ts';
 import type { Database, Incarnation } from './database.ts';

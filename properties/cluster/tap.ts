@@ -1,11 +1,11 @@
 /** Watches the cores of a cluster from outside: which home a request to the store comes from, and what becomes of each
  *  request. A request carries its number in a field of its own, as one of a later release might. @module */
 import type { Effect } from '../../src/core/effect.ts';
-import type { HomeRequest, HomeNotice } from '../../src/core/shard-request.ts';
+import type { HomeRequest, HomeNotice } from '../../src/core/kernel/shard-request.ts';
 import type { Input, Order } from '../../src/core/input.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
-import type { StoreRequest } from '../../src/core/store.ts';
+import type { StoreRequest } from '../../src/core/store/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import type { Asked, Request } from './event.ts';
 import type { Simulation } from './simulation.ts';

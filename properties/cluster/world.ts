@@ -1,7 +1,7 @@
 /** A cluster without I/O: real nodes with real cores, their database, their network and their clients. Not here: what
  *  happens to it (plan.ts), what must hold (theorems/), how the two meet (play.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { Node } from '../../src/cluster/node.ts';
+import { Node } from '../../src/cluster/node/node.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';

@@ -1,8 +1,8 @@
 /** Parts of a cluster with one fault each, made from the real ones from outside. Not here: what refutes them (controls.ts). @module */
-import { Node } from '../../src/cluster/node.ts';
-import type { ArchivePage } from '../../src/core/archive/operations.ts';
+import { Node } from '../../src/cluster/node/node.ts';
+import type { ArchivePage } from '../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
-import type { ShardRequest } from '../../src/core/shard-request.ts';
+import type { ShardRequest } from '../../src/core/kernel/shard-request.ts';
 import type { Input, Order } from '../../src/core/input.ts';
 import { contentsOf } from '../world/contents.ts';
 import { Database } from './database.ts';

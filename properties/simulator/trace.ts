@@ -1,6 +1,6 @@
 /** Records a history as a trace, which the inspector opens. Not here: the format and its replay
  *  (../simulation-trace.ts). @module */
-import { featuresOf, registrationOf } from '../../src/cli/start-core.ts';
+import { featuresOf, registrationOf } from '../../src/cli/serve/start-core.ts';
 import { recorded } from '../../src/core/traces/recording.ts';
 import { sessionHeader } from '../../src/core/traces/session-trace.ts';
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';

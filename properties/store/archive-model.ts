@@ -1,7 +1,7 @@
 /** What a store that keeps archives must have in them, and show of them, after a history. The messages count from 1, those that are gone included; what a
  *  store's own numbers are to that, archive-numbers.ts knows. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchivedMessage, ArchivePage, ArchiveQuery } from '../../src/core/archive/operations.ts';
+import type { ArchivedMessage, ArchivePage, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
 import type { History } from './history.ts';
 
 /** A message that was archived at some time. */

@@ -2,9 +2,9 @@
  *  whole history is read again for each reply. Slow, and seen to be right. Versions of rosters and sequences of messages count
  *  from 1 in each life of an account; what a store's own are to that, numbers.ts knows. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveOutcome } from '../../src/core/archive/operations.ts';
-import type { AllOperations, AnyRequest, LastItem, ReaderStanding } from '../../src/core/pubsub/operations.ts';
-import type { Aside, OfflineMessage, RosterRecord, StoreReply } from '../../src/core/store.ts';
+import type { ArchiveEntry, ArchiveOutcome } from '../../src/core/store/archive-operations.ts';
+import type { AllOperations, AnyRequest, LastItem, ReaderStanding } from '../../src/core/store/node-operations.ts';
+import type { Aside, OfflineMessage, RosterRecord, StoreReply } from '../../src/core/store/store.ts';
 import { archivedIn, expiring, pageOf } from './archive-model.ts';
 import { life, roomsOf } from './history.ts';
 import type { History, Request } from './history.ts';

@@ -1,6 +1,6 @@
 /** What is put into a store under test. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../../src/core/store.ts';
+import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../../src/core/store/store.ts';
 
 const juliet = 'juliet@capulet.example' as BareJid;
 const romeo = 'romeo@montague.example' as BareJid;

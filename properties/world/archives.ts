@@ -1,6 +1,6 @@
-/** The archives of a simulated store: a list. Spec: src/core/archive/operations.ts. Not here: what waits for an account (contents.ts). @module */
+/** The archives of a simulated store: a list. Spec: src/core/store/archive-operations.ts. Not here: what waits for an account (contents.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../src/core/archive/operations.ts';
+import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
 
 type Kept = ArchivedMessage & Pick<ArchiveEntry, 'owner'>;
 

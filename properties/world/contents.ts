@@ -1,10 +1,10 @@
-/** What a simulated store keeps: plain maps that outlive a crash. Spec: src/core/store.ts. Not here: when
+/** What a simulated store keeps: plain maps that outlive a crash. Spec: src/core/store/store.ts. Not here: when
  *  a request is carried out, and whether (simulator/store.ts, checker/schedules/slow-store.ts, world.ts);
  *  durability, which is the business of the real ones (src/stores). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchivedMessage, ArchiveEntry, ArchiveOperation, ArchiveOutcome, ArchivingOperations, ArchivingRequest } from '../../src/core/archive/operations.ts';
-import type { AnyRequest, LastItem, NodeOperations } from '../../src/core/pubsub/operations.ts';
-import type { Aside, OfflineMessage, OfflinePage, RosterRecord, StoreReply, StoreRequest } from '../../src/core/store.ts';
+import type { ArchivedMessage, ArchiveEntry, ArchiveOperation, ArchiveOutcome, ArchivingOperations, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
+import type { AnyRequest, LastItem, NodeOperations } from '../../src/core/store/node-operations.ts';
+import type { Aside, OfflineMessage, OfflinePage, RosterRecord, StoreReply, StoreRequest } from '../../src/core/store/store.ts';
 import type { Request } from '../store/history.ts';
 import type { KeptNode } from '../store/node-model.ts';
 import { Archives } from './archives.ts';

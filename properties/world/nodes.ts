@@ -1,5 +1,5 @@
-/** The nodes of a simulated store, as the model of all stores has them. Spec: src/core/pubsub/operations.ts. Not here: who may have nodes (contents.ts). @module */
-import type { NodeOperations } from '../../src/core/pubsub/operations.ts';
+/** The nodes of a simulated store, as the model of all stores has them. Spec: src/core/store/node-operations.ts. Not here: who may have nodes (contents.ts). @module */
+import type { NodeOperations } from '../../src/core/store/node-operations.ts';
 import { nodesAfter, replyOfNodes } from '../store/node-model.ts';
 import type { KeptNode } from '../store/node-model.ts';
 import type { Request } from '../store/history.ts';

@@ -7,7 +7,7 @@ import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { Channel, Input, StreamId } from '../../src/core/input.ts';
-import type { Fate, Transition } from '../../src/core/observer.ts';
+import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';

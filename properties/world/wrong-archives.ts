@@ -1,9 +1,9 @@
 /** Cores that are wrong about archives and copies, each refuted by T13. Not here: other wrong cores (wrong-cores.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../src/core/archive/operations.ts';
+import type { ArchiveEntry, ArchiveOutcome, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input } from '../../src/core/input.ts';
-import type { StoreReply, StoreRequest } from '../../src/core/store.ts';
+import type { StoreReply, StoreRequest } from '../../src/core/store/store.ts';
 import { realCore } from './world.ts';
 import type { CoreMaker } from './world.ts';
 import type { WrongCore } from './wrong-core.ts';

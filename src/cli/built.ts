@@ -1,5 +1,5 @@
 /** The package that a checkout has in `dist/`, and whether it is of the sources as they are: it starts sooner than they do, and needs less memory.
- *  Not here: how it is built (docs/build.ts). @module */
+ *  Not here: how it is built (src/build/build.ts). @module */
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -31,7 +31,7 @@ const filesBelow = (folder: string): string[] => readdirSync(`${root}/${folder}`
 
 /** The digest of the sources and of the build's own inputs. `node:crypto` is loaded only here: an installed package
  *  needs no digest. */
-export const digest = (): string => ['docs/build.ts', 'docs/bundle.ts', 'package-lock.json', 'tsconfig.json', ...filesIn(folders)]
+export const digest = (): string => ['package-lock.json', 'tsconfig.json', ...filesIn(folders)]
   .reduce((hash, file) => hash.update(`${file}\0`).update(readFileSync(`${root}/${file}`)), process.getBuiltinModule('node:crypto').createHash('sha256')).digest('hex');
 
 /** The file to serve with, in place of one that does all commands: the built server in few files.

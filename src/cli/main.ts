@@ -3,7 +3,7 @@
  *  do (program.ts). @module */
 import { nodeFault } from '../node-version.ts';
 import { servingFor } from './built.ts';
-import { boundYoungGeneration, resetFlags } from './young-generation.ts';
+import { boundYoungGeneration, resetFlags } from './serve/young-generation.ts';
 
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {

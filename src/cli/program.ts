@@ -1,24 +1,24 @@
 /** The command line. It puts the commands together, prints what they come to, and ends with their
  *  exit code; what a command does is in a file of its own. Not here: which Node that is (main.ts). @module */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { addAccount, changePassword, listAccounts, removeAccount, type AccountContext, type AccountOptions } from './account.ts';
-import { banner, invocationOf } from './banner.ts';
+import { addAccount, changePassword, listAccounts, removeAccount, type AccountContext, type AccountOptions } from './commands/account.ts';
+import { banner, invocationOf } from './serve/banner.ts';
 import { commandFor } from './built.ts';
-import { ConfigError } from './config-error.ts';
-import { loadConfig, type ConfigArguments } from './config.ts';
-import type { CopyOptions } from './copy.ts';
-import type { ExportOptions } from './export.ts';
+import { ConfigError } from './config/config-error.ts';
+import { loadConfig, type ConfigArguments } from './config/config.ts';
+import type { CopyOptions } from './commands/copy.ts';
+import type { ExportOptions } from './commands/export.ts';
 import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, statusText, verifyText } from './help.ts';
-import { answerFrom } from './keys.ts';
-import type { moveAccounts } from './move.ts';
-import { LogFile } from './log-file.ts';
-import { createLog } from './log.ts';
-import { addConfigOptions, configArguments } from './options.ts';
-import { failed, misused, type Outcome } from './outcome.ts';
-import { isWorker, startProcesses } from './processes.ts';
-import { serve, type Addresses } from './serve.ts';
-import { showStatus } from './status.ts';
-import type { VerifyOptions } from './verify.ts';
+import { answerFrom } from './commands/keys.ts';
+import type { moveAccounts } from './commands/move.ts';
+import { LogFile } from './serve/log-file.ts';
+import { createLog } from './serve/log.ts';
+import { addConfigOptions, configArguments } from './config/options.ts';
+import { failed, misused, type Outcome } from './terminal/outcome.ts';
+import { isWorker, startProcesses } from './serve/processes.ts';
+import { serve, type Addresses } from './serve/serve.ts';
+import { showStatus } from './commands/status.ts';
+import type { VerifyOptions } from './commands/verify.ts';
 import { version } from '../version.ts';
 
 // Whoever reads the output may stop, as `head` does: what is left to say is said to nobody, and nothing else is wrong. A disk may be full:
@@ -177,7 +177,7 @@ async function replayFile(file: string, json: boolean): Promise<Outcome> {
   // The reader may quit early, as with `q`; nothing else can fail here.
   stdout.on('error', () => process.exit());
   // Loaded only here: this command brings the properties with it.
-  const { replay } = await import('./replay.ts');
+  const { replay } = await import('./commands/replay.ts');
   return replay(file, {
     json,
     print: (text) => print(stdout, text),
@@ -188,13 +188,13 @@ async function replayFile(file: string, json: boolean): Promise<Outcome> {
 
 async function inspectFile(file: string | undefined, options: { readonly port: number; readonly html?: string; readonly listen?: boolean }): Promise<Outcome> {
   // Loaded only here: the other commands need no page.
-  const { inspect } = await import('./inspect.ts');
+  const { inspect } = await import('./commands/inspect.ts');
   return inspect(file, { ...options, print: (text) => print(process.stdout, text), signals: process });
 }
 
 async function checkServer(server: string, options: VerifyOptions): Promise<Outcome> {
   // Loaded only here: this command brings the properties with it.
-  const { verifyServer } = await import('./verify.ts');
+  const { verifyServer } = await import('./commands/verify.ts');
   const { stderr, stdout } = process;
   return verifyServer(server, options, {
     print: (text) => print(stdout, text), signals: process,
@@ -204,18 +204,18 @@ async function checkServer(server: string, options: VerifyOptions): Promise<Outc
 
 async function exportFiles(options: ExportOptions): Promise<Outcome> {
   // Loaded only here: the other commands need no machine as data.
-  const { exportMachines } = await import('./export.ts');
+  const { exportMachines } = await import('./commands/export.ts');
   return exportMachines(options);
 }
 
 async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Outcome> {
   // Loaded only here: the other commands parse no stanza.
-  return (await import('./move.ts')).moveAccounts(...given);
+  return (await import('./commands/move.ts')).moveAccounts(...given);
 }
 
 async function copyStore(from: string, to: string, options: CopyOptions): Promise<Outcome> {
   // Loaded only here: this command brings the PostgreSQL driver with it.
-  return (await import('./copy.ts')).copyStore(from, to, options);
+  return (await import('./commands/copy.ts')).copyStore(from, to, options);
 }
 
 async function report(command: Promise<Outcome>): Promise<void> {
@@ -231,7 +231,7 @@ function print(stream: NodeJS.WritableStream, text: string): void {
 
 /** Runs the command that the arguments of this process name. */
 export async function run(): Promise<void> {
-  if (isWorker) return (await import('./worker.ts')).runWorker();
+  if (isWorker) return (await import('./serve/worker.ts')).runWorker();
   try {
     await program.parseAsync();
   } catch (error) {

@@ -1,6 +1,6 @@
 /** All that the core can ask of its surroundings. A batch is carried out in order. @module */
 import type { StreamId } from './input.ts';
-import type { StoreRequest } from './store.ts';
+import type { StoreRequest } from './store/store.ts';
 
 /** The attributes of the server's stream header (RFC 6120 §4.7). Which namespaces it declares is known by the
  *  kind of the peer (RFC 6120 §4.8). */

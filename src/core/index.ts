@@ -3,7 +3,7 @@
 /// <reference path="../ltx.d.ts" preserve="true" />
 export { createCore } from './server.ts';
 export type { Census, Core } from './server.ts';
-export type { Observer, Fate, Transition, Decision, Removal, RouteView, Place } from './observer.ts';
+export type { Observer, Fate, Transition, Decision, Removal, RouteView, Place } from './kernel/observer.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
 export type { Groups } from './groups.ts';
@@ -17,15 +17,15 @@ export { InvariantViolation } from './invariant.ts';
 export { standardFeatures } from './features/all.ts';
 export { passwordChange, register } from './features/register.ts';
 export type { RegistrationLimit } from './features/register.ts';
-export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './feature.ts';
-export type { AccountView, AcknowledgementsView, ResourceView, StreamView } from './resource-view.ts';
+export type { Command, CommandCall, CommandForm, CommandResult, Discovery, EnteringStanza, Feature, Host, InfoForm, IqAnswer, IqHandler, IqRequest, Meeting, PassedPresence, PrivateDocument, Question, ReachedMessage, StanzaVerdict } from './kernel/feature.ts';
+export type { AccountView, AcknowledgementsView, ResourceView, StreamView } from './state/resource-view.ts';
 export type { Identity } from './stanzas/info.ts';
-export type { Service } from './service.ts';
+export type { Service } from './kernel/service.ts';
 export { StanzaError } from './stanzas/error.ts';
 export type { ErrorType, SpecificCondition } from './stanzas/error.ts';
 export type { FormField, Submitted } from './stanzas/forms.ts';
-export { StoreFailure, ask, derive } from './task.ts';
-export type { Derivation, Task } from './task.ts';
+export { StoreFailure, ask, derive } from './store/task.ts';
+export type { Derivation, Task } from './store/task.ts';
 
 // Addresses and XML, as the core takes and gives them. An element has to be of this class, not of another copy of ltx.
 export { Element, parse } from 'ltx';
@@ -39,15 +39,15 @@ export { serialize } from './xml/writer.ts';
 export type {
   AffiliationRecord, Aside, Credentials, OfflineMessage, OfflinePage, RoomListing, RoomRecord, RosterRecord, RosterSnapshot, ScramKeys,
   Store, StoreOperation, StoreOperations, StoreReply, StoreRequest, SubjectRecord,
-} from './store.ts';
+} from './store/store.ts';
 
 export type {
   ArchivedMessage, ArchiveEntry, ArchiveOperation, ArchiveOperations, ArchiveOutcome, ArchivePage, ArchiveQuery, ArchivingOperations, ArchivingRequest, ArchivingStore,
-} from './archive/operations.ts';
+} from './store/archive-operations.ts';
 
 export type {
   AllOperations, AnyRequest, FullStore, ItemPage, ItemRecord, LastItem, NodeAffiliation, NodeOperations, NodeRecord, NodeStore, ReaderStanding,
-} from './pubsub/operations.ts';
+} from './store/node-operations.ts';
 
 // Traces: what happened, step by step, in a file.
 export { TraceError, TRACE_VERSION, decodeTrace, encodeLine, encodeTrace } from './traces/trace.ts';

@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import type { BareJid, SaslFailureCondition, StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { Groups } from './groups.ts';
-import type { Credentials, StoreReply } from './store.ts';
+import type { Credentials, StoreReply } from './store/store.ts';
 
 /** The name of one connection, given by the runtime or, for a connection that the core has asked for, by the
  *  core; never used again for another. */

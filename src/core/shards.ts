@@ -1,6 +1,6 @@
 /** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This file maps
  *  addresses to shards, and declares the store operations that only homes use. Not here: what homes ask each other
- *  (shard-request.ts), where they are (src/cluster). @module */
+ *  (shard-request.ts), where they are (src/cluster/node). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 
 /** Which part of a server a core is. */

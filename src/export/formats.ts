@@ -1,5 +1,5 @@
 /** What a machine can be written as: a suffix for the file's name, and the text. docs/reference/export.md describes each.
- *  Not here: the composed system in Promela, which the properties write (src/cli/export.ts). @module */
+ *  Not here: the composed system in Promela, which the properties write (src/cli/commands/export.ts). @module */
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { dot } from './dot.ts';
 import { goldenOf, goldenText } from './golden.ts';

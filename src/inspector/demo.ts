@@ -1,10 +1,10 @@
 /** Simulated people, for a page whose server nobody uses yet: the core itself with clients in memory, which meet, write, lose the network and leave,
  *  again and again. It runs while a page looks, and touches no server. Not here: the core and its clients (play/server.ts). @module */
-import { memoryStore } from '../stores/memory.ts';
-import { Feed } from './feed.ts';
+import { memoryStore } from '../stores/memory/memory.ts';
+import { Feed } from './http/feed.ts';
 import type { Act } from './play/acts.ts';
 import { PlayServer, room } from './play/server.ts';
-import { Recorder } from './recorder.ts';
+import { Recorder } from './record/recorder.ts';
 
 const [juliet, romeo, nurse] = ['juliet/balcony', 'romeo/orchard', 'nurse/chamber'] as const;
 const say = (who: string, xml: string): Act => ({ do: 'send', who, xml });

@@ -4,23 +4,23 @@ import type { IncomingMessage } from 'node:http';
 import type { AnyStateMachine } from 'xstate';
 import type { Core } from '../core/server.ts';
 import { Demo } from './demo.ts';
-import { Feed } from './feed.ts';
-import type { LiveKind } from './files.ts';
-import { Door } from './door.ts';
-import type { Live } from './door.ts';
-import { Gate } from './gate.ts';
-import { openPort } from './port.ts';
-import type { Inspector, SharedInspector } from './port.ts';
-import { Recorder } from './recorder.ts';
-import { Reported } from './reported.ts';
-import { Site } from './site.ts';
-import type { Monitored } from './site.ts';
-import type { Source } from './source.ts';
-import { Stately } from './stately.ts';
-import type { TraceSources } from './traces.ts';
+import { Feed } from './http/feed.ts';
+import type { LiveKind } from './http/files.ts';
+import { Door } from './http/door.ts';
+import type { Live } from './http/door.ts';
+import { Gate } from './http/gate.ts';
+import { openPort } from './http/port.ts';
+import type { Inspector, SharedInspector } from './http/port.ts';
+import { Recorder } from './record/recorder.ts';
+import { Reported } from './record/reported.ts';
+import { Site } from './http/site.ts';
+import type { Monitored } from './http/site.ts';
+import type { Source } from './record/source.ts';
+import { Stately } from './http/stately.ts';
+import type { TraceSources } from './views/traces.ts';
 
-export type { Inspector, SharedInspector } from './port.ts';
-export type { TraceSource, TraceSources } from './traces.ts';
+export type { Inspector, SharedInspector } from './http/port.ts';
+export type { TraceSource, TraceSources } from './views/traces.ts';
 
 /** What there is to look at. */
 export interface SharedInspectorOptions {

@@ -3,7 +3,7 @@
 import { parse } from 'ltx';
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Transition } from '../core/observer.ts';
+import type { Transition } from '../core/kernel/observer.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf, presenceOf } from '../judges/presence.ts';
 import type { Presence } from '../judges/presence.ts';

@@ -3,11 +3,11 @@
  *  Not here: the rules themselves (src/judges), and order and repetition of what says that it is delayed (XEP-0203),
  *  which may come late or again for many reasons. @module */
 import type { Element } from 'ltx';
-import type { ArchiveEntry } from '../core/archive/operations.ts';
+import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { Effect } from '../core/effect.ts';
-import type { ShardRequest } from '../core/shard-request.ts';
+import type { ShardRequest } from '../core/kernel/shard-request.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Decision } from '../core/observer.ts';
+import type { Decision } from '../core/kernel/observer.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';

@@ -2,7 +2,7 @@
  *  Not here: the theorems (theorems.ts), who is told of a violation (monitors.ts). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Decision, Fate, Transition } from '../core/observer.ts';
+import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 
 /** A theorem that can be watched.

@@ -2,7 +2,7 @@
  *  and the core never notices. Not here: what is watched (theorems.ts), lights and lines of the log (inspector, cli). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Decision, Fate, Transition } from '../core/observer.ts';
+import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { tell } from '../core/traces/recording.ts';
 import type { Fault, Monitor, Watch } from './monitor.ts';

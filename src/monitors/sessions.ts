@@ -5,7 +5,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Transition } from '../core/observer.ts';
+import type { Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { priorityOf } from '../core/stanzas/stanza.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';

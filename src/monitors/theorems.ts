@@ -1,9 +1,9 @@
 /** The theorems that a running core is held against (THEOREMS T1 to T8), each as far as it can be seen from one process without keeping what people write.
  *  Not here: the same over all histories (properties/), who watches (monitors.ts). @module */
 import type { Effect } from '../core/effect.ts';
-import type { ShardRequest } from '../core/shard-request.ts';
+import type { ShardRequest } from '../core/kernel/shard-request.ts';
 import type { Input, Order } from '../core/input.ts';
-import type { Decision, Transition } from '../core/observer.ts';
+import type { Decision, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { OwnGoodbye, RoomGoodbyes } from './goodbyes.ts';
 import { messagesOf } from './messages.ts';

@@ -1,7 +1,7 @@
 /** Changes of what the store has of an account, one after the other: each reads first, and writes what follows from that. Accounts don't wait for each other.
  *  @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Store } from '../core/store.ts';
+import type { Store } from '../core/store/store.ts';
 
 /** What a store has that several processes share: their changes of one account must wait for each other, too. */
 export interface AccountLocks {

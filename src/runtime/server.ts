@@ -9,20 +9,20 @@ import type { Groups } from '../core/groups.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
-import { Authorities } from './authorities.ts';
-import type { KeyAndCertificate } from './certificate.ts';
-import { createDriver } from './driver.ts';
-import type { Driver, DriverOptions } from './driver.ts';
+import { Authorities } from './tls/authorities.ts';
+import type { KeyAndCertificate } from './tls/certificate.ts';
+import { createDriver } from './driver/driver.ts';
+import type { Driver, DriverOptions } from './driver/driver.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
 import { defaultLimits, lingerOf } from './limits.ts';
 import type { Limits } from './limits.ts';
-import { startListeners } from './listener.ts';
-import type { ListenerAddress, ListenerConfig } from './listener.ts';
+import { startListeners } from './listeners/listener.ts';
+import type { ListenerAddress, ListenerConfig } from './listeners/listener.ts';
 import { Outgoing } from './outgoing.ts';
-import { Removals } from './removals.ts';
+import { Removals } from './driver/removals.ts';
 import type { S2sOptions } from './outgoing.ts';
-import { Identity } from './tls.ts';
+import { Identity } from './tls/tls.ts';
 
 /** What a server is made of. The core's domain and `domain` are the same.
  *  @public */

@@ -1,6 +1,6 @@
 /** What the stores that keep archives have in common. The number of a message is its time, in 1024ths of a millisecond: order, pages, times and age are one
  *  comparison, and it stays below 2^53 until the year 2248. Not here: where messages are kept (memory-archive.ts, sqlite-archive.ts). @module */
-import type { ArchiveQuery } from '../core/archive/operations.ts';
+import type { ArchiveQuery } from '../core/store/archive-operations.ts';
 
 /** The archive numbers per millisecond; further messages take numbers of the next one. */
 const perMillisecond = 1024;

@@ -1,8 +1,8 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
- *  store; what the operations mean is said in core/store.ts, core/archive/operations.ts and core/pubsub/operations.ts. @module */
+ *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AllOperations, NodeRecord } from '../core/pubsub/operations.ts';
-import type { OfflineMessage, OfflinePage } from '../core/store.ts';
+import type { AllOperations, NodeRecord } from '../core/store/node-operations.ts';
+import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */

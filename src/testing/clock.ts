@@ -1,5 +1,5 @@
 /** A clock that stands still until it is told to go on, with the timers of a server on it. @module */
-import type { NamedTimers } from '../runtime/timers.ts';
+import type { NamedTimers } from '../runtime/driver/timers.ts';
 
 interface Waiting {
   readonly at: number;

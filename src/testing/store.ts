@@ -1,5 +1,5 @@
 /** A store that is slow, or fails, when a test wants it to. @module */
-import type { Store, StoreOperation, StoreOperations, StoreReply } from '../core/store.ts';
+import type { Store, StoreOperation, StoreOperations, StoreReply } from '../core/store/store.ts';
 import { Lane } from './lane.ts';
 
 /** The faults of a store.

@@ -1,9 +1,9 @@
 /** A server for a test, as the test sees it. Not here: what it is made of (server.ts). @module */
 import type { StreamErrorCondition } from '../../machines/vocabulary.ts';
 import type { CoreConfig, FilesConfig } from '../core/config.ts';
-import type { Feature } from '../core/feature.ts';
-import type { OfflineMessage, RosterRecord } from '../core/store.ts';
-import type { KeyAndCertificate } from '../runtime/certificate.ts';
+import type { Feature } from '../core/kernel/feature.ts';
+import type { OfflineMessage, RosterRecord } from '../core/store/store.ts';
+import type { KeyAndCertificate } from '../runtime/tls/certificate.ts';
 import type { Limits } from '../runtime/limits.ts';
 import type { Log } from '../runtime/log.ts';
 import type { TestClock } from './clock.ts';

@@ -4,9 +4,9 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Input, Order, StreamHeader, StreamId } from '../core/input.ts';
 import { redacted } from '../core/watching/redaction.ts';
-import type { Driver } from '../runtime/driver.ts';
-import type { Transport } from '../runtime/transport.ts';
-import type { Turn } from '../runtime/turn.ts';
+import type { Driver } from '../runtime/driver/driver.ts';
+import type { Transport } from '../runtime/driver/transport.ts';
+import type { Turn } from '../runtime/driver/turn.ts';
 import { Lane } from './lane.ts';
 
 /** A fault that meets one stanza.

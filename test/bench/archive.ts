@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveQuery, ArchivingStore } from '../../src/core/archive/operations.ts';
+import type { ArchiveEntry, ArchiveQuery, ArchivingStore } from '../../src/core/store/archive-operations.ts';
 import { firstAt } from '../../src/stores/archive.ts';
-import { databaseFile, openDatabase } from '../../src/stores/sqlite-database.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
+import { databaseFile, openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { show, table } from './report.ts';
 
 const { values } = parseArgs({

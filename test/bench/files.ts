@@ -6,8 +6,8 @@ import { request as requestPlainly } from 'node:http';
 import { request as requestSecurely } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startServer } from '../../src/cli/start.ts';
-import type { Addresses } from '../../src/cli/serve.ts';
+import { startServer } from '../../src/cli/serve/start.ts';
+import type { Addresses } from '../../src/cli/serve/serve.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet, settingsOf } from '../world/sockets.ts';
 

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { NodeOperations } from '../../src/core/pubsub/operations.ts';
+import type { NodeOperations } from '../../src/core/store/node-operations.ts';
 import { usualOptions } from '../../src/core/pubsub/options.ts';
-import { openDatabase } from '../../src/stores/sqlite-database.ts';
-import { sqliteOperations } from '../../src/stores/sqlite-operations.ts';
+import { openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
+import { sqliteOperations } from '../../src/stores/sqlite/sqlite-operations.ts';
 import { credentials } from '../../properties/store/records.ts';
 import { show, table } from './report.ts';
 

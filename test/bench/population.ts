@@ -2,10 +2,10 @@
  *  All have one password, hashed once. @module */
 import { parseBare } from '../../src/core/stanzas/jid.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { StoreReply, StoreRequest } from '../../src/core/store.ts';
+import type { StoreReply, StoreRequest } from '../../src/core/store/store.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
-import type { EmbeddedStore } from '../../src/stores/sqlite.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
+import type { EmbeddedStore } from '../../src/stores/sqlite/sqlite.ts';
 import { PASSWORD } from './load/job.ts';
 
 /** What is asked of the store before its first answer is awaited. */

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { selfSignedCertificate } from '../../src/runtime/certificate.ts';
+import { selfSignedCertificate } from '../../src/runtime/tls/certificate.ts';
 import { Contestant } from './contestant.ts';
 import type { Accounts } from './load/job.ts';
 import { partsOf } from './parts.ts';

@@ -6,7 +6,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import net from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
+import type { KeyAndCertificate } from '../../src/runtime/tls/certificate.ts';
 import { freePort } from '../network/free-port.ts';
 
 const START_MS = 30_000;

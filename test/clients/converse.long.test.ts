@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { basename, extname, join } from 'node:path';
 import type { BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { browsing, isInstalled } from '../inspector/browsing.ts';
+import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { reasonOf } from './claims.ts';
 import { devicesWithKeys, stranger } from './keys.ts';
 import { password, startServer } from './server.ts';

@@ -2,9 +2,9 @@
  *  reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: clients in a terminal (debian.long.test.ts). @module */
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RunningServer } from '../../src/cli/serve.ts';
-import { startServer } from '../../src/cli/start.ts';
-import type { Fate, Transition } from '../../src/core/observer.ts';
+import type { RunningServer } from '../../src/cli/serve/serve.ts';
+import { startServer } from '../../src/cli/serve/start.ts';
+import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 import { Line } from '../network/line.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet, settingsOf } from '../world/sockets.ts';

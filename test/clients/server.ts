@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
 import { parseJid } from '../../src/core/stanzas/jid.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 
 /** The ways in, by the service that a client is given. */
 export interface Services {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Core } from '../../src/core/server.ts';
 import { PlayServer, room } from '../../src/inspector/play/server.ts';
 import type { Act } from '../../src/inspector/play/acts.ts';
-import { memoryStore } from '../../src/stores/memory.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
 
 interface Counts { inputs: number; effects: number; transitions: number; requests: number }
 

@@ -2,7 +2,7 @@
  *  none of their messages would arrive. RFC 6121 §8.5.2, DESIGN D1, D3, D4. @module */
 import { xml } from '@xmpp/client';
 import type { Element } from 'ltx';
-import type { Transition } from '../../src/core/observer.ts';
+import type { Transition } from '../../src/core/kernel/observer.ts';
 import { Player } from './player.ts';
 import { Scene } from './scene.ts';
 import { openStage, register } from './stage.ts';

@@ -5,7 +5,7 @@ import type { XmppClient } from '@xmpp/client';
 import type { Element } from 'ltx';
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
-import type { Transition } from '../../src/core/observer.ts';
+import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { Role, Scene } from './scene.ts';
 import { clientOf } from './stage.ts';
 import type { Stage } from './stage.ts';

@@ -1,6 +1,6 @@
 /** One act's memory: every step of every machine, the fate of every message, and who plays. It has told what belongs to
  *  somebody who plays, unless something is done quietly. Not here: what is played (acts). @module */
-import type { Fate, Transition, Observer } from '../../src/core/observer.ts';
+import type { Fate, Transition, Observer } from '../../src/core/kernel/observer.ts';
 import { stateOf } from './transcript.ts';
 import type { Transcript } from './transcript.ts';
 

@@ -4,10 +4,10 @@
 import { once } from 'node:events';
 import { client } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
-import { parseConfig } from '../../src/cli/config.ts';
-import { createLog } from '../../src/cli/log.ts';
-import { startServer } from '../../src/cli/start.ts';
-import type { Observer } from '../../src/core/observer.ts';
+import { parseConfig } from '../../src/cli/config/config.ts';
+import { createLog } from '../../src/cli/serve/log.ts';
+import { startServer } from '../../src/cli/serve/start.ts';
+import type { Observer } from '../../src/core/kernel/observer.ts';
 import { freePorts } from '../network/free-port.ts';
 
 /** A server, and the way in. */

@@ -1,7 +1,7 @@
 /** Tells a play as it happens: who sent and received what, what the machines did about it, and what became
  *  of each message. It adds nothing up that it was not told. @module */
 import type { Element } from 'ltx';
-import type { Fate, Transition } from '../../src/core/observer.ts';
+import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 
 /** How the parts of a line look on a terminal; elsewhere they are plain. */
 const styles = { title: '1', romeo: '36', juliet: '35', machine: '33', fate: '32', quiet: '2' } as const;

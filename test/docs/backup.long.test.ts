@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
 import { serving } from '../clients/server.ts';
-import { main } from '../workers/serving.ts';
+import { main } from '../cluster/workers/serving.ts';
 import { Connection } from '../world/connection.ts';
 
 const guide = readFileSync(new URL('../../docs/guides/backup.md', import.meta.url), 'utf8');

@@ -7,8 +7,8 @@ import { parse } from 'jsonc-parser';
 import type { ParseError } from 'jsonc-parser';
 import { SaxesParser } from 'saxes';
 import { describe, expect, test } from 'vitest';
-import { checkSource } from '../../src/cli/config-check.ts';
-import { fileSource } from '../../src/cli/config-source.ts';
+import { checkSource } from '../../src/cli/config/config-check.ts';
+import { fileSource } from '../../src/cli/config/config-source.ts';
 import { commandsIn, faultOf } from './commands.ts';
 import { compiled, faultsIn } from './compiled.ts';
 import { codeBlocks, pages, root } from './pages.ts';
@@ -17,7 +17,7 @@ import type { CodeBlock } from './pages.ts';
 /** What is not checked here, and why. */
 const unchecked: Readonly<Record<string, string>> = {
   text: 'what a program prints, or a picture in letters',
-  mermaid: 'made from a machine by docs/generate.ts, and compared with it (generate.test.ts)',
+  mermaid: 'made from a machine by docs/tools/generate.ts, and compared with it (generate.test.ts)',
 };
 
 /** What is wrong with a block, by its language; compiled ones are looked at together. */
@@ -81,7 +81,7 @@ describe('docs: code', () => {
     ['sh', 'an option without --', 'npm start --memory', 'npm keeps --memory for itself; -- belongs before it'],
     ['sh', 'a command that waystate does not have', 'waystate account rename juliet@capulet.lit', 'waystate account has no command rename'],
     ['sh', 'an option that waystate does not have', 'npm start -- --port 5222', 'waystate serve has no option --port'],
-    ['sh', 'a file that there is not', 'cd waystate && npx node docs/generate.js', 'there is no file docs/generate.js'],
+    ['sh', 'a file that there is not', 'cd waystate && npx node docs/tools/generate.js', 'there is no file docs/tools/generate.js'],
     ['sh', 'a program that nobody knows', 'wget -q romeo', 'wget is not known here'],
   ])('%s: %s is found out', (language, _what, code, fault) => {
     expect(faultsOf[language]?.(code).join()).toContain(fault);

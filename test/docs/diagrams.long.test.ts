@@ -2,10 +2,10 @@
 import { SaxesParser } from 'saxes';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { crosses, layoutOf } from '../../docs/diagram/layout.ts';
-import type { Box, Layout } from '../../docs/diagram/layout.ts';
+import { crosses, layoutOf } from '../../docs/tools/diagram/layout.ts';
+import type { Box, Layout } from '../../docs/tools/diagram/layout.ts';
 import { modelOf } from '../../src/export/model.ts';
-import { drawings, staleDrawings } from '../../docs/diagrams.ts';
+import { drawings, staleDrawings } from '../../docs/tools/diagrams.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 
 let files: ReadonlyMap<string, string>;
@@ -16,7 +16,7 @@ beforeAll(async () => {
   for (const entry of catalogue) layouts.set(entry.name, await layoutOf(modelOf(entry)));
 });
 
-test('docs: the drawings of the machines are up to date; if not, run node docs/generate.ts', async () => {
+test('docs: the drawings of the machines are up to date; if not, run node docs/tools/generate.ts', async () => {
   expect(await staleDrawings()).toEqual([]);
 });
 

@@ -1,11 +1,11 @@
 /** The traces that the inspector offers are what the machines do today: each is made anew and is the same, and each
- *  plays again. docs/examples.ts. @module */
+ *  plays again. docs/tools/examples.ts. @module */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { examples, staleExamples } from '../../docs/examples.ts';
-import { replay } from '../../src/cli/replay.ts';
+import { examples, staleExamples } from '../../docs/tools/examples.ts';
+import { replay } from '../../src/cli/commands/replay.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { TraceStep } from '../../src/core/traces/trace.ts';
 
@@ -15,7 +15,7 @@ const played = (file: string): ReturnType<typeof replay> => replay(join(folder, 
 const directory = mkdtempSync(join(tmpdir(), 'waystate-examples-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('the examples are not stale: otherwise run node docs/generate.ts', async () => {
+test('the examples are not stale: otherwise run node docs/tools/generate.ts', async () => {
   expect(await staleExamples()).toEqual([]);
 });
 

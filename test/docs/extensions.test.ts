@@ -3,19 +3,19 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'ltx';
 import { expect, test } from 'vitest';
-import { answerOf, files, spokenXeps } from '../../docs/extensions.ts';
-import { knownXeps, notSpoken } from '../../docs/extensions/known.ts';
-import { spoken } from '../../docs/extensions/spoken.ts';
-import { mainFiles, suites } from '../../docs/extensions/suites.ts';
+import { answerOf, files, spokenXeps } from '../../docs/tools/extensions.ts';
+import { knownXeps, notSpoken } from '../../docs/tools/extensions/known.ts';
+import { spoken } from '../../docs/tools/extensions/spoken.ts';
+import { mainFiles, suites } from '../../docs/tools/extensions/suites.ts';
 import { root } from './pages.ts';
 
 const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-test.each([...files()])('%s follows from the sources; if not, run node docs/extensions.ts', (path, text) => {
+test.each([...files()])('%s follows from the sources; if not, run node docs/tools/extensions.ts', (path, text) => {
   expect(textOf(path) === text).toBe(true);
 });
 
-test('each XEP that a header names has its title and version in docs/extensions/known.ts', () => {
+test('each XEP that a header names has its title and version in docs/tools/extensions/known.ts', () => {
   const known = new Set(knownXeps.map(([number]) => `XEP-${number}`));
   expect([...spoken().keys()].filter((name) => name.startsWith('XEP-') && !known.has(name) && !notSpoken.has(name))).toEqual([]);
   expect(knownXeps.map(([number]) => number)).toEqual([...known].map((name) => name.slice('XEP-'.length)).sort());

@@ -1,12 +1,12 @@
 /** The pages of the machines say what the machines say. @module */
 import { expect, test } from 'vitest';
 import type { AnyStateNode } from 'xstate';
-import { importedBy, isPictureStale } from '../../docs/architecture.ts';
-import { pages, stalePages } from '../../docs/generate.ts';
-import { isStale } from '../../docs/theorems.ts';
+import { importedBy, isPictureStale } from '../../docs/tools/architecture.ts';
+import { pages, stalePages } from '../../docs/tools/generate.ts';
+import { isStale } from '../../docs/tools/theorems.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 
-test('docs: the pages of the machines are up to date; if not, run node docs/generate.ts', () => {
+test('docs: the pages of the machines are up to date; if not, run node docs/tools/generate.ts', () => {
   expect(stalePages()).toEqual([]);
 });
 
@@ -22,11 +22,11 @@ function below(node: AnyStateNode): AnyStateNode[] {
   return Object.values(node.states as Record<string, AnyStateNode>).flatMap((child) => [child, ...below(child)]);
 }
 
-test('docs: the picture of the architecture shows what the files import; if not, run node docs/generate.ts', () => {
+test('docs: the picture of the architecture shows what the files import; if not, run node docs/tools/generate.ts', () => {
   expect(isPictureStale()).toBe(false);
   expect(importedBy('src/core')).toEqual(['machines']);
 });
 
-test('docs: the page of the theorems says what they say; if not, run npm run report, or node docs/theorems.ts for the words', () => {
+test('docs: the page of the theorems says what they say; if not, run npm run report, or node docs/tools/theorems.ts for the words', () => {
   expect(isStale()).toBe(false);
 });

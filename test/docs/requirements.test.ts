@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { keywordOf, sentencesOf, traced } from '../../docs/requirements/extract.ts';
-import { countsOf, isNamed, isStrict } from '../../docs/requirements/page.ts';
-import { keysOf, obliged, readClaims, traceOf } from '../../docs/requirements/trace.ts';
-import { pages, readStatements, requirements } from '../../docs/requirements.ts';
+import { keywordOf, sentencesOf, traced } from '../../docs/tools/requirements/extract.ts';
+import { countsOf, isNamed, isStrict } from '../../docs/tools/requirements/page.ts';
+import { keysOf, obliged, readClaims, traceOf } from '../../docs/tools/requirements/trace.ts';
+import { pages, readStatements, requirements } from '../../docs/tools/requirements.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import { modelOf } from '../../src/export/model.ts';
 import { root } from './pages.ts';
@@ -46,7 +46,7 @@ test('each claim is about a statement that there is', () => {
   expect([...readClaims().keys()].filter((key) => !about.has(key))).toEqual([]);
 });
 
-test('the pages follow from the statements and the claims; if not, run node docs/requirements.ts', () => {
+test('the pages follow from the statements and the claims; if not, run node docs/tools/requirements.ts', () => {
   for (const [path, text] of pages(all)) expect(readFileSync(path, 'utf8') === text, path).toBe(true);
 });
 

@@ -2,17 +2,17 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { citedSections, numbersCited } from '../../docs/sections/cited.ts';
-import { blocksOf, withoutPages } from '../../docs/sections/rfc.ts';
-import { designFile, directory } from '../../docs/sections.ts';
-import { citationsOf, fileOf } from '../../src/inspector/page/citation.js';
-import type { SectionFile } from '../../src/inspector/section.ts';
+import { citedSections, numbersCited } from '../../docs/tools/sections/cited.ts';
+import { blocksOf, withoutPages } from '../../docs/tools/sections/rfc.ts';
+import { designFile, directory } from '../../docs/tools/sections.ts';
+import { citationsOf, fileOf } from '../../src/inspector/page/shared/citation.js';
+import type { SectionFile } from '../../src/inspector/data/section.ts';
 
 const read = (name: string): SectionFile => JSON.parse(readFileSync(join(directory, name), 'utf8')) as SectionFile;
 const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
 const files = new Map(names.map((name) => [name, read(name)]));
 
-test('every citation that can come to a page has its text; if not, run node docs/sections.ts FOLDER', () => {
+test('every citation that can come to a page has its text; if not, run node docs/tools/sections.ts FOLDER', () => {
   const missing = citedSections().filter(({ document, number }) => {
     const section = files.get(`${fileOf(document)}.json`)?.sections[number];
     return section === undefined || (section.text.length === 0 && (section.parts ?? []).length === 0);
@@ -37,7 +37,7 @@ test('each file says where it is from, and has the notice that its text must hav
   expect(faults.map(({ document }) => document)).toEqual([]);
 });
 
-test('this project\'s decisions are as they are written down; if not, run node docs/sections.ts', () => {
+test('this project\'s decisions are as they are written down; if not, run node docs/tools/sections.ts', () => {
   expect(readFileSync(join(directory, 'design.json'), 'utf8')).toBe(designFile());
 });
 

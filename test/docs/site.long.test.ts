@@ -8,8 +8,8 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createContext, runInContext } from 'node:vm';
 import { afterAll, describe, expect, test } from 'vitest';
-import { buildSite } from '../../docs/site.ts';
-import { isInstalled, launch } from '../inspector/chromium.ts';
+import { buildSite } from '../../docs/tools/site.ts';
+import { isInstalled, launch } from '../inspector/browser/chromium.ts';
 import { exportsOfPackage } from './exports.ts';
 import { root } from './pages.ts';
 

@@ -9,7 +9,7 @@ import { saslAuthenticator } from '../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
 import { startServer } from '../../src/runtime/server.ts';
 import type { RunningServer } from '../../src/runtime/server.ts';
-import { memoryStore } from '../../src/stores/memory.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { answersTo, bound, closingTag, header, opened } from './dialogue.ts';
 import { connectTcp } from './raw-client.ts';
 import type { RawClient, StreamClient } from './raw-client.ts';

@@ -9,7 +9,7 @@ import { subscribe } from 'node:diagnostics_channel';
 import type { ServerResponse } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { Recorder } from '../../src/inspector/recorder.ts';
+import { Recorder } from '../../src/inspector/record/recorder.ts';
 import { startInspector } from '../../src/inspector/server.ts';
 import { Crowd, crowdCore } from './crowding.ts';
 

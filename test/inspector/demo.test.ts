@@ -1,9 +1,9 @@
 /** The simulated people whom a page can watch where nobody is yet. @module */
 import { expect, test, vi } from 'vitest';
 import { Demo } from '../../src/inspector/demo.ts';
-import type { Line } from '../../src/inspector/line.ts';
-import { queryOf } from '../../src/inspector/view.ts';
-import type { List } from '../../src/inspector/view.ts';
+import type { Line } from '../../src/inspector/http/line.ts';
+import { queryOf } from '../../src/inspector/views/view.ts';
+import type { List } from '../../src/inspector/views/view.ts';
 
 test('a scene is played again and again while somebody looks: people come, lose the network, return and leave', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'setTimeout', 'clearTimeout', 'Date'] });

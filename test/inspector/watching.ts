@@ -1,5 +1,5 @@
 /** A core in this process that an inspector looks at, with every session open. @module */
-import { Recorder } from '../../src/inspector/recorder.ts';
+import { Recorder } from '../../src/inspector/record/recorder.ts';
 import { InProcess } from '../world/in-process.ts';
 
 /** A world, and what is kept of it. */

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { eventText, keyOf, outcomeOf, reachedBy } from '../../src/inspector/matrix.ts';
+import { eventText, keyOf, outcomeOf, reachedBy } from '../../src/inspector/data/matrix.ts';
 
 function cell(entry: CatalogueEntry, state: ReturnType<typeof reachedBy>[number], event: CatalogueEntry['alphabet'][number]): string {
   const step = entry.step(state, event);

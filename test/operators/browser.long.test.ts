@@ -1,6 +1,6 @@
 /** The page of a cluster, in a browser. @module */
 import { describe, expect, test } from 'vitest';
-import { browsing, isInstalled } from '../inspector/browsing.ts';
+import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { person } from '../inspector/looking.ts';
 import { juliet, pair, romeo } from './pair.ts';
 

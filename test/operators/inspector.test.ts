@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCore } from '../../src/core/server.ts';
 import { HomeInspector } from '../../src/inspector/cluster/home-inspector.ts';
-import { Recorder } from '../../src/inspector/recorder.ts';
-import { queryOf, type List, type Opened } from '../../src/inspector/view.ts';
+import { Recorder } from '../../src/inspector/record/recorder.ts';
+import { queryOf, type List, type Opened } from '../../src/inspector/views/view.ts';
 import { ask, cookieOf, Listening, password, person } from '../inspector/looking.ts';
 import { Connection } from '../world/connection.ts';
 import { worldConfig } from '../world/in-process.ts';

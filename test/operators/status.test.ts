@@ -1,15 +1,15 @@
 /** `waystate status`, `waystate account` and the health port, with one process and from either node of a cluster. @module */
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Accounts } from '../../src/cli/accounts.ts';
-import { accountsAt } from '../../src/cli/control.ts';
-import { openHealth } from '../../src/cli/health.ts';
-import type { RunningServer } from '../../src/cli/serve.ts';
-import { startServer } from '../../src/cli/start.ts';
-import { showStatus } from '../../src/cli/status.ts';
-import type { Status } from '../../src/cluster/status.ts';
+import type { Accounts } from '../../src/cli/control/accounts.ts';
+import { accountsAt } from '../../src/cli/control/control.ts';
+import { openHealth } from '../../src/cli/serve/health.ts';
+import type { RunningServer } from '../../src/cli/serve/serve.ts';
+import { startServer } from '../../src/cli/serve/start.ts';
+import { showStatus } from '../../src/cli/commands/status.ts';
+import type { Status } from '../../src/cluster/node/status.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { ownerOf } from '../../src/stores/owner.ts';
+import { ownerOf } from '../../src/stores/sqlite/owner.ts';
 import { version } from '../../src/version.ts';
 import { ask, person } from '../inspector/looking.ts';
 import { KeptLog } from '../runtime/running.ts';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { browsing, isInstalled } from '../inspector/browsing.ts';
+import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { Project } from './installed.ts';
 
 const program = `

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { build as bundle } from 'vite';
 import { inject } from 'vitest';
-import { build, dist as present, isBuilt } from '../../docs/build.ts';
+import { build, dist as present, isBuilt } from '../../src/build/build.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 
 const root = join(import.meta.dirname, '..', '..');

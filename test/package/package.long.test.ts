@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { publint } from 'publint';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { isStale } from '../../docs/api-report.ts';
+import { isStale } from '../../docs/tools/api-report.ts';
 import packageFile from '../../package.json' with { type: 'json' };
 import { version } from '../../src/version.ts';
 import { entryPoints, Project, programNamed } from './installed.ts';
@@ -38,7 +38,7 @@ describe('package', () => {
   });
 
   test('nothing public has changed without its report', () => {
-    expect(isStale(), 'run: npx node docs/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
+    expect(isStale(), 'run: npx node docs/tools/api-report.ts, and tell of it in CHANGELOG.md').toBe(false);
   });
 
   test('publint finds nothing to say of it', async () => {

@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { signCertificate } from '../../src/runtime/self-signed.ts';
+import { signCertificate } from '../../src/runtime/tls/self-signed.ts';
 import type { Endpoint } from '../network/relay.ts';
 import { Connection } from '../world/connection.ts';
 import type { Authority, Credentials } from './authority.ts';

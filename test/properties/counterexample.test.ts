@@ -16,7 +16,7 @@ import type { Summary, Verdict } from '../../properties/mutants/run.ts';
 import { replayers } from '../../properties/replay.ts';
 import { TraceError, decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
-import type { MutantsSheet } from '../../src/inspector/theorems.ts';
+import type { MutantsSheet } from '../../src/inspector/data/theorems.ts';
 
 const read = <T>(path: string): T => JSON.parse(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')) as T;
 const list = read<MutantList>('src/inspector/page/mutants.json');

@@ -1,5 +1,5 @@
 /** A data directory that the released server has written opens whole: everything in it is read back through the protocol. How it was
- *  made: data-schema-3/fill.ts. Not here: what a newer schema or another program's file leads to (test/stores/schema.test.ts). @module */
+ *  made: data-schema-3/fill.ts. Not here: what a newer schema or another program's file leads to (test/stores/sqlite/schema.test.ts). @module */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { connect } from 'node:tls';
 import { afterAll, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { inventory } from './inventory.ts';
 import { people, rooms } from './people.ts';
 import { serveData } from './serving.ts';

@@ -2,7 +2,7 @@
 import { webcrypto } from 'node:crypto';
 import * as asn1 from 'asn1js';
 import { AttributeTypeAndValue, BasicConstraints, Certificate, ExtKeyUsage, Extension, Time } from 'pkijs';
-import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
+import type { KeyAndCertificate } from '../../src/runtime/tls/certificate.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 /** Purposes (RFC 5280 §4.2.1.12). */

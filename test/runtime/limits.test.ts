@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLoopback, networkOf } from '../../src/runtime/address.ts';
-import { Admission } from '../../src/runtime/admission.ts';
+import { Admission } from '../../src/runtime/listeners/admission.ts';
 import { defaultLimits } from '../../src/runtime/limits.ts';
 import { spend, waitFor } from '../../src/runtime/rate.ts';
 

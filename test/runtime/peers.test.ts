@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { KeyAndCertificate } from '../../src/runtime/certificate.ts';
+import type { KeyAndCertificate } from '../../src/runtime/tls/certificate.ts';
 import { Issuer, purposes } from './issuing.ts';
 import { header, Peer } from './peer.ts';
 import { certificate, running } from './running.ts';

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { startServer } from '../../src/cli/start.ts';
+import { startServer } from '../../src/cli/serve/start.ts';
 import { deriveCredentials } from '../../src/runtime/sasl/credentials.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { Connection } from '../world/connection.ts';
 import { quiet, settingsOf } from '../world/sockets.ts';
 

@@ -1,6 +1,6 @@
 /** What a server says of its parts when it starts. @module */
 import { expect, test } from 'vitest';
-import { memoryStore } from '../../src/stores/memory.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { emptyStore, running } from './running.ts';
 
 test.each([

@@ -1,7 +1,7 @@
 /** The contract of a store that keeps archives (XEP-0313).
  *  @module */
 import { expect, test } from 'vitest';
-import type { ArchiveEntry, ArchiveOutcome, ArchiveQuery } from '../../src/core/archive/operations.ts';
+import type { ArchiveEntry, ArchiveOutcome, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
 import { create, credentials, jid, juliet, listing, nothing, contentOf, romeo, roomRecord, verona } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 

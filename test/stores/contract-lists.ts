@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import { create, jid, juliet, listing, record, romeo, roomRecord, verona } from './fixtures.ts';
-import type { Aside } from '../../src/core/store.ts';
+import type { Aside } from '../../src/core/store/store.ts';
 import type { Perform } from './fixtures.ts';
 
 /** A roster is a set of records with a version. */

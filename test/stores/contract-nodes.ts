@@ -2,7 +2,7 @@
  *  @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ItemRecord, NodeOperations, NodeRecord } from '../../src/core/pubsub/operations.ts';
+import type { ItemRecord, NodeOperations, NodeRecord } from '../../src/core/store/node-operations.ts';
 import { create, jid, juliet, romeo } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 

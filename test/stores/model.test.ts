@@ -6,14 +6,14 @@ import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { isFull } from '../effort.ts';
 import { checkStore } from '../../properties/store/check.ts';
-import type { ArchivedMessage, ArchivingStore } from '../../src/core/archive/operations.ts';
-import type { AnyRequest, FullStore, ItemPage, NodeStore } from '../../src/core/pubsub/operations.ts';
-import type { Store, StoreReply, StoreRequest } from '../../src/core/store.ts';
-import { memoryStore } from '../../src/stores/memory.ts';
-import { migrate } from '../../src/stores/schema.ts';
-import { batchRunner } from '../../src/stores/sqlite-batch.ts';
-import { sqliteOperations } from '../../src/stores/sqlite-operations.ts';
-import { sqliteStore } from '../../src/stores/sqlite.ts';
+import type { ArchivedMessage, ArchivingStore } from '../../src/core/store/archive-operations.ts';
+import type { AnyRequest, FullStore, ItemPage, NodeStore } from '../../src/core/store/node-operations.ts';
+import type { Store, StoreReply, StoreRequest } from '../../src/core/store/store.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
+import { migrate } from '../../src/stores/sqlite/schema.ts';
+import { batchRunner } from '../../src/stores/sqlite/sqlite-batch.ts';
+import { sqliteOperations } from '../../src/stores/sqlite/sqlite-operations.ts';
+import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';
 import { temporaryDirectory } from './fixtures.ts';
 
 /** A store that runs each group at once, in this thread and in memory: many runs in little time. */

@@ -1,7 +1,7 @@
 /** A copy leaves no table behind. @module */
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { migrate } from '../../src/stores/schema.ts';
+import { migrate } from '../../src/stores/sqlite/schema.ts';
 import { tables } from '../../src/stores/tables.ts';
 
 test('tables: every table of the schema is copied', () => {

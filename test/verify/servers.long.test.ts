@@ -2,8 +2,8 @@
  *  command plays. All of them are on loopback, and end with the test. One run of a server is judged for all that is claimed of it. @module */
 import { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkTheorems, verifyServer } from '../../src/cli/verify.ts';
-import type { CheckOptions, VerifyOptions } from '../../src/cli/verify.ts';
+import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
+import type { CheckOptions, VerifyOptions } from '../../src/cli/commands/verify.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { startEjabberd } from '../peers/ejabberd.ts';
 import { installedPeers } from '../peers/installed.ts';

@@ -1,18 +1,18 @@
 /** Several nodes in this process, behind the surroundings of one core: sockets go to them in turn, and frames arrive at once unless they are held. @module */
-import { Node } from '../../src/cluster/node.ts';
-import type { NodeOrder } from '../../src/cluster/node.ts';
+import { Node } from '../../src/cluster/node/node.ts';
+import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
-import type { Feature } from '../../src/core/feature.ts';
+import type { Feature } from '../../src/core/kernel/feature.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
 import type { Input, Order, StreamId } from '../../src/core/input.ts';
 import { createCore, type Core } from '../../src/core/server.ts';
 import { PRE_AUTH, shardOf } from '../../src/core/shards.ts';
-import type { Store } from '../../src/core/store.ts';
+import type { Store } from '../../src/core/store/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
-import { MemoryNotes, isForNotes } from '../../src/stores/memory-notes.ts';
-import { memoryStore } from '../../src/stores/memory.ts';
+import { MemoryNotes, isForNotes } from '../../src/stores/memory/memory-notes.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { InProcess, worldConfig } from './in-process.ts';
 
 export interface ClusterOptions {

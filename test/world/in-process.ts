@@ -5,15 +5,15 @@ import { standardFeatures } from '../../src/core/features/all.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect, ServerHeader } from '../../src/core/effect.ts';
-import type { Feature } from '../../src/core/feature.ts';
+import type { Feature } from '../../src/core/kernel/feature.ts';
 import type { Order, Channel, Input, PeerKind, StreamId } from '../../src/core/input.ts';
 import { parseBare } from '../../src/core/stanzas/jid.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
-import type { Credentials, Store, StoreReply } from '../../src/core/store.ts';
+import type { Credentials, Store, StoreReply } from '../../src/core/store/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import { StreamReader } from '../../src/core/xml/reader.ts';
-import { memoryStore } from '../../src/stores/memory.ts';
+import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { DOMAIN } from './world.ts';
 import type { Client, World } from './world.ts';
 

@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { StreamId } from '../../src/core/input.ts';
-import type { RosterRecord, Store } from '../../src/core/store.ts';
+import type { RosterRecord, Store } from '../../src/core/store/store.ts';
 import { Component } from './component.ts';
 import { InProcess } from './in-process.ts';
 import type { Client } from './world.ts';

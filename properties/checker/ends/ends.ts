@@ -5,7 +5,7 @@
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
 import type { Move, System } from '../explore.ts';

@@ -1,5 +1,5 @@
 /** A run of two servers: what came of one schedule, as the clients of both saw it. Data only. @module */
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import type { Run } from '../schedules/run.ts';
 
 /** A stanza that another server, or a component, has brought to a server. */

@@ -6,7 +6,7 @@ import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { MachineTable } from '../machine-table.ts';

@@ -4,7 +4,7 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { Check, CheckScope } from '../check.ts';
 import type { Move, System } from '../explore.ts';
 import { classesOf, isFollowed, stepTableOf } from './step-table.ts';

@@ -1,7 +1,7 @@
 /** A programme: what each of a few clients does, one thing after the other, and what has happened before.
  *  In what order the clients and the store get their turns is not part of it: every order is tried. Not
  *  here: the orders (schedules.ts), the programmes themselves (programmes.ts). @module */
-import type { StoreOperation } from '../../../src/core/store.ts';
+import type { StoreOperation } from '../../../src/core/store/store.ts';
 
 /** One thing that a client does. */
 export type Deed =

@@ -1,7 +1,7 @@
 /** A run: what came of one schedule, as the clients and the store saw it. Data only. @module */
 import { parse } from 'ltx';
 import type { StreamId } from '../../../src/core/input.ts';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import type { Census } from '../../../src/core/server.ts';
 import type { Acknowledging } from '../../world/acknowledging.ts';
 import type { Deed } from './programme.ts';

@@ -2,7 +2,7 @@
  *  the core takes a step. Nothing is asynchronous, so the same moves give the same run. Not here: who
  *  chooses (schedules.ts), what clients say and hear (clients.ts). @module */
 import type { Input } from '../../../src/core/input.ts';
-import type { Fate, Transition } from '../../../src/core/observer.ts';
+import type { Fate, Transition } from '../../../src/core/kernel/observer.ts';
 import type { Core } from '../../../src/core/server.ts';
 import { Clients } from './clients.ts';
 import type { Erasure } from './clients.ts';

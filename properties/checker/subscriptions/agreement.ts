@@ -2,7 +2,7 @@
  *  The subscriber's side says `to` or pending out, the publisher's `from` or pending in.
  *  Not here: how the two get where they are (pair.ts). @module */
 import type { stepSubscription, SubscriptionEvent } from '../../../machines/subscription.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { MachineTable } from '../machine-table.ts';
 import { STANZAS } from './appendix-a.ts';
 import type { SubscriptionStanza } from './appendix-a.ts';

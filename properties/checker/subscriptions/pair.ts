@@ -4,7 +4,7 @@
  *  becomes traffic. Spec: RFC 6121 §3, §A, §2.5.2. Not here: whether the two agree (agreement.ts). @module */
 import { stepSubscription } from '../../../machines/subscription.ts';
 import type { SubscriptionEvent } from '../../../machines/subscription.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { stepperOf } from '../check.ts';
 import type { Substitutes } from '../check.ts';
 import type { Move, System } from '../explore.ts';

@@ -1,6 +1,6 @@
 /** Whether the composed system decides about a message as the core did: its routes are those that the core knew, and its decision is the same. Not here:
  *  what becomes of the message then, which the schedules of the core show (checker/schedules). @module */
-import type { Decision } from '../../../src/core/observer.ts';
+import type { Decision } from '../../../src/core/kernel/observer.ts';
 import { decided } from '../composed.ts';
 import type { View } from '../view.ts';
 import type { Count, Follower, Refusal } from './follower.ts';

@@ -1,7 +1,7 @@
 /** Trace validation: whether a real run is one of the ways of the composed system. Each full JID is followed on its own, since resources meet only where
  *  it is decided about a message. Machines that the composed system does not have are counted. Not here: how one full JID is followed (follower.ts), how
  *  a message is decided about (deliveries.ts). @module */
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import type { Seen } from './acts.ts';
 import { judge } from './deliveries.ts';

@@ -3,7 +3,7 @@
 import type { AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { Input, Order } from '../../../src/core/input.ts';
-import type { Transition } from '../../../src/core/observer.ts';
+import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
 import { statements } from '../check.ts';
 import type { CoreWrapper } from '../environment/server.ts';

@@ -1,11 +1,11 @@
 /** The real memory store or the real SQLite operations, behind a simulated delay. The store can stall and fail, and
- *  outlives a crash of its server. Spec: src/core/store.ts. @module */
+ *  outlives a crash of its server. Spec: src/core/store/store.ts. @module */
 import { DatabaseSync } from 'node:sqlite';
-import type { AnyRequest, FullStore } from '../../../src/core/pubsub/operations.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
-import { migrate } from '../../../src/stores/schema.ts';
-import { batchRunner } from '../../../src/stores/sqlite-batch.ts';
-import { sqliteOperations } from '../../../src/stores/sqlite-operations.ts';
+import type { AnyRequest, FullStore } from '../../../src/core/store/node-operations.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
+import { migrate } from '../../../src/stores/sqlite/schema.ts';
+import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';
+import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.ts';
 import { accountsOf } from '../../world/contents.ts';
 import type { Random } from '../../world/random.ts';
 import type { EventLoop } from './event-loop.ts';

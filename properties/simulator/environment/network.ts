@@ -1,7 +1,7 @@
 /** The network between the servers: it finds them, shows their certificates, and fails. Spec: RFC 6120 §3.2.
  *  It stands in for src/runtime/outgoing.ts, which needs the DNS and real sockets. @module */
 import type { ConnectFailure } from '../../../src/core/input.ts';
-import type { Connect } from '../../../src/runtime/performer.ts';
+import type { Connect } from '../../../src/runtime/driver/performer.ts';
 import type { Settings } from '../generator/settings.ts';
 import type { Random } from '../../world/random.ts';
 import type { EventLoop } from './event-loop.ts';

@@ -1,7 +1,7 @@
 /** What clients have put together from all that they have read: rosters, the occupants of rooms, and what is said
  *  there. @module */
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
-import type { RosterRecord } from '../../../src/core/store.ts';
+import type { RosterRecord } from '../../../src/core/store/store.ts';
 import type { Message, Session } from '../client/session.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';

@@ -5,7 +5,7 @@ import { partakersOf } from '../../../properties/server/play.ts';
 import { choicesInWords } from '../../../properties/server/profile.ts';
 import { TRACE_VERSION } from '../../core/traces/trace.ts';
 import type { Trace } from '../../core/traces/trace.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../terminal/printable.ts';
 import type { Finding, Judgement, Outcomes } from './campaign.ts';
 
 /** The last step of every history (properties/server/play.ts). */

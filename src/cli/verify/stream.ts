@@ -8,7 +8,7 @@ import type { Element } from 'ltx';
 import { NS } from '../../core/xml/namespaces.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
 import { beginScram, scramMechanisms } from './scram.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../terminal/printable.ts';
 import type { VerifyTarget } from './target.ts';
 
 /** How a server is reached. */

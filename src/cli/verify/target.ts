@@ -2,7 +2,7 @@
  *  looks up a name. @module */
 import { isIP, isIPv6 } from 'node:net';
 import { isLoopback } from '../../runtime/address.ts';
-import { isHostname } from '../target.ts';
+import { isHostname } from '../config/target.ts';
 
 /** Where a server takes streams of clients. */
 export interface VerifyTarget {

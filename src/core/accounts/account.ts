@@ -1,12 +1,12 @@
 /** Accounts in memory: loaded when somebody needs one, let go when nobody does. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { readPrivacy } from '../privacy/document.ts';
-import type { RosterSnapshot } from '../store.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import { Account } from '../resources.ts';
-import type { Roster } from '../presence-records.ts';
+import type { RosterSnapshot } from '../store/store.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { Account } from '../state/resources.ts';
+import type { Roster } from '../state/presence-records.ts';
 import { shareContacts } from './shared.ts';
 import { invariant } from '../invariant.ts';
 

@@ -1,9 +1,9 @@
 /** The credentials that are stored for a new password, whoever sets it. Not here: which passwords SASL can use
  *  (runtime/sasl/password.ts). @module */
 import { StanzaError } from '../stanzas/error.ts';
-import type { Credentials } from '../store.ts';
-import { StoreFailure, derive } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { Credentials } from '../store/store.ts';
+import { StoreFailure, derive } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 
 const MOST_PASSWORD_CHARACTERS = 1024;
 

@@ -3,8 +3,8 @@
  *  (../groups.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SharedGroups } from '../groups.ts';
-import type { Roster } from '../presence-records.ts';
-import type { RosterRecord } from '../store.ts';
+import type { Roster } from '../state/presence-records.ts';
+import type { RosterRecord } from '../store/store.ts';
 
 /** Lays the groups of an account over a roster that has just been read. */
 export function shareContacts(roster: Roster, groups: SharedGroups, account: BareJid): void {

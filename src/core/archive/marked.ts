@@ -4,9 +4,9 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { OfflineMessage } from '../store.ts';
+import type { OfflineMessage } from '../store/store.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';

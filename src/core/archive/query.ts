@@ -1,5 +1,5 @@
 /** Reads archive queries and writes their results. Spec: XEP-0313 §4, XEP-0059. Not here: who may ask
- *  (features/archive.ts, rooms/archive.ts). @module */
+ *  (features/archive.ts, rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { formElement, formIn, readForm } from '../stanzas/forms.ts';
@@ -11,9 +11,9 @@ import { stampOf, timeOf } from '../stanzas/time.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import type { ArchiveIds } from './ids.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import type { ArchivedMessage, ArchivePage, ArchiveQuery } from './operations.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import type { ArchivedMessage, ArchivePage, ArchiveQuery } from '../store/archive-operations.ts';
 
 /** The default and the maximum number of messages on a page. */
 const USUAL = 50;

@@ -3,7 +3,7 @@
  *  (pubsub/audience.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Question } from '../feature.ts';
+import type { Question } from '../kernel/feature.ts';
 import { Recent } from '../recent.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, childIn, ownChildren } from '../stanzas/stanza.ts';

@@ -1,5 +1,5 @@
 /** The extensions that a server has unless it is told otherwise. @module */
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../kernel/feature.ts';
 import { blocking } from './blocking.ts';
 import { capabilities } from './capabilities.ts';
 import { carbons } from './carbons.ts';

@@ -1,20 +1,20 @@
 /** The archive of an account, for its own clients. Spec: XEP-0313, XEP-0441. Not here: what is archived (messages/accept.ts), how a question is read and answered
- *  (archive/query.ts), archives of rooms (rooms/archive.ts). @module */
+ *  (archive/query.ts), archives of rooms (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
 import { Fetched } from '../archive/fetched.ts';
 import { idsOf } from '../archive/marked.ts';
-import type { ArchivePage } from '../archive/operations.ts';
+import type { ArchivePage } from '../store/archive-operations.ts';
 import { finOf, metadataOf, queryForm, parseQuery, writePage } from '../archive/query.ts';
 import type { ParsedQuery } from '../archive/query.ts';
 import { pageLengthOf } from '../config.ts';
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
-import type { Resource } from '../resources.ts';
+import { Kernel } from '../kernel/kernel.ts';
+import type { Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import { write } from '../write.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { CoreRequest } from './kernel-of.ts';
 

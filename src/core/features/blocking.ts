@@ -2,18 +2,18 @@
  *  themselves (privacy-lists.ts), what blocking does (privacy/). @module */
 import { Element } from 'ltx';
 import { rosterOf } from '../accounts/account.ts';
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Privacy } from '../privacy/list.ts';
 import { blockListOf, keepPrivacy, noPrivacy, withList } from '../privacy/keep.ts';
 import { withBlocks } from '../privacy/list.ts';
-import type { Resource } from '../resources.ts';
+import type { Resource } from '../state/resources.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
 /** What the default list is called that the first block makes. */

@@ -6,7 +6,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element } from 'ltx';
 import type { CallsConfig } from '../config.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { stampOf } from '../stanzas/time.ts';

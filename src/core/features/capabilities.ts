@@ -2,7 +2,7 @@
  *  made (caps/hash.ts), the hashes of clients (caps/capabilities.ts). @module */
 import { Element } from 'ltx';
 import { capabilityHashOf, verificationOf } from '../caps/hash.ts';
-import type { Feature, Host } from '../feature.ts';
+import type { Feature, Host } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { serverInfo } from './disco.ts';

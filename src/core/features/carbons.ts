@@ -1,5 +1,5 @@
 /** Whether a client wants copies of what its account sends and gets elsewhere. Spec: XEP-0280 §4, §5. Not here: the copies (messages/carbons.ts). @module */
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { CoreRequest } from './kernel-of.ts';

@@ -1,6 +1,6 @@
 /** The contact addresses of the server, such as those of its operators and for reports of abuse. Spec:
  *  XEP-0157. @module */
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../kernel/feature.ts';
 
 /** XEP-0157 §3. Without addresses there is no form: an empty one would say that there is nobody. */
 export const contacts: Feature = {

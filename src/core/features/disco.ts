@@ -1,13 +1,13 @@
 /** What the server and its accounts can do. Spec: XEP-0030, XEP-0128. Not here: what each extension says of
  *  itself (its own file). @module */
 import { Element } from 'ltx';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { formElement } from '../stanzas/forms.ts';
 import { infoElement } from '../stanzas/info.ts';
 import type { Identity } from '../stanzas/info.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 
 /** XEP-0030 §3, §4: nodes are of other extensions; the items of the server are its other services. */
 export const disco: Feature = {

@@ -1,12 +1,12 @@
 /** The invisible command: presence without `to` goes to nobody for the rest of the session, or until the client
  *  wants to be visible again. Spec: XEP-0186. Not here: what the mode does (machines/presence.ts). @module */
 import { rosterOf } from '../accounts/account.ts';
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError } from '../stanzas/error.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
 /** XEP-0186 §3. */

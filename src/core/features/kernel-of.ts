@@ -1,9 +1,9 @@
-/** The core behind the host that extensions see, for the core's own. Not here: what every extension may use (../feature.ts). @module */
-import type { Host, IqRequest } from '../feature.ts';
+/** The core behind the host that extensions see, for the core's own. Not here: what every extension may use (../kernel/feature.ts). @module */
+import type { Host, IqRequest } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
-import type { ResourceView } from '../resource-view.ts';
-import { Resource } from '../resources.ts';
+import { Kernel } from '../kernel/kernel.ts';
+import type { ResourceView } from '../state/resource-view.ts';
+import { Resource } from '../state/resources.ts';
 
 /** The kernel that a host is. */
 export function kernelOf(host: Host): Kernel {

@@ -3,12 +3,12 @@
 import { Element } from 'ltx';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { shownTo } from '../presence/subscribers.ts';
 import { StanzaError } from '../stanzas/error.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** XEP-0012. */

@@ -1,5 +1,5 @@
 /** Is anybody there. Spec: XEP-0199. @module */
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** XEP-0199 §4.2: the server answers, for itself and for the asker's account. */

@@ -3,18 +3,18 @@
 import { Element } from 'ltx';
 import { rosterOf } from '../accounts/account.ts';
 import { detached } from '../xml/detached.ts';
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { listElement, readItems } from '../privacy/document.ts';
 import { activate, keepPrivacy, noPrivacy, withList } from '../privacy/keep.ts';
 import type { PrivacyList } from '../privacy/list.ts';
-import type { Resource } from '../resources.ts';
-import type { Roster } from '../presence-records.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Roster } from '../state/presence-records.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
 /** XEP-0016. */

@@ -1,11 +1,11 @@
 /** Documents that a client keeps for itself on the server. Spec: XEP-0049. @module */
 import { Element, parse } from 'ltx';
-import type { Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** XEP-0049 §2. */

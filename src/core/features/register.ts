@@ -3,18 +3,18 @@
 import { Element } from 'ltx';
 import { credentialsOf } from '../accounts/passwords.ts';
 import { invariant } from '../invariant.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { parseBare, prepareLocalpart } from '../stanzas/jid.ts';
-import type { Feature, Host, IqAnswer, IqHandler, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqHandler, IqRequest } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { createAccount } from '../sessions/creation.ts';
 import { endSessions, outdated } from '../sessions/expel.ts';
 import { removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import type { ShardRequest } from '../shard-request.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import type { ShardRequest } from '../kernel/shard-request.ts';
 import { shardOf } from '../shards.ts';
 import { resourceOf } from './kernel-of.ts';
 

@@ -5,17 +5,17 @@ import { rosterOf } from '../accounts/account.ts';
 import { advanceRoster, isFull, pushContact, storedItems, writeContact } from '../accounts/contacts.ts';
 import { versionOf } from '../accounts/shared.ts';
 import { detached } from '../xml/detached.ts';
-import type { Feature, Host, IqAnswer } from '../feature.ts';
+import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { parseBare } from '../stanzas/jid.ts';
-import { Kernel } from '../kernel.ts';
+import { Kernel } from '../kernel/kernel.ts';
 import { invariant } from '../invariant.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Resource } from '../resources.ts';
-import type { Roster } from '../presence-records.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Roster } from '../state/presence-records.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements, ownChildren } from '../stanzas/stanza.ts';
 import { removeContact } from '../presence/subscriptions.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
 /** Characters of a name, or of a group's. */

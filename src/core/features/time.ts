@@ -1,6 +1,6 @@
 /** Entity time. Spec: XEP-0202. @module */
 import { Element } from 'ltx';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../kernel/feature.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { NS } from '../xml/namespaces.ts';
 

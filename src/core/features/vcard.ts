@@ -1,10 +1,10 @@
 /** The vCard of an account, kept as it was sent. Spec: XEP-0054. @module */
 import { Element, parse } from 'ltx';
-import type { Feature, Host, IqAnswer, IqRequest } from '../feature.ts';
+import type { Feature, Host, IqAnswer, IqRequest } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** XEP-0054 §3: anyone may read one, its owner may change it. */

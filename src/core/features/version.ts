@@ -1,6 +1,6 @@
 /** Which software this is. Spec: XEP-0092. @module */
 import { Element } from 'ltx';
-import type { Feature } from '../feature.ts';
+import type { Feature } from '../kernel/feature.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** XEP-0092 §3; the operating system is nobody's business (§5). */

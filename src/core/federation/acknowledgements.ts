@@ -7,7 +7,7 @@ import { isWithin, stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import type { StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { MODULUS, ackXml, countIn, requestXml, tooHighXml } from '../stanzas/acknowledgements.ts';
 import { streamErrorXml } from '../streams/error.ts';
 import { serialize } from '../xml/writer.ts';

@@ -2,13 +2,13 @@
  *  of the store holds up the next ones. Messages on their way to the store may follow each other, since the store
  *  keeps their order. Spec: RFC 6120 §10.1. Not here: the order of what a domain sends over several streams (lanes.ts). @module */
 import type { Element } from 'ltx';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { StreamId } from '../input.ts';
 import { isForStore } from '../messages/reach.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import type { Lanes } from './lanes.ts';
 
 /** Whether a stanza goes straight to the store, or in a cluster to a room or another home: all keep the order of what they are given. */

@@ -2,8 +2,8 @@
  *  (link-queue.ts), what is on its way over a stream (acknowledgements.ts). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import { isOwnProbe, returnError } from '../destination.ts';
-import type { Kernel } from '../kernel.ts';
+import { isOwnProbe, returnError } from '../kernel/destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { bounce, settle } from '../messages/fate.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -5,7 +5,7 @@ import type { Element } from 'ltx';
 import type { PeerEvent } from '../../../machines/peer.ts';
 import type { SaslFailureCondition, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { FederationConfig } from '../config.ts';
-import { mayFederate } from '../destination.ts';
+import { mayFederate } from '../kernel/destination.ts';
 import type { Channel } from '../input.ts';
 import { detached } from '../xml/detached.ts';
 import { vouchesFor } from './certificate.ts';

@@ -2,7 +2,7 @@
  *  is checked completely before anything changes. Spec: XEP-0198 §5. Not here: what is acknowledged
  *  (acknowledgements.ts), the streams that this server resumes (link-management.ts). @module */
 import type { Element } from 'ltx';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { Recent } from '../recent.ts';
 import { countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -5,18 +5,18 @@
  *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
-import { askNode } from '../home.ts';
-import type { Home } from '../home.ts';
+import { askNode } from '../kernel/home.ts';
+import type { Home } from '../kernel/home.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { noteReceived } from '../messages/unreceived.ts';
-import type { Account } from '../resources.ts';
+import type { Account } from '../state/resources.ts';
 import { packRoom, unpackRoom } from '../rooms/moved-room.ts';
 import type { MovedRoom } from '../rooms/moved-room.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
 import type { Note } from '../shards.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';

@@ -1,7 +1,7 @@
 /** A home that moves ends its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120
  *  §4.9.3.20. Not here: the order of these steps (machines/home.ts), what it hands over (handoff-state.ts). @module */
-import type { Home } from '../home.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';
 

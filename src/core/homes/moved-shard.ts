@@ -1,9 +1,9 @@
 /** The handoff state that belongs to no session or room. Not here: how the format may change
  *  (handoff-state.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
-import { refill } from '../moved.ts';
-import type { Entries } from '../moved.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { refill } from '../kernel/moved.ts';
+import type { Entries } from '../kernel/moved.ts';
 import { audienceOf } from '../pubsub/audience.ts';
 import type { MovedAudience } from '../pubsub/audience.ts';
 

@@ -1,15 +1,15 @@
 /** Stanzas that no client has acknowledged, on their way to the next home, with what is to happen if none ever does: a message is decided about once more, and
  *  once for all clients that were to have it; a request is refused. Spec: XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
 import { parse } from 'ltx';
-import { returnError } from '../destination.ts';
+import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { recipientsOf } from '../messages/deliver.ts';
 import { aboutOf } from '../messages/fate.ts';
 import { copyFor } from '../messages/offline.ts';
-import { packJid, unpackJid } from '../moved.ts';
-import type { OwedMessage, Parcel, Receipt } from '../outbox.ts';
-import type { Account, Resource } from '../resources.ts';
+import { packJid, unpackJid } from '../kernel/moved.ts';
+import type { OwedMessage, Parcel, Receipt } from '../state/outbox.ts';
+import type { Account, Resource } from '../state/resources.ts';
 
 export interface MovedStanza {
   readonly xml: string;

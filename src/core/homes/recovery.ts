@@ -1,14 +1,14 @@
 /** Recovery: before it serves anybody, a new home reads the former home's notes and restores the sessions and rooms
  *  that were handed over. For the others it stores the messages that may not have been received, and sends their
  *  goodbyes. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes
- *  (../home.ts). @module */
+ *  (../kernel/home.ts). @module */
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
-import { deliver } from '../destination.ts';
-import { askNode } from '../home.ts';
-import type { Home, RecoveryNote } from '../home.ts';
-import type { Kernel } from '../kernel.ts';
+import { deliver } from '../kernel/destination.ts';
+import { askNode } from '../kernel/home.ts';
+import type { Home, RecoveryNote } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -18,7 +18,7 @@ import type { Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { restoreHandoffState } from './handoff-state.ts';
 
 export function* recover(kernel: Kernel, home: Home): Task {

@@ -1,11 +1,11 @@
-/** A home's handler for each kind of shard request. Not here: what the requests mean (../shard-request.ts), their order
+/** A home's handler for each kind of shard request. Not here: what the requests mean (../kernel/shard-request.ts), their order
  *  (request-queue.ts). @module */
 import { exists } from '../accounts/account.ts';
-import { route } from '../destination.ts';
-import type { ShardRequest, ShardRequests } from '../shard-request.ts';
-import type { Home } from '../home.ts';
+import { route } from '../kernel/destination.ts';
+import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
@@ -13,7 +13,7 @@ import { submit } from '../routing/submit.ts';
 import { endSessions, outdated } from '../sessions/expel.ts';
 import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessions/removal.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { unpack } from '../xml/packed.ts';
 import { expireDrains, detachClients, closePeers } from './leaving.ts';
 import { writeHandoffState } from './handoff-state.ts';
@@ -24,7 +24,7 @@ import { copier, deliverWritten } from '../routing/arrive.ts';
 import { answerHome, mayBelieve, presenceCopier, showNeighbours } from '../presence/neighbours.ts';
 import { hasGone } from '../presence/directed.ts';
 import { noRooms } from '../rooms/survey.ts';
-import { ask } from '../task.ts';
+import { ask } from '../store/task.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { disown, receiveSubscription } from '../presence/subscriptions.ts';
 import { regroup } from '../presence/groups.ts';

@@ -1,16 +1,16 @@
 /** A home's queue of incoming shard requests. Those for one bare JID are carried out in order, like the stanzas of a
  *  stream: messages for the store may overlap, and any other request waits for the earlier ones. Spec: RFC 6120 §10.1.
  *  Not here: what each request does (request-handlers.ts). @module */
-import type { ShardRequest } from '../shard-request.ts';
-import type { Home } from '../home.ts';
+import type { ShardRequest } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
 import type { Input, Order } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import { PRE_AUTH, FIRST_SHARD, shardOf } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { isTask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { isTask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import { copiers, handlers } from './request-handlers.ts';
 import { transferStream } from './stream-transfer.ts';

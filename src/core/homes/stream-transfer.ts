@@ -1,12 +1,12 @@
 /** Transfers a stream to its home. A client negotiates with the pre-authentication core of the process that has its
  *  socket. When SASL has succeeded, and before the client hears so, its stream goes on at the home of its account.
- *  Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster). @module */
+ *  Spec: RFC 6120 §6.4.6. Not here: how inputs and effects get there and back (src/cluster/node). @module */
 import { stepStream } from '../../../machines/stream.ts';
-import type { AuthenticatedStream } from '../shard-request.ts';
-import type { Home } from '../home.ts';
+import type { AuthenticatedStream } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
 import type { Input, StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
-import { Stream } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { Stream } from '../state/resources.ts';
 import { advanceStream, beginStream, receiveSuccess, successFault } from '../streams/negotiation.ts';
 import { enqueue } from '../streams/queue.ts';
 import { pack, unpack } from '../xml/packed.ts';

@@ -2,10 +2,10 @@
  *  Not here: who asks (features/carbons.ts), who gets the message itself (deliver.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { isAllowed, admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
-import type { Resource } from '../resources.ts';
+import type { Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, childIn, messageTypeOf } from '../stanzas/stanza.ts';

@@ -3,9 +3,9 @@
  *  §8.5.2.1.2. Not here: the order of a stream (streams/queue.ts), what waits for stored messages (held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 import { put, resume } from './held.ts';
 

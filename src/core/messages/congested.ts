@@ -5,10 +5,10 @@
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
-import type { OwedMessage } from '../outbox.ts';
-import type { Resource } from '../resources.ts';
-import type { HeldMessage } from '../backlog.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { OwedMessage } from '../state/outbox.ts';
+import type { Resource } from '../state/resources.ts';
+import type { HeldMessage } from '../state/backlog.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';

@@ -4,9 +4,9 @@
 import type { Element } from 'ltx';
 import type { Reach } from '../../../machines/whether.ts';
 import { which } from '../../../machines/which.ts';
-import type { Decision } from '../observer.ts';
+import type { Decision } from '../kernel/observer.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 
 /** Puts a decision into words that stay what they are when the routes change.

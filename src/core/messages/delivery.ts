@@ -9,12 +9,12 @@ import { release } from '../accounts/account.ts';
 import { numberIn, textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
-import type { Resource } from '../resources.ts';
-import type { Aside, OfflineMessage, OfflinePage } from '../store.ts';
-import { whenReceived, write } from '../write.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
+import { whenReceived, write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { resume } from './held.ts';
 

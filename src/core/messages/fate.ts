@@ -6,11 +6,11 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { decisionOf } from './decision.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Fate } from '../observer.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Fate } from '../kernel/observer.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
-import { deliver } from '../destination.ts';
+import { deliver } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 /** Answers a message that could be neither delivered nor stored when it was accepted. */

@@ -5,12 +5,12 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { release } from '../accounts/account.ts';
-import type { Kernel } from '../kernel.ts';
-import { screen, wake, write } from '../write.ts';
-import type { Receipt } from '../outbox.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { screen, wake, write } from '../kernel/write.ts';
+import type { Receipt } from '../state/outbox.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Backlog, HeldStanza, Resource } from '../resources.ts';
-import type { HeldMessage, Pace } from '../backlog.ts';
+import type { Account, Backlog, HeldStanza, Resource } from '../state/resources.ts';
+import type { HeldMessage, Pace } from '../state/backlog.ts';
 
 /** How much may be held back for an account of which a resource does not read what is stored for it; twice as
  *  much while it is the store that is awaited. */

@@ -8,16 +8,16 @@ import { whetherToBare } from '../../../machines/whether.ts';
 import { numberIn } from '../archive/marked.ts';
 import { passesBy } from './content.ts';
 import { asideOf, flush, nameOf, noteHad } from './delivery.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { timeOf } from '../stanzas/time.ts';
-import type { StoreReply } from '../store.ts';
-import { StoreFailure, ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { StoreReply } from '../store/store.ts';
+import { StoreFailure, ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** How much may be on its way to the store of what was delivered to an account; more is not kept. */

@@ -7,11 +7,11 @@ import type { Reach } from '../../../machines/whether.ts';
 import { idIn } from '../archive/marked.ts';
 import { isArchived, passesBy } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
-import { isLocal, isOfDomain } from '../destination.ts';
+import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 /** Whether a message reaches a local address as things stand. */

@@ -1,10 +1,10 @@
 /** Records who has received a message that goes to several clients of an account, so that it is decided about again
  *  exactly when none of them has it and none will. Spec: XEP-0198 §4, DESIGN D11. Not here: the decision (deliver.ts),
  *  what a dead socket gives back (congested.ts). @module */
-import type { Kernel } from '../kernel.ts';
-import type { Fate } from '../observer.ts';
-import type { OwedMessage, Receipt } from '../outbox.ts';
-import type { Resource } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Fate } from '../kernel/observer.ts';
+import type { OwedMessage, Receipt } from '../state/outbox.ts';
+import type { Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 
 /** So many records, or characters of them, gather for one socket before the core asks whether they have left. */

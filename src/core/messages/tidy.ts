@@ -1,6 +1,6 @@
 /** Removes from the archives what is older than it may be, a little at a time, so that nobody waits for it. Spec: XEP-0313 §3.2. @module */
 import type { CoreConfig } from '../config.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { PRE_AUTH } from '../shards.ts';
 
 /** Milliseconds between two times that it is looked for. */

@@ -2,15 +2,15 @@
  *  home stores those messages for it. The note lags by up to a second or two, so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchiveEntry, ArchiveOutcome, ArchivePage } from '../archive/operations.ts';
+import type { ArchiveEntry, ArchiveOutcome, ArchivePage } from '../store/archive-operations.ts';
 import { pageLengthOf } from '../config.ts';
-import type { Home, Unreceived } from '../home.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Account } from '../resources.ts';
+import type { Home, Unreceived } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Account } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import { whenReceived } from '../write.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { whenReceived } from '../kernel/write.ts';
 import { NO_LIMIT } from './offline.ts';
 
 const TIMER = 'unreceived';

@@ -2,17 +2,17 @@
  *  Spec: RFC 6121 §8.5.2.1.2, §8.5.3.1. Not here: whom a resource tells of itself (broadcast.ts, directed.ts). @module */
 import { Element } from 'ltx';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { awaitPresence, isComing, outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
-import { isLocal, route } from '../destination.ts';
+import { isLocal, route } from '../kernel/destination.ts';
 import { readdressed } from '../stanzas/stanza.ts';
 import { admits } from '../privacy/filter.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { fanOut, serialize } from '../xml/writer.ts';
-import type { Manner } from '../shard-request.ts';
-import type { Home } from '../home.ts';
-import type { Task } from '../task.ts';
+import type { Manner } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Task } from '../store/task.ts';
 import { pack } from '../xml/packed.ts';
 import { parseJid } from '../stanzas/jid.ts';
 

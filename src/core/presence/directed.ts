@@ -3,16 +3,16 @@
 import type { Element } from 'ltx';
 import type { DirectedPresenceEvent } from '../../../machines/directed-presence.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { isLocal } from '../destination.ts';
+import { isLocal } from '../kernel/destination.ts';
 import { tellRoom } from './farewells.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Resource } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Resource } from '../state/resources.ts';
 import { deliverDirected, forwardPresence, unavailableFrom } from './deliver.ts';
 import { forget, isPlaceTaken, note, placesTaken } from './told.ts';
-import type { Home } from '../home.ts';
-import type { Task } from '../task.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
 
 /** The open question about each resource of another home; what it is told anew makes the answer worthless. */

@@ -7,16 +7,16 @@ import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { stepFarewell } from '../../../machines/farewell.ts';
 import type { FarewellEvent } from '../../../machines/farewell.ts';
 import { wires } from '../../../machines/wires.ts';
-import type { Resource } from '../resources.ts';
-import type { Farewell } from '../presence-records.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Farewell } from '../state/presence-records.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import { write } from '../write.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { forget, moveWithin, part, partFromRoom } from './told.ts';
-import type { Home } from '../home.ts';
+import type { Home } from '../kernel/home.ts';
 
 /** The client has told somebody of itself by directed presence; a room is known by the join, or has been joined before.
  *  @param to whom; rooms are told at a full JID */

@@ -5,11 +5,11 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, pushContact, shareContact, staysSubscriber } from '../accounts/contacts.ts';
 import { isSame } from '../groups.ts';
 import type { Groups } from '../groups.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Account } from '../resources.ts';
-import type { Roster } from '../presence-records.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Account } from '../state/resources.ts';
+import type { Roster } from '../state/presence-records.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { sendPresence } from './subscriptions.ts';
 
 /** The most contacts that are pushed to one client at a time. It gets the rest with its next roster request. */

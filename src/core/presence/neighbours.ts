@@ -2,10 +2,10 @@
  *  here needs the store, and offline accounts don't answer. Spec: RFC 6121 §4.2.2, §4.3.1. Not here: who asks
  *  (broadcast.ts, directed.ts, privacy-change.ts). @module */
 import type { Element } from 'ltx';
-import type { ShardRequest } from '../shard-request.ts';
-import type { Home } from '../home.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Resource } from '../resources.ts';
+import type { ShardRequest } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
@@ -14,7 +14,7 @@ import type { Packed } from '../xml/packed.ts';
 import { deliverPresence, writerOf } from './deliver.ts';
 import { isShownTo } from './subscribers.ts';
 import { isTold } from './told.ts';
-import { isLocal } from '../destination.ts';
+import { isLocal } from '../kernel/destination.ts';
 import { outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';

@@ -7,14 +7,14 @@ import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../a
 import { hearRoom } from './farewells.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Concerned } from '../wiring.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Concerned } from '../kernel/wiring.ts';
 import { dropDenied, put } from '../messages/held.ts';
 import { endDirected } from './directed.ts';
 import { countSeers, isShownTo, noteSeen, probe, sendToSubscriber, show } from './subscribers.ts';
 import { hasToldResource, noteShown } from './told.ts';
-import type { Account, Resource } from '../resources.ts';
-import { isLocal, isOfDomain } from '../destination.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
 import { isAllowed } from '../privacy/filter.ts';

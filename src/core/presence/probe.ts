@@ -5,7 +5,7 @@ import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { hasAsked, isApproved, isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { isAnyComing } from '../messages/coming.ts';
 import { hold } from '../messages/held.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -13,11 +13,11 @@ import { deliverPresence } from './deliver.ts';
 import { shownTo } from './subscribers.ts';
 import { isTold } from './told.ts';
 import { isAllowed } from '../privacy/filter.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
-import { deliver, isOfDomain } from '../destination.ts';
+import { deliver, isOfDomain } from '../kernel/destination.ts';
 import { receiveSubscription } from './subscriptions.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** How much of what may be held back for an account a probe takes, in characters. */

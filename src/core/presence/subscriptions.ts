@@ -9,17 +9,17 @@ import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isFull, isSubscriber, pushContact, writeContact } from '../accounts/contacts.ts';
 import { detached } from '../xml/detached.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { put } from '../messages/held.ts';
-import { deliver, isLocal } from '../destination.ts';
+import { deliver, isLocal } from '../kernel/destination.ts';
 import { sendToSubscriber } from './subscribers.ts';
 import { admits, isAllowed } from '../privacy/filter.ts';
-import type { Account } from '../resources.ts';
-import type { Roster } from '../presence-records.ts';
-import type { RosterRecord } from '../store.ts';
+import type { Account } from '../state/resources.ts';
+import type { Roster } from '../state/presence-records.ts';
+import type { RosterRecord } from '../store/store.ts';
 import { presence, readdressed } from '../stanzas/stanza.ts';
-import { StoreFailure, ask, begin } from '../task.ts';
-import type { Task } from '../task.ts';
+import { StoreFailure, ask, begin } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** The longest request that is kept whole. */

@@ -7,8 +7,8 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Resource } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Resource } from '../state/resources.ts';
 
 /** Notes what an entity has been told; says nothing to it.
  *  @returns whether it is to be told so */

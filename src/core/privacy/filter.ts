@@ -4,9 +4,9 @@
 import type { Element } from 'ltx';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Account, Resource } from '../resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { denialBy, isBlock, subscriptionOf, unknownContact } from './list.ts';
 import type { PrivacyItem, PrivacyKind, PrivacyList } from './list.ts';

@@ -2,12 +2,12 @@
  *  whom it concerns is told. Spec: XEP-0016 §2.2, XEP-0191 §3. Not here: what a client may ask for (features/), who
  *  is told of its presence (presence/privacy-change.ts). @module */
 import { Element } from 'ltx';
-import type { Kernel } from '../kernel.ts';
-import { write } from '../write.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Account, Resource } from '../resources.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { writePrivacy } from './document.ts';
 import type { Privacy, PrivacyList } from './list.ts';

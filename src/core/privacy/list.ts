@@ -2,7 +2,7 @@
  *  invisibility by lists have in common. Spec: XEP-0016 §2.1, §2.2, XEP-0191 §5. Not here: which list is in
  *  force (filter.ts), how lists are written (document.ts). @module */
 import type { Jid } from '../stanzas/jid.ts';
-import type { RosterRecord } from '../store.ts';
+import type { RosterRecord } from '../store/store.ts';
 
 /** What the children of an item can name. Messages, iqs and presence notifications that come in, and presence
  *  notifications that go out to those who are subscribed (XEP-0016 §2.1). */

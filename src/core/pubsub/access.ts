@@ -4,7 +4,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Node, Relation } from './nodes.ts';
-import type { NodeAffiliation } from './operations.ts';
+import type { NodeAffiliation } from '../store/node-operations.ts';
 import { optionOf } from './options.ts';
 
 /** An error with what XEP-0060 adds to it.

@@ -5,7 +5,7 @@ import { defaultRoomLimits } from '../config.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { booleanOf, formElement, formIn, readForm } from '../stanzas/forms.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Asked } from './asked.ts';
 import { keep } from './nodes.ts';

@@ -8,7 +8,7 @@ import { childElements, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-import type { ItemRecord } from './operations.ts';
+import type { ItemRecord } from '../store/node-operations.ts';
 
 /** An item, as far as it matters here. */
 export type Bookmark = Pick<ItemRecord, 'id' | 'xml'>;

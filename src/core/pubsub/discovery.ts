@@ -1,12 +1,12 @@
 /** What service discovery says of nodes. Spec: XEP-0060 §5.2 to §5.5. Not here: of the service or account that has them. @module */
 import { Element } from 'ltx';
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { formElement } from '../stanzas/forms.ts';
 import { infoElement } from '../stanzas/info.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { readingRefusal } from './access.ts';
 import type { Collection, Relation } from './nodes.ts';

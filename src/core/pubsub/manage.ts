@@ -2,14 +2,14 @@
  *  (options.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { formIn } from '../stanzas/forms.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { readingRefusal, subscriptionOf } from './access.ts';
@@ -17,7 +17,7 @@ import { decide } from './approval.ts';
 import { ownNode } from './asked.ts';
 import type { Asked } from './asked.ts';
 import { add, keep, newNode } from './nodes.ts';
-import type { NodeAffiliation } from './operations.ts';
+import type { NodeAffiliation } from '../store/node-operations.ts';
 import { fixedIn } from './known-nodes.ts';
 import { isOn, optionOf, optionsForm, readOptions, usualOptions } from './options.ts';
 

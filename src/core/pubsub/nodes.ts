@@ -3,12 +3,12 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { PubsubLimits } from '../config.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { fixedIn, usualOf } from './known-nodes.ts';
 import { mostItems, usualOptions } from './options.ts';
 import type { Options } from './options.ts';
-import type { NodeAffiliation, NodeRecord } from './operations.ts';
+import type { NodeAffiliation, NodeRecord } from '../store/node-operations.ts';
 
 /** Characters of a node's name. */
 const MOST_CHARACTERS = 1_023;

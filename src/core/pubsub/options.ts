@@ -6,7 +6,7 @@ import { StanzaError } from '../stanzas/error.ts';
 import { booleanOf, formElement, readForm } from '../stanzas/forms.ts';
 import type { FormField } from '../stanzas/forms.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { NodeRecord } from './operations.ts';
+import type { NodeRecord } from '../store/node-operations.ts';
 
 /** Node options by their names without `pubsub#`, with normalised values: `1` and `0`, and `max` for this server's
  *  limit. */

@@ -1,11 +1,11 @@
 /** Publishing items, and taking them back. Spec: XEP-0060 §7, §8.5. Not here: who is told (events.ts). @module */
 import { Element } from 'ltx';
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { formIn } from '../stanzas/forms.ts';
 import { childElements, ownChildren } from '../stanzas/stanza.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';

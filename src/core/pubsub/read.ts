@@ -1,11 +1,11 @@
 /** Reading items, and subscribing to a node. Spec: XEP-0060 §5.6, §5.7, §6. Not here: subscriptions that owners make (manage.ts). @module */
 import { Element, parse } from 'ltx';
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { childIn, ownChildren, ownText } from '../stanzas/stanza.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { affiliationOf, pubsubError, readingRefusal, subscriptionOf } from './access.ts';
 import { askOwners } from './approval.ts';
@@ -13,7 +13,7 @@ import type { Asked } from './asked.ts';
 import { itemsEvent } from './events.ts';
 import { keep } from './nodes.ts';
 import type { Node } from './nodes.ts';
-import type { ItemPage } from './operations.ts';
+import type { ItemPage } from '../store/node-operations.ts';
 import { isOn, optionOf } from './options.ts';
 
 /** Characters of one answer: whoever has more asks for the next page (§6.5.4). */

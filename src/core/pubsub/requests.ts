@@ -1,9 +1,9 @@
 /** Dispatches requests to the nodes of one owner: one function for each child of `<pubsub/>`. Spec: XEP-0060 §5 to §8.
  *  Not here: whom the nodes belong to, and who is told of what is new (pep.ts, service.ts). @module */
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
-import type { Task } from '../task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { affiliate, configuration, configure, create, listAffiliations, listSubscriptions, remove, subscribePeople, usualConfiguration } from './manage.ts';
 import type { Asked } from './asked.ts';

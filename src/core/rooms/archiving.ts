@@ -1,10 +1,10 @@
 /** Holds a room's messages until they are archived, and sends them in order. Spec: XEP-0313 §6.1.2, XEP-0359 §3. Not
  *  here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
-import { entryOf, retractionIn } from './archive.ts';
-import { identify } from './messages.ts';
-import type { Room, Sent } from './room.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { entryOf, retractionIn } from './use-cases/archive.ts';
+import { identify } from './use-cases/messages.ts';
+import type { Room, Sent } from './state/room.ts';
 
 /** The callbacks into the room service. */
 interface ServiceCallbacks {

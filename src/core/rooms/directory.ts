@@ -2,14 +2,14 @@
  *  Spec: XEP-0045 §4.2, §6.3. Not here: what is stored of a room (record.ts), waiting stanzas (inbox.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
-import type { RoomListing, RoomRecord } from '../store.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
-import { loadHistory } from './archive.ts';
-import { openIfDue } from './lifecycle.ts';
-import { listingOf, recordOf, restoreRoom } from './record.ts';
-import type { Room, Surroundings } from './room.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { RoomListing, RoomRecord } from '../store/store.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { loadHistory } from './use-cases/archive.ts';
+import { openIfDue } from './state/lifecycle.ts';
+import { listingOf, recordOf, restoreRoom } from './state/record.ts';
+import type { Room, Surroundings } from './state/room.ts';
 
 /** Called when the store has a change, or has failed to take it. */
 type Saved = (isDurable: boolean) => void;

@@ -2,11 +2,11 @@
  *  a new one. Spec: XEP-0077 §3.2, XEP-0045 §5.2, §10.4. Not here: which rooms there are (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { RoomRecord } from '../store.ts';
-import { advanceRoom, noteChange } from './lifecycle.ts';
-import { changeAffiliation, withAffiliation } from './members.ts';
-import { recordOf } from './record.ts';
-import type { Room, Sent } from './room.ts';
+import type { RoomRecord } from '../store/store.ts';
+import { advanceRoom, noteChange } from './state/lifecycle.ts';
+import { changeAffiliation, withAffiliation } from './state/members.ts';
+import { recordOf } from './state/record.ts';
+import type { Room, Sent } from './state/room.ts';
 
 /** Whether a room's stored record mentions a user. */
 export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: BareJid): boolean {

@@ -1,12 +1,12 @@
 /** The order in which the room service takes stanzas: one at a time, never during a delivery, and behind earlier ones
  *  that wait for the same room. Spec: RFC 6120 §10.1. Not here: what a stanza waits for (service.ts). @module */
-import { deliver } from '../destination.ts';
-import type { Kernel } from '../kernel.ts';
+import { deliver } from '../kernel/destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { deliverCopies } from '../routing/arrive.ts';
 import { beyond } from '../stanzas/error.ts';
-import { refuse } from './answer.ts';
-import { addressOf } from './room.ts';
-import type { Received, Sent } from './room.ts';
+import { refuse } from './state/answer.ts';
+import { addressOf } from './state/room.ts';
+import type { Received, Sent } from './state/room.ts';
 
 /** What the service does with a stanza. */
 interface Receiver {

@@ -3,16 +3,16 @@ import { stepOccupant } from '../../../machines/occupant.ts';
 import { stepRoom } from '../../../machines/room.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { invariant } from '../invariant.ts';
-import { mapEntries, packJid, packState, refill, unpackJid, unpackState } from '../moved.ts';
-import type { Entries, MovedState, NoneUndecided } from '../moved.ts';
-import type { RoomRecord } from '../store.ts';
+import { mapEntries, packJid, packState, refill, unpackJid, unpackState } from '../kernel/moved.ts';
+import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
+import type { RoomRecord } from '../store/store.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
-import { historyLimitsOf } from './history.ts';
-import type { Said } from './history.ts';
-import { show, strangerOf } from './occupants.ts';
-import { recordOf, restoreRoom } from './record.ts';
-import type { Occupant, Room, Surroundings } from './room.ts';
+import { historyLimitsOf } from './state/history.ts';
+import type { Said } from './state/history.ts';
+import { show, strangerOf } from './state/occupants.ts';
+import { recordOf, restoreRoom } from './state/record.ts';
+import type { Occupant, Room, Surroundings } from './state/room.ts';
 
 interface MovedOccupant {
   readonly nick: string;

@@ -4,10 +4,10 @@ import { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 import { infoElement } from '../stanzas/info.ts';
 import { childElements, childIn, ownText } from '../stanzas/stanza.ts';
-import type { RoomListing } from '../store.ts';
-import { answer, refuse } from './answer.ts';
-import { features, reservedNickNode } from './disco.ts';
-import type { Received, Sent } from './room.ts';
+import type { RoomListing } from '../store/store.ts';
+import { answer, refuse } from './state/answer.ts';
+import { features, reservedNickNode } from './use-cases/disco.ts';
+import type { Received, Sent } from './state/room.ts';
 
 /** The name of the service, where services are listed. */
 export const serviceName = 'Chatrooms';

@@ -1,9 +1,9 @@
 /** The rooms that the other homes of a cluster have: the list of rooms and the limits on their number are of the whole service. Spec: XEP-0045 §6.3, §10.1.
  *  Not here: what waits for the answer (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Survey } from '../shard-request.ts';
-import type { Home } from '../home.ts';
-import type { Task } from '../task.ts';
+import type { Survey } from '../kernel/shard-request.ts';
+import type { Home } from '../kernel/home.ts';
+import type { Task } from '../store/task.ts';
 
 export const noRooms: Survey = { rooms: 0, created: 0, listings: [] };
 

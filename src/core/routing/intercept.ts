@@ -3,15 +3,15 @@
  *  Not here: what becomes of a stanza that goes on (streams/receive.ts, arrive.ts). @module */
 import { Element } from 'ltx';
 import { settle } from '../messages/fate.ts';
-import type { EnteringStanza, StanzaVerdict } from '../feature.ts';
+import type { EnteringStanza, StanzaVerdict } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import { deliver, returnError, route } from '../destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { deliver, returnError, route } from '../kernel/destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
-import { isTask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { isTask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 
 /** The addresses of a stanza that a peer has sent who is no client. One that can't be prepared is an error of that stanza alone
  *  (RFC 6120 §8.3.3.8): who has sent it is told, and nobody else on the stream notices.

@@ -1,15 +1,15 @@
 /** IQ requests that the server sends, and their answers. Spec: RFC 6120 §8.2.3. Not here: roster pushes, whose answers
  *  say nothing (accounts/contacts.ts). @module */
 import { Element } from 'ltx';
-import { deliver, isLocal } from '../destination.ts';
-import type { Question } from '../feature.ts';
+import { deliver, isLocal } from '../kernel/destination.ts';
+import type { Question } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements } from '../stanzas/stanza.ts';
-import { write } from '../write.ts';
+import { write } from '../kernel/write.ts';
 import { serialize } from '../xml/writer.ts';
-import type { Home } from '../home.ts';
+import type { Home } from '../kernel/home.ts';
 import { pack } from '../xml/packed.ts';
 
 /** The most pending requests; a further one fails at once. */

@@ -1,15 +1,15 @@
 /** Requests to a domain of this server that has neither accounts nor rooms. Spec: RFC 6120 §8.2.3, XEP-0199. Not here: what a service answers (features/), rooms, which answer for
  *  their occupants too (rooms/service.ts). @module */
 import type { Element } from 'ltx';
-import { deliver } from '../destination.ts';
-import type { IqAnswer } from '../feature.ts';
-import type { Kernel } from '../kernel.ts';
+import { deliver } from '../kernel/destination.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { bounceOf, StanzaError } from '../stanzas/error.ts';
 import { faultOf } from '../stanzas/iq-fault.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, resultOf } from '../stanzas/stanza.ts';
-import { isTask } from '../task.ts';
-import type { Task } from '../task.ts';
+import { isTask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 
 /** Answers a request to a service.

@@ -4,9 +4,9 @@ import type { Element } from 'ltx';
 import { accept } from '../messages/accept.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import { deliver, isLocal, isOfDomain } from '../destination.ts';
+import { deliver, isLocal, isOfDomain } from '../kernel/destination.ts';
 import { pack } from '../xml/packed.ts';
 
 /** Sends one on its way, as if somebody at `from` had.

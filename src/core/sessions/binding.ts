@@ -7,12 +7,12 @@ import { replaceSession, speakForOtherHomes, speakForRooms } from '../presence/f
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { prepareResourcepart } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
-import { Resource } from '../resources.ts';
-import type { Account, Stream } from '../resources.ts';
+import { Resource } from '../state/resources.ts';
+import type { Account, Stream } from '../state/resources.ts';
 
 /** The `<bind/>` of a request to bind (RFC 6120 §7.4). */
 export function bindRequestOf(iq: Element): Element | undefined {

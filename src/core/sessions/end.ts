@@ -12,14 +12,14 @@ import { letGo } from '../accounts/account.ts';
 import { resumeRequests, settleRequest, suspendRequests } from '../accounts/contacts.ts';
 import { forgetLater, speakForRooms } from '../presence/farewells.ts';
 import { invariant } from '../invariant.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
 import { aheadOfBacklog, pace, releasePresence, SLICE } from '../messages/held.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
-import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../write.ts';
-import type { Resource } from '../resources.ts';
+import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
+import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
 import { conclude, limitAway } from './resumption.ts';
 

@@ -4,10 +4,10 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Ended, Resource } from '../resources.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Ended, Resource } from '../state/resources.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 

@@ -1,12 +1,12 @@
 /** Ends the sessions of an account that was removed or whose password was changed. Spec: XEP-0077 §3.2, RFC
  *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { endDirected } from '../presence/directed.ts';
-import type { Stream } from '../resources.ts';
+import type { Stream } from '../state/resources.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Removal } from '../observer.ts';
+import type { Removal } from '../kernel/observer.ts';
 
 /** The stream error for the sessions of a removed account. */
 export const removed: StreamErrorContent = { condition: 'not-authorized', text: 'The account is no more.' };

@@ -3,13 +3,13 @@
  *  requests for it (features/register.ts, server.ts), what becomes of its rooms (rooms/forget.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { leaveGroups, regroupAll, regroupLater } from '../presence/groups.ts';
 import { leaveContacts } from '../presence/subscriptions.ts';
 import { forgetPerson } from '../pubsub/nodes.ts';
-import type { Account, Resource } from '../resources.ts';
-import { ask } from '../task.ts';
-import type { Task } from '../task.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
 import { endSessions, partFrom, removed, reportRemoval } from './expel.ts';
 import { parseJid } from '../stanzas/jid.ts';
 

@@ -3,11 +3,11 @@
  *  (machines/session.ts), what is remembered of one that has ended (ended.ts). @module */
 import { isWithin } from '../../../machines/acknowledged.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
-import { Outbox } from '../outbox.ts';
-import type { Account, Resource, Stream } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { Outbox } from '../state/outbox.ts';
+import type { Account, Resource, Stream } from '../state/resources.ts';
 import { MODULUS, countIn, isTrue } from '../stanzas/acknowledgements.ts';
-import { advanceOutbox } from '../write.ts';
+import { advanceOutbox } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { Element } from 'ltx';

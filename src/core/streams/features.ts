@@ -1,8 +1,8 @@
 /** What a client is offered. Spec: RFC 6120 §4.3.2, §5.4.1, §6.4.1, XEP-0352 §3, XEP-0388 §2.1, XEP-0440. Not here: what it does with it (negotiation.ts), what
- *  another server is offered (federation/features.ts). @module */
-import type { Kernel } from '../kernel.ts';
+ *  another server is offered (federation/inbound/features.ts). @module */
+import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Stream } from '../resources.ts';
+import type { Stream } from '../state/resources.ts';
 import { mechanismsXml, sasl2Feature } from './sasl2.ts';
 
 /** What is offered in the state that the stream has just entered (RFC 6120 §4.3.2). */

@@ -12,12 +12,12 @@ import { bindingError, bindRequestOf, bindResource, bindResultXml } from '../ses
 import { isBarred } from '../sessions/expel.ts';
 import { dropClaim, resumeSession, resumedXml } from '../sessions/resumption.ts';
 import { failedXml } from '../stanzas/acknowledgements.ts';
-import { write } from '../write.ts';
+import { write } from '../kernel/write.ts';
 import { forgetRequest } from './acknowledgements.ts';
-import type { IqAnswer } from '../feature.ts';
+import type { IqAnswer } from '../kernel/feature.ts';
 import type { Input, StreamHeader } from '../input.ts';
 import { parseJid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { languageOf } from '../stanzas/language.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
@@ -28,7 +28,7 @@ import { beginSasl, challengeXml, failureXml, isSasl, saslEvent, successXml } fr
 import { answer, complete, sendOutcome } from './sasl2.ts';
 import { answerTo, isServed, OUR_VERSION } from './version.ts';
 import { serialize } from '../xml/writer.ts';
-import type { Stream } from '../resources.ts';
+import type { Stream } from '../state/resources.ts';
 
 type StreamEffect = EffectOf<typeof stepStream.machine>;
 

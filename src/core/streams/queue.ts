@@ -2,13 +2,13 @@
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import { arriveOrNot } from '../messages/coming.ts';
 import { isForStore, isHandedOver } from '../messages/reach.ts';
-import type { Kernel } from '../kernel.ts';
+import type { Kernel } from '../kernel/kernel.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import { isWrite } from '../routing/iq.ts';
 import { answerInTime } from './acknowledgements.ts';
 import { receive } from './receive.ts';
 import { takeNextStep } from './sasl2.ts';
-import type { Queued, Stream } from '../resources.ts';
+import type { Queued, Stream } from '../state/resources.ts';
 
 const inputs = new OrderedQueue<Kernel, Stream, Queued>({
   mayBegin: mayProceed,

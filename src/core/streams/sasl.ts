@@ -3,8 +3,8 @@
 import { Element } from 'ltx';
 import type { StreamEvent } from '../../../machines/stream.ts';
 import type { SaslFailureCondition } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Stream } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Stream } from '../state/resources.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';

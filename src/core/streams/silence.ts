@@ -1,9 +1,9 @@
 /** A peer that is silent though something is on its way to it: it is asked whether it is there.
- *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (src/runtime/liveness.ts). @module */
+ *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (src/runtime/connection/liveness.ts). @module */
 import type { StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
-import { advanceOutbox } from '../write.ts';
-import type { Stream } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { advanceOutbox } from '../kernel/write.ts';
+import type { Stream } from '../state/resources.ts';
 import { pingXml } from '../stanzas/ping.ts';
 
 /** Asks the other end of a stream, whatever it is. The question is marked as one: in a cluster the process that has

@@ -1,12 +1,12 @@
 /** A core that tells of each of its steps as a line of a trace, redacted; and the way back, from a line to the
  *  input. What it does is what the core inside it does. Not here: what is left out (watching/redaction.ts), the
- *  trace as text (trace.ts), files (src/cli/record.ts). @module */
+ *  trace as text (trace.ts), files (src/cli/traces/record.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../effect.ts';
 import { isOrder } from '../input.ts';
 import type { Order, Input } from '../input.ts';
-import type { Decision, Transition } from '../observer.ts';
+import type { Decision, Transition } from '../kernel/observer.ts';
 import { redacted } from '../watching/redaction.ts';
 import type { Redaction } from '../watching/redaction.ts';
 import { isSealed, REDACTED } from '../watching/sealed.ts';

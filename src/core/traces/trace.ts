@@ -2,7 +2,7 @@
  *  format for live sessions, random histories, the simulator and the explorer
  *  (docs/reference/trace.md). Not here: who records (recording.ts, properties), who plays a trace again
  *  (properties/replay.ts), who shows it. @module */
-import type { Decision, Transition } from '../observer.ts';
+import type { Decision, Transition } from '../kernel/observer.ts';
 
 /** The version that is written; a reader refuses any other.
  *  @example

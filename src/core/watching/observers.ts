@@ -1,6 +1,6 @@
 /** Who watches a core at work: any number of observers. While there is none nothing is made for them, and while
  *  there is one it is called as it is. Not here: what there is to see (observer.ts). @module */
-import type { Decision, Fate, Observer, Removal, Transition } from '../observer.ts';
+import type { Decision, Fate, Observer, Removal, Transition } from '../kernel/observer.ts';
 
 /** What the core tells of itself; what nobody wants to hear of is not set. */
 export interface Watched {

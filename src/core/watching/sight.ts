@@ -1,16 +1,16 @@
 /** What decides whether one sees another online, as facts, read from what is in memory: nothing is loaded for it, and what
  *  is not there is not known. Spec: RFC 6121 §4. Not here: the presence itself (presence/broadcast.ts), what the facts mean to
- *  whoever asks (src/inspector/sight.ts). @module */
+ *  whoever asks (src/inspector/views/sight.ts). @module */
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Place } from '../observer.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Place } from '../kernel/observer.ts';
 import { denialOf } from '../privacy/filter.ts';
 import { isBlock } from '../privacy/list.ts';
 import type { PrivacyKind } from '../privacy/list.ts';
-import type { Account, Resource } from '../resources.ts';
-import { isLocal, mayFederate } from '../destination.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { isLocal, mayFederate } from '../kernel/destination.ts';
 
 /** The item of a privacy list that denies something. */
 export interface Denial {

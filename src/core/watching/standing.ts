@@ -2,9 +2,9 @@
  *  from then on (observers.ts). @module */
 import type { FullJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
-import type { Kernel } from '../kernel.ts';
-import type { Place } from '../observer.ts';
-import type { Account, Resource, Stream } from '../resources.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Place } from '../kernel/observer.ts';
+import type { Account, Resource, Stream } from '../state/resources.ts';
 
 /** One client's stream as it stands. */
 export interface Standing {

@@ -1,10 +1,10 @@
 /** The feed of a cluster's pages: all nodes are polled for each page while it is open. Not here: the same for one core
- *  (../feed.ts). @module */
+ *  (../http/feed.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { AskAll } from '../../cluster/admin-queries.ts';
-import type { Line } from '../line.ts';
-import { kinds } from '../subject.ts';
-import type { Query, Row } from '../view.ts';
+import type { AskAll } from '../../cluster/node/admin-queries.ts';
+import type { Line } from '../http/line.ts';
+import { kinds } from '../record/subject.ts';
+import type { Query, Row } from '../views/view.ts';
 import type { Questions } from './questions.ts';
 import { merged } from './views.ts';
 import type { ViewQuery } from './views.ts';

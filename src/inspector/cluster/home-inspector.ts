@@ -2,11 +2,11 @@
  *  only for a while. @module */
 import { PRE_AUTH } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
-import type { MessageRow } from '../message.ts';
-import type { Recorder } from '../recorder.ts';
-import type { Subject } from '../subject.ts';
-import { listOf, messagesOf, openedOf } from '../view.ts';
-import type { Row } from '../view.ts';
+import type { MessageRow } from '../views/message.ts';
+import type { Recorder } from '../record/recorder.ts';
+import type { Subject } from '../record/subject.ts';
+import { listOf, messagesOf, openedOf } from '../views/view.ts';
+import type { Row } from '../views/view.ts';
 import type { View, ViewQuery } from './views.ts';
 
 const lingerMs = 10_000;

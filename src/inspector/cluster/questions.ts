@@ -1,10 +1,10 @@
 /** The inspector's admin queries, and how each node answers them for its homes. Only what a recorder has redacted
  *  leaves a node. @module */
-import { peopleLike, peersOf, sighted } from '../people.ts';
-import type { Sighted } from '../people.ts';
-import { scenarioOf } from '../scenario.ts';
-import type { Subject } from '../subject.ts';
-import { watchedTrace } from '../watched.ts';
+import { peopleLike, peersOf, sighted } from '../views/people.ts';
+import type { Sighted } from '../views/people.ts';
+import { scenarioOf } from '../views/scenario.ts';
+import type { Subject } from '../record/subject.ts';
+import { watchedTrace } from '../views/watched.ts';
 import type { HomeInspector } from './home-inspector.ts';
 import { merged } from './views.ts';
 import type { View, ViewQuery } from './views.ts';

@@ -1,16 +1,16 @@
 /** The inspector of a cluster, put together: the page of one core, with answers that are gathered from all nodes. @module */
-import type { AskAll, Replies } from '../../cluster/admin-queries.ts';
-import type { Status } from '../../cluster/status.ts';
+import type { AskAll, Replies } from '../../cluster/node/admin-queries.ts';
+import type { Status } from '../../cluster/node/status.ts';
 import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { Door } from '../door.ts';
-import type { Gate } from '../gate.ts';
-import type { SharedInspector } from '../port.ts';
+import { Door } from '../http/door.ts';
+import type { Gate } from '../http/gate.ts';
+import type { SharedInspector } from '../http/port.ts';
 import { demoOnDemand } from '../server.ts';
-import type { Visibility } from '../sight.ts';
-import { found, Site } from '../site.ts';
-import type { Found } from '../site.ts';
-import type { TraceSources } from '../traces.ts';
+import type { Visibility } from '../views/sight.ts';
+import { found, Site } from '../http/site.ts';
+import type { Found } from '../http/site.ts';
+import type { TraceSources } from '../views/traces.ts';
 import { ClusterFeed } from './feed.ts';
 import type { Questions } from './questions.ts';
 import { seenAcross } from './sight.ts';

@@ -1,11 +1,11 @@
 /** Whether one address sees another online, where each of them has a home of its own. Not here: the words of the answer
- *  (../sight.ts). @module */
+ *  (../views/sight.ts). @module */
 import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Party } from '../../core/watching/sight.ts';
-import type { Sighted } from '../people.ts';
-import { visibilityOf } from '../sight.ts';
-import type { Visibility } from '../sight.ts';
+import type { Sighted } from '../views/people.ts';
+import { visibilityOf } from '../views/sight.ts';
+import type { Visibility } from '../views/sight.ts';
 import type { Pair } from './questions.ts';
 
 const unknown: Visibility = { answer: 'unknown', text: 'The home of one of the two does not answer. See the view Cluster.', steps: [] };

@@ -1,9 +1,9 @@
 /** Merges the lists of several homes into one. Each home gives its first rows, and the first rows of the whole are
  *  among them. @module */
-import type { MessageRow } from '../message.ts';
-import type { Subject } from '../subject.ts';
-import { most, orderOf } from '../view.ts';
-import type { List, Opened, Query, Row } from '../view.ts';
+import type { MessageRow } from '../views/message.ts';
+import type { Subject } from '../record/subject.ts';
+import { most, orderOf } from '../views/view.ts';
+import type { List, Opened, Query, Row } from '../views/view.ts';
 
 export interface ViewQuery {
   readonly query: Query;

@@ -1,20 +1,20 @@
 /** Which view is shown: the part of the address behind `#` says it, so that each can be linked to. A view is loaded
  *  when it is first looked at. @module */
-import { h } from './dom.js';
+import { h } from './shared/dom.js';
 
-/** @import { Citation } from './citation.js' */
-/** @import { Shown, Tell, View } from './view.js' */
+/** @import { Citation } from './shared/citation.js' */
+/** @import { Shown, Tell, View } from './shared/view.js' */
 
 /** By the first part of the address. @type {Readonly<Record<string, () => Promise<View>>>} */
 const views = {
-  live: async () => (await import('./live.js')).showLive,
-  cluster: async () => (await import('./cluster.js')).showCluster,
-  why: async () => (await import('./why.js')).showWhy,
-  machines: async () => (await import('./machines.js')).showMachines,
-  theorems: async () => (await import('./theorems.js')).showTheorems,
-  conformance: async () => (await import('./conformance.js')).showConformance,
-  play: async () => (await import('./play.js')).showPlay,
-  traces: async () => (await import('./traces.js')).showTraces,
+  live: async () => (await import('./views/live/live.js')).showLive,
+  cluster: async () => (await import('./views/cluster.js')).showCluster,
+  why: async () => (await import('./views/why.js')).showWhy,
+  machines: async () => (await import('./views/machines/machines.js')).showMachines,
+  theorems: async () => (await import('./views/theorems/theorems.js')).showTheorems,
+  conformance: async () => (await import('./views/conformance.js')).showConformance,
+  play: async () => (await import('./views/play/play.js')).showPlay,
+  traces: async () => (await import('./views/traces/traces.js')).showTraces,
 };
 
 /** Whether there is a server to look at; its first line tells the page. */
@@ -55,7 +55,7 @@ async function show() {
 
 addEventListener('hashchange', show);
 // A section that is cited opens at the side, whatever the view.
-addEventListener('cite', async (event) => (await import('./sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));
+addEventListener('cite', async (event) => (await import('./shared/sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));
 addEventListener('error', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.message}`)));
 addEventListener('unhandledrejection', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.reason}`)));
 show();

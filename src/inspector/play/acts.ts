@@ -1,5 +1,5 @@
 /** A visitor's acts on a whole server, and their results, as data. Not here: who does it (server.ts). @module */
-import type { Reason } from '../reason.ts';
+import type { Reason } from '../views/reason.ts';
 import type { Taken } from './play.ts';
 
 /** An act of the visitor; `who` is a client, such as `juliet/balcony`. */

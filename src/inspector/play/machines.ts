@@ -1,5 +1,5 @@
 /** The exports that the page needs to play with machines, in one module. @module */
-export { sheets } from '../sheets.ts';
+export { sheets } from '../data/sheets.ts';
 export { playableOf } from './own.ts';
 export { binding, isTimer, joined, Play, playables } from './play.ts';
 export type { Moment, Ordered, Playable, Sent, Taken } from './play.ts';

@@ -1,10 +1,10 @@
 /** A machine of the embedding program that is played without its code: the visitor answers for each guard, and actions only say that
- *  it was their turn. Not here: how it came to the page (src/inspector/own.ts). @module */
+ *  it was their turn. Not here: how it came to the page (src/inspector/data/own.ts). @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { interpreted } from '../../../machines/step.ts';
-import type { OwnMachine } from '../own.ts';
-import { statesOf } from '../sheets.ts';
+import type { OwnMachine } from '../data/own.ts';
+import { statesOf } from '../data/sheets.ts';
 import type { Playable } from './play.ts';
 
 /** A playable machine of the embedding program, with the answers of its guards. */

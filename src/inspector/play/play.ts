@@ -1,13 +1,13 @@
 /** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the others by
- *  the table of wires, and the way back. Runs in the browser. Not here: how it is shown (page/play-machines.js), a whole server
+ *  the table of wires, and the way back. Runs in the browser. Not here: how it is shown (page/views/play/play-machines.js), a whole server
  *  (server.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
-import { sheets, statePath, takenOf } from '../sheets.ts';
-import type { StateSheet, TransitionSheet } from '../sheets.ts';
+import { sheets, statePath, takenOf } from '../data/sheets.ts';
+import type { StateSheet, TransitionSheet } from '../data/sheets.ts';
 
 /** An event with its parameters. */
 export type Sent = EventObject & Readonly<Record<string, unknown>>;

@@ -3,7 +3,7 @@
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { REDACTED } from '../../core/watching/redaction.ts';
-import { Cast } from '../cast.ts';
+import { Cast } from '../views/cast.ts';
 import type { Act, Client, Line, Turn } from './acts.ts';
 
 /** Elements whose names the server makes anew each time. */

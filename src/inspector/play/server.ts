@@ -1,6 +1,6 @@
 /** A whole server with its clients, in memory: stanzas, lines that break and come back, and a clock that stands still until it is
  *  told to go on. The same acts give the same way, so a step back is the way without its last act. Runs in the browser. Not here: how it is
- *  shown (page/play-server.js), the store, which is given. @module */
+ *  shown (page/views/play/play-server.js), the store, which is given. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { defaultConfig } from '../../core/config.ts';
@@ -11,15 +11,15 @@ import type { Input, StreamId } from '../../core/input.ts';
 import { createCore } from '../../core/server.ts';
 import type { Core } from '../../core/server.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
-import type { Store } from '../../core/store.ts';
+import type { Store } from '../../core/store/store.ts';
 import { recorded } from '../../core/traces/recording.ts';
 import { sessionHeader } from '../../core/traces/session-trace.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import type { TraceStep } from '../../core/traces/trace.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
-import { Fates } from '../fates.ts';
-import { statePath, takenOf } from '../sheets.ts';
-import { reasonsOf } from '../why.ts';
+import { Fates } from '../record/fates.ts';
+import { statePath, takenOf } from '../data/sheets.ts';
+import { reasonsOf } from '../views/why.ts';
 import type { Act, Client, Line, Turn } from './acts.ts';
 import type { Taken } from './play.ts';
 import { clientsOf, scenarioOf } from './scenario-text.ts';

@@ -1,6 +1,6 @@
 /** What somebody has played with machines, as a test that can be kept: TypeScript with the step functions. Not here: scenarios of
  *  a whole server (scenario-text.ts). @module */
-import { stateValue } from '../sheets.ts';
+import { stateValue } from '../data/sheets.ts';
 import type { Play, Taken } from './play.ts';
 
 /** The text of the test.

@@ -1,9 +1,9 @@
 /** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the account. A file counts from its first byte
- *  on, so that many at a time can't be more than there may be. Not here: the document (src/core/features/upload-usage.ts). @module */
+ *  on, so that many at a time can't be more than there may be. Not here: the document (src/core/features/upload/upload-usage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { fitsFrom, usageDocument, withFile } from '../../core/features/upload-usage.ts';
-import type { Allowance } from '../../core/features/upload-usage.ts';
-import type { Store } from '../../core/store.ts';
+import { fitsFrom, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
+import type { Allowance } from '../../core/features/upload/upload-usage.ts';
+import type { Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 
 /** A file, as it counts towards its account's quota. */

@@ -1,6 +1,6 @@
 /** Who may log in, and how: offers the SASL mechanisms that a channel allows and runs their exchanges.
  *  Spec: RFC 6120 §6, §13.8; RFC 4422. @module */
-import type { Store } from '../../core/store.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslChannel } from '../authenticator.ts';
 import { freshBytes } from '../entropy.ts';
 import { anonymous } from './anonymous.ts';

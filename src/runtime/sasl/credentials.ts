@@ -1,7 +1,7 @@
 /** Makes of a password what is kept of it. Spec: RFC 5802 §3, RFC 7677 §3.
  *  Not here: looking credentials up (verifier.ts), preparing a password (password.ts). @module */
 import { randomBytes } from 'node:crypto';
-import type { Credentials, ScramKeys } from '../../core/store.ts';
+import type { Credentials, ScramKeys } from '../../core/store/store.ts';
 import { encodeBase64 } from './base64.ts';
 import { H, HMAC, Hi } from './hash.ts';
 import type { HashName } from './hash.ts';

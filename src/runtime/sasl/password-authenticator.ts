@@ -2,7 +2,7 @@
  *  Who was let in has an account from then on. Spec: RFC 4616, RFC 6120 §6, §13.8. @module */
 import { randomBytes } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Store } from '../../core/store.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../authenticator.ts';
 import { deriveCredentials } from './credentials.ts';
 import { runExchange } from './exchange.ts';

@@ -8,7 +8,7 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { UserAgent } from '../../core/effect.ts';
 import type { LoginToken } from '../../core/input.ts';
-import type { Credentials, ScramKeys, Store } from '../../core/store.ts';
+import type { Credentials, ScramKeys, Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 import type { SaslExchange } from '../authenticator.ts';
 import { encodeBase64 } from './base64.ts';

@@ -4,7 +4,7 @@
 import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ScramKeys, Store } from '../../core/store.ts';
+import type { ScramKeys, Store } from '../../core/store/store.ts';
 import { encodeBase64 } from './base64.ts';
 import { hashOf, saltLength } from './credentials.ts';
 import type { ScramFamily } from './credentials.ts';

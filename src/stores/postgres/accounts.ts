@@ -1,6 +1,6 @@
 /** Accounts with their credentials, rosters, documents and lists, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { RosterRecord } from '../../core/store.ts';
+import type { RosterRecord } from '../../core/store/store.ts';
 import { noAccount } from '../operations.ts';
 import { accountId, all, found, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';

@@ -1,8 +1,8 @@
 /** The archives of accounts and rooms, in PL/pgSQL. Not here: what numbers mean (../archive.ts), how this is written (procedure.ts). @module */
-import type { ArchivedMessage } from '../../core/archive/operations.ts';
+import type { ArchivedMessage } from '../../core/store/archive-operations.ts';
 import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
-import { removalBatchSize } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { lockKeys } from './ownership.ts';
 import { define, found, pagingBy, texts } from './procedure.ts';
 import type { ProceduresOf, Use } from './procedure.ts';

@@ -1,10 +1,10 @@
 /** Brings the accounts of one domain to another in PostgreSQL. Nearly every row has to pass through this process for that, so they pass through a temporary
- *  SQLite file, where the rules are written once (../move.ts), and come back in one transaction. @module */
+ *  SQLite file, where the rules are written once (../sqlite/move.ts), and come back in one transaction. @module */
 import { DatabaseSync } from 'node:sqlite';
-import { move } from '../move.ts';
-import type { Moved } from '../move.ts';
-import { migrate } from '../schema.ts';
-import { tablesOf } from '../sqlite-tables.ts';
+import { move } from '../sqlite/move.ts';
+import type { Moved } from '../sqlite/move.ts';
+import { migrate } from '../sqlite/schema.ts';
+import { tablesOf } from '../sqlite/sqlite-tables.ts';
 import { copyTables } from '../tables.ts';
 import type { PostgresStoreOptions } from './options.ts';
 import { postgresTables } from './tables.ts';

@@ -1,9 +1,9 @@
 /** Nodes and their items, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ItemRecord, LastItem, NodeRecord } from '../../core/pubsub/operations.ts';
-import type { RosterRecord } from '../../core/store.ts';
+import type { ItemRecord, LastItem, NodeRecord } from '../../core/store/node-operations.ts';
+import type { RosterRecord } from '../../core/store/store.ts';
 import { fitting, isAccount, noAccount, noNode } from '../operations.ts';
-import { removalBatchSize } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { all, define, found, pagingBy, parsed, refuse, texts } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 

@@ -1,5 +1,5 @@
 /** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
-import type { OfflineMessage } from '../../core/store.ts';
+import type { OfflineMessage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
 import { accountId, define, paging, refuse } from './procedure.ts';

@@ -1,5 +1,5 @@
 /** Rooms, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
-import type { RoomListing } from '../../core/store.ts';
+import type { RoomListing } from '../../core/store/store.ts';
 import { all, one, parsed } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 

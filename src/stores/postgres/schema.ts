@@ -1,4 +1,4 @@
-/** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../schema.ts says what they mean. A migration, once released, is
+/** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../sqlite/schema.ts says what they mean. A migration, once released, is
  *  never edited: a change is one more at the end of the list. Not here: who applies them (migrate.ts). @module */
 
 /** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no index depends on a locale.

@@ -2,11 +2,11 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { AllOperations, FullStore } from '../../core/pubsub/operations.ts';
-import type { KeptDomain } from '../domains.ts';
+import type { AllOperations, FullStore } from '../../core/store/node-operations.ts';
+import type { KeptDomain } from '../sqlite/domains.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { Operation, Reply } from '../operations.ts';
-import { removalBatchSize } from '../sqlite-archive.ts';
+import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { Claim } from './claim.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { Fence } from './fence.ts';

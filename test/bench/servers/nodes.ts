@@ -1,8 +1,8 @@
 /** Waystate as several nodes on this machine, each with a port of its own, with a PostgreSQL and a NATS for them alone. @module */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeSecret } from '../../../src/cli/secret.ts';
-import { isInstalled as hasNats, Nats } from '../../nodes/nats.ts';
+import { makeSecret } from '../../../src/cli/data/secret.ts';
+import { isInstalled as hasNats, Nats } from '../../cluster/network/nats.ts';
 import { Cluster, isInstalled as hasPostgres } from '../../stores/postgres/cluster.ts';
 import { childrenOf } from '../load/process.ts';
 import { start } from '../server.ts';

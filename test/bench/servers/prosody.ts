@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { installed } from '../server.ts';
-import type { KeyAndCertificate } from '../../../src/runtime/certificate.ts';
+import type { KeyAndCertificate } from '../../../src/runtime/tls/certificate.ts';
 import type { Recipe } from '../server.ts';
 
 /** Prosody, as packaged by Debian or found in the path. */

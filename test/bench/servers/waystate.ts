@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KeyAndCertificate } from '../../../src/runtime/certificate.ts';
+import type { KeyAndCertificate } from '../../../src/runtime/tls/certificate.ts';
 import type { Recipe } from '../server.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -30,8 +30,10 @@ const asStarted = ['--max-semi-space-size=8'];
 
 /** This repository's server. */
 export function waystate({ memory, profiles, flags = [], inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {
-  const start = join(root, 'docs/start.js');
-  // An older checkout has none.
+  // An older checkout has these scripts in `docs`.
+  const scripts = join(root, existsSync(join(root, 'src/build')) ? 'src/build' : 'docs');
+  const start = join(scripts, 'start.js');
+  // A still older one has none.
   const main = profiles === undefined && existsSync(start) ? start : join(root, 'src/cli/main.ts');
   return {
     name,
@@ -41,7 +43,7 @@ export function waystate({ memory, profiles, flags = [], inspector, name = 'Ways
       writeFileSync(config, JSON.stringify({ ...configuration(port, directory, memory), ...(knowsArchives(root) && { archive: { accounts: archive, rooms: archive } }), ...(certificate && secured(port, directory, certificate)), ...(inspector !== undefined && { inspector: { enabled: inspector } }), ...settings }));
       const profiling = profiles === undefined ? [] : [...asStarted, '--cpu-prof', '--cpu-prof-interval=500', `--cpu-prof-dir=${profiles}`];
       // Does nothing where it is done; without it `serve` would run the sources.
-      if (profiles === undefined) execFileSync(process.execPath, [join(root, 'docs/build.ts')], { cwd: root });
+      if (profiles === undefined) execFileSync(process.execPath, [join(scripts, 'build.ts')], { cwd: root });
       return { argv: [process.execPath, ...flags, ...profiling, main, 'serve', '--config', config] };
     },
   };

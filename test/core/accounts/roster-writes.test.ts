@@ -2,8 +2,8 @@
  *  Spec: RFC 6121 §2.6.3, §3.1.5, §3.2.2, THEOREMS T5. Not here: every order of one failure (the schedules of
  *  properties/checker). @module */
 import { describe, expect, test } from 'vitest';
-import type { Store } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

@@ -2,8 +2,8 @@
  *  (test/hostile/roster.test.ts), the order of pushes when the store is slow or fails (roster-writes.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Store } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { ELSEWHERE, Stage, each, interested, juliet, record, romeo } from '../../world/stage.ts';
 import type { Kind } from '../../world/stage.ts';
 

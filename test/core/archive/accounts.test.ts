@@ -3,8 +3,8 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive/operations.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { ArchivingRequest, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 import { all, idIn } from './heard.ts';

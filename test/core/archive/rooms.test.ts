@@ -3,9 +3,9 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivingRequest } from '../../../src/core/archive/operations.ts';
+import type { ArchivingRequest } from '../../../src/core/store/archive-operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 import { all, idIn } from './heard.ts';

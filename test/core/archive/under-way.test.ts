@@ -3,9 +3,9 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive/operations.ts';
+import type { ArchivingRequest, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 import { all, idIn } from './heard.ts';

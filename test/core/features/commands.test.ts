@@ -1,7 +1,7 @@
 /** Commands from the menus of clients: who sees them, their forms and their sessions. XEP-0050. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { standardFeatures } from '../../../src/core/features/all.ts';
-import type { Command, Feature } from '../../../src/core/feature.ts';
+import type { Command, Feature } from '../../../src/core/kernel/feature.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';

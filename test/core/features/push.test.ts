@@ -3,7 +3,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Service } from '../../../src/core/service.ts';
+import type { Service } from '../../../src/core/kernel/service.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';

@@ -2,8 +2,8 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FilesConfig } from '../../../src/core/config.ts';
-import { dayMs, dayOf, shownTypeOf, SlotTokens } from '../../../src/core/features/upload-token.ts';
-import { fitsFrom, usageDocument, withFile } from '../../../src/core/features/upload-usage.ts';
+import { dayMs, dayOf, shownTypeOf, SlotTokens } from '../../../src/core/features/upload/upload-token.ts';
+import { fitsFrom, usageDocument, withFile } from '../../../src/core/features/upload/upload-usage.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';

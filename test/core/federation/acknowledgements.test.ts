@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { defaultFederation } from '../../../src/core/config.ts';
 import type { Channel, StreamId } from '../../../src/core/input.ts';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { Federated } from '../../world/federated.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';

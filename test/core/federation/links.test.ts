@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { Federated } from '../../world/federated.ts';
 import type { SiteOptions } from '../../world/federated.ts';
 import type { InProcess } from '../../world/in-process.ts';

@@ -1,6 +1,6 @@
 /** What is held back while the store is emptied towards a route, and what is not. THEOREMS T1, T3, T4. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

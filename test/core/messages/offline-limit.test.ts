@@ -1,10 +1,10 @@
 /** A message over the offline limit is delivered, or bounced and not archived for its recipient (DESIGN D15).
  *  @module */
 import { afterEach, expect, test } from 'vitest';
-import type { ArchivingRequest, ArchivingStore } from '../../../src/core/archive/operations.ts';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { ArchivingRequest, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { heard } from '../../world/heard.ts';
 import { InProcess } from '../../world/in-process.ts';
 

@@ -2,8 +2,8 @@
  *  available presence have had (DESIGN D10). Not here: who gets them (test/scenarios/offline-aside.txt). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../src/core/config.ts';
-import type { Store, StoreReply } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Store, StoreReply } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { heard } from '../../world/heard.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';

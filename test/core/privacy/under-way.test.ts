@@ -1,11 +1,11 @@
 /** What is under way when lists change, and what a store that fails or is slow makes of them. XEP-0191 §3.3,
  *  XEP-0016 §2.2, THEOREMS T3, T4, T6, T10. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { register } from '../../../src/core/features/register.ts';
-import type { Store } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

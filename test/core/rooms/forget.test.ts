@@ -4,8 +4,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import { register } from '../../../src/core/features/register.ts';
-import type { RoomRecord } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { RoomRecord } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

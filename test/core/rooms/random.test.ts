@@ -7,10 +7,10 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { defaultRoomLimits } from '../../../src/core/config.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import type { Jid } from '../../../src/core/stanzas/jid.ts';
-import { receive } from '../../../src/core/rooms/receive.ts';
-import { restoreRoom } from '../../../src/core/rooms/record.ts';
-import { addressOf } from '../../../src/core/rooms/room.ts';
-import type { Room, Sent } from '../../../src/core/rooms/room.ts';
+import { receive } from '../../../src/core/rooms/use-cases/receive.ts';
+import { restoreRoom } from '../../../src/core/rooms/state/record.ts';
+import { addressOf } from '../../../src/core/rooms/state/room.ts';
+import type { Room, Sent } from '../../../src/core/rooms/state/room.ts';
 import { runs } from '../../effort.ts';
 
 const limits = { ...defaultRoomLimits, sessions: 3 };

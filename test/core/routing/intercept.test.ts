@@ -3,12 +3,12 @@
 import { Element } from 'ltx';
 import { afterEach, describe, expect, test } from 'vitest';
 import { standardFeatures } from '../../../src/core/features/all.ts';
-import type { EnteringStanza, Feature, StanzaVerdict } from '../../../src/core/feature.ts';
-import type { Fate } from '../../../src/core/observer.ts';
+import type { EnteringStanza, Feature, StanzaVerdict } from '../../../src/core/kernel/feature.ts';
+import type { Fate } from '../../../src/core/kernel/observer.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { StanzaError } from '../../../src/core/stanzas/error.ts';
-import { ask } from '../../../src/core/task.ts';
-import type { Task } from '../../../src/core/task.ts';
+import { ask } from '../../../src/core/store/task.ts';
+import type { Task } from '../../../src/core/store/task.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
 import { Component } from '../../world/component.ts';
 import { InProcess, worldConfig } from '../../world/in-process.ts';

@@ -5,9 +5,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { register } from '../../../src/core/features/register.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
-import type { Removal } from '../../../src/core/observer.ts';
-import type { Store } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Removal } from '../../../src/core/kernel/observer.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

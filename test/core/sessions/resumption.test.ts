@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../src/core/config.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess, worldConfig } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

@@ -1,7 +1,7 @@
 /** What waits for the store, and what does not. Spec: RFC 6120 §10.1, DESIGN §2. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Store } from '../../../src/core/store.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 

@@ -1,5 +1,5 @@
 /** Who is silent though something was written to it is asked for a sign of life, each over its own stream; and gives its place to who
- *  comes anew. Spec: RFC 6120 §4.6.1, §7.6.2.1, XEP-0199 §4.1. Not here: when it is asked (test/runtime/liveness.test.ts). @module */
+ *  comes anew. Spec: RFC 6120 §4.6.1, §7.6.2.1, XEP-0199 §4.1. Not here: when it is asked (test/runtime/connection/liveness.test.ts). @module */
 import { afterEach, expect, test } from 'vitest';
 import { Component } from '../../world/component.ts';
 import { Federated } from '../../world/federated.ts';

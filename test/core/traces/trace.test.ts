@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { TRACE_VERSION, TraceError, decodeTrace, encodeLine, encodeTrace } from '../../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
-import { storyOf, streamed } from '../../inspector/story.ts';
+import { storyOf, streamed } from '../../inspector/page/story.ts';
 
 const word = fc.string({ unit: 'binary' });
 const transition = fc.record({

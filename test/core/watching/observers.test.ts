@@ -1,6 +1,6 @@
 /** Who watches the core: several at a time, each until it leaves; and what they are told of a decision. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { Decision, Fate } from '../../../src/core/observer.ts';
+import type { Decision, Fate } from '../../../src/core/kernel/observer.ts';
 import { observing } from '../../../src/core/watching/observers.ts';
 import type { Watched } from '../../../src/core/watching/observers.ts';
 import { InProcess } from '../../world/in-process.ts';

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Credentials, Store } from '../../../src/core/store.ts';
+import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import type { SaslChannel, SaslExchange } from '../../../src/runtime/authenticator.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';

@@ -1,7 +1,7 @@
 /** A SASL client of its own, written from the RFCs and not from the server's sources, and a store and
  *  channels to try it on. Spec: RFC 5802 §3, §5. @module */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
-import type { Credentials, Store } from '../../../src/core/store.ts';
+import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import type { SaslChannel, SaslExchange, SaslOutcome } from '../../../src/runtime/authenticator.ts';
 
 /** What a SCRAM client knows and how it stands on channel binding. */

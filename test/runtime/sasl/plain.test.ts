@@ -5,7 +5,7 @@ import type { SaslExchange } from '../../../src/runtime/authenticator.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
 import { encode, storeOf, unboundChannel } from './client.ts';
-import type { Store } from '../../../src/core/store.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 
 const juliet = 'juliet@im.example.com' as BareJid;
 let store: Store;

@@ -1,7 +1,7 @@
 /** SCRAM from both ends: the examples of the RFCs byte for byte, a client of its own, and abuse. @module */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Credentials } from '../../../src/core/store.ts';
+import type { Credentials } from '../../../src/core/store/store.ts';
 import type { SaslChannel, SaslExchange } from '../../../src/runtime/authenticator.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials, scramKeys } from '../../../src/runtime/sasl/credentials.ts';

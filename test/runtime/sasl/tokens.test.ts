@@ -4,12 +4,12 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { UserAgent } from '../../../src/core/effect.ts';
 import type { LoginToken } from '../../../src/core/input.ts';
-import type { Credentials, Store } from '../../../src/core/store.ts';
+import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import type { Authenticator, SaslChannel, SaslOutcome } from '../../../src/runtime/authenticator.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
-import { memoryStore } from '../../../src/stores/memory.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { boundChannel, encode, unboundChannel } from './client.ts';
 import { isAnswered, shown } from './hashed-token-client.ts';
 

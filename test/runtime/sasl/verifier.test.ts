@@ -1,7 +1,7 @@
 /** Nobody learns from an exchange whether an account exists: the same answers, the same work. @module */
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Credentials } from '../../../src/core/store.ts';
+import type { Credentials } from '../../../src/core/store/store.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
 import { saslAuthenticator } from '../../../src/runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';

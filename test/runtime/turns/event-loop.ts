@@ -1,7 +1,7 @@
 /** An event loop with sockets, in simulated time: what src/runtime does with real ones, around its own intake and shares. Everybody else writes as much as
  *  the server will read; one client asks one question. Not here: what must hold (nobody-waits.ts). @module */
-import { Intake } from '../../../src/runtime/intake.ts';
-import type { Loop, Sharing } from '../../../src/runtime/shares.ts';
+import { Intake } from '../../../src/runtime/connection/intake.ts';
+import type { Loop, Sharing } from '../../../src/runtime/driver/shares.ts';
 
 /** What is in the sockets, and how long the work on it takes. */
 export interface Flood {

@@ -1,9 +1,9 @@
 /** T14: nobody waits for a flood. Whatever others send, a question is answered after each of them has had a bounded share of the time, and what has been read
- *  and not worked on has a bound. Checked on the part of the runtime that shares the time (src/runtime/shares.ts, intake.ts); servers that share it
+ *  and not worked on has a bound. Checked on the part of the runtime that shares the time (src/runtime/driver/shares.ts, intake.ts); servers that share it
  *  otherwise refute it. @module */
 import fc from 'fast-check';
-import { shareMs, Shares, turnMs } from '../../../src/runtime/shares.ts';
-import type { Loop, Sharer, Sharing } from '../../../src/runtime/shares.ts';
+import { shareMs, Shares, turnMs } from '../../../src/runtime/driver/shares.ts';
+import type { Loop, Sharer, Sharing } from '../../../src/runtime/driver/shares.ts';
 import { play, readSize } from './event-loop.ts';
 import type { Flood } from './event-loop.ts';
 

@@ -1,6 +1,6 @@
 /** The way to the database: what breaks it, who else wants the database, and TLS. Nothing that was answered is lost, and nothing is done twice. @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { Store } from '../../../src/core/store.ts';
+import type { Store } from '../../../src/core/store/store.ts';
 import { silenceMs } from '../../../src/stores/postgres/connection.ts';
 import type { PostgresStoreOptions } from '../../../src/stores/postgres/options.ts';
 import { createAuthority } from '../../peers/authority.ts';

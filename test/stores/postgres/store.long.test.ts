@@ -1,12 +1,12 @@
-/** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands (test/cli/postgres.long.test.ts). @module */
+/** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands (test/cli/data/postgres.long.test.ts). @module */
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { checkStore } from '../../../properties/store/check.ts';
-import { migrate } from '../../../src/stores/schema.ts';
+import { migrate } from '../../../src/stores/sqlite/schema.ts';
 import { durableContract, storeContract } from '../contract.ts';
 import { create, credentials, jid, juliet, romeo } from '../fixtures.ts';
-import { assertKillsLoseNothing } from '../kill.ts';
+import { assertKillsLoseNothing } from '../sqlite/kill.ts';
 import { withPostgres } from './suite.ts';
 
 withPostgres('postgres', (cluster, open) => {

@@ -2,18 +2,18 @@
  *  @module */
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
-import type { Command, CommandCall, CommandResult, Host } from '../../feature.ts';
+import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import type { Kernel } from '../../kernel.ts';
-import type { Resource } from '../../resources.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Resource } from '../../state/resources.ts';
 import { createAccount } from '../../sessions/creation.ts';
 import { endSessions, outdated } from '../../sessions/expel.ts';
 import { removeAccount } from '../../sessions/removal.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import { ask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { accountField, accountsField, accountsIn, addressesIn, adminCommand, formOf, noSuch, unknown } from './fields.ts';
 
 const password: FormField = { var: 'password', type: 'text-private', label: 'Password', isRequired: true };

@@ -1,10 +1,10 @@
 /** Announcements to the users online, and the message of the day, which each user gets once, at the next login. Spec:
  *  XEP-0133 §4.23 to §4.26. Not here: what is kept of a message of the day (message-of-the-day.ts). @module */
 import { Element } from 'ltx';
-import type { Command, CommandCall, Feature, Host } from '../../feature.ts';
+import type { Command, CommandCall, Feature, Host } from '../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import type { Kernel } from '../../kernel.ts';
-import type { Account } from '../../resources.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Account } from '../../state/resources.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { adminCommand, formOf } from './fields.ts';
 import { MessageOfTheDay } from './message-of-the-day.ts';

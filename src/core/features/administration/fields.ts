@@ -1,6 +1,6 @@
 /** The fields that commands of the administration have in common: accounts and texts. Spec: XEP-0133 §8.2. @module */
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { Command, CommandCall, CommandForm, Host } from '../../feature.ts';
+import type { Command, CommandCall, CommandForm, Host } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { parseJid } from '../../stanzas/jid.ts';

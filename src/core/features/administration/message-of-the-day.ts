@@ -3,15 +3,15 @@
  *  Not here: the commands (announcements.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import type { Host } from '../../feature.ts';
-import type { Kernel } from '../../kernel.ts';
-import type { Account, Resource } from '../../resources.ts';
+import type { Host } from '../../kernel/feature.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Account, Resource } from '../../state/resources.ts';
 import { parseBare } from '../../stanzas/jid.ts';
-import { StoreFailure, ask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { StoreFailure, ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
-import type { Motd } from '../../shard-request.ts';
+import type { Motd } from '../../kernel/shard-request.ts';
 
 const none: Motd = { number: 0, at: 0, text: '' };
 

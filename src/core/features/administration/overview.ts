@@ -4,17 +4,17 @@ import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../../accounts/account.ts';
 import { storedItems } from '../../accounts/contacts.ts';
-import type { Command, CommandCall, CommandResult, Host } from '../../feature.ts';
+import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
 import { kernelOf } from '../kernel-of.ts';
-import type { Kernel } from '../../kernel.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { stampOf } from '../../stanzas/time.ts';
-import { ask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { accountField, accountsField, accountsIn, adminCommand, formOf, unknown } from './fields.ts';
-import type { Profile } from '../../shard-request.ts';
+import type { Profile } from '../../kernel/shard-request.ts';
 import { pack, unpack } from '../../xml/packed.ts';
 
 /** The most accounts in a list; beyond it, a note gives the total. */

@@ -2,14 +2,14 @@
  *  themselves, which are other extensions' (`Feature.commands`). @module */
 import { Element } from 'ltx';
 import { defaultRoomLimits } from '../../config.ts';
-import type { Command, CommandForm, CommandResult, Discovery, Feature, Host, IqAnswer, IqRequest } from '../../feature.ts';
+import type { Command, CommandForm, CommandResult, Discovery, Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement, formIn, readFields } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
 import { infoElement } from '../../stanzas/info.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import { isTask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { isTask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { CommandSessions } from './sessions.ts';
 

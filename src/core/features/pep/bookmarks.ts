@@ -1,19 +1,19 @@
 /** Bookmarks of rooms for older clients, which keep one list of all in private storage or at a node: both are views of the items that newer clients have, and say the same at any time.
  *  Spec: XEP-0402 §5, §6, XEP-0411. Not here: how a list is compared with the items (pubsub/bookmarks.ts). @module */
 import { Element, parse } from 'ltx';
-import type { IqAnswer, PrivateDocument } from '../../feature.ts';
+import type { IqAnswer, PrivateDocument } from '../../kernel/feature.ts';
 import type { Asked } from '../../pubsub/asked.ts';
 import { changesIn, listOf, othersIn } from '../../pubsub/bookmarks.ts';
 import { itemsEvent } from '../../pubsub/events.ts';
 import { add, newNode } from '../../pubsub/nodes.ts';
 import type { Node } from '../../pubsub/nodes.ts';
-import type { ItemRecord } from '../../pubsub/operations.ts';
+import type { ItemRecord } from '../../store/node-operations.ts';
 import { mostItems, optionsForm } from '../../pubsub/options.ts';
-import type { Account } from '../../resources.ts';
+import type { Account } from '../../state/resources.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
-import { ask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import type { AccountNodes, Owned } from './account-nodes.ts';

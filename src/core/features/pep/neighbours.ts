@@ -3,12 +3,12 @@
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { subscribersOf } from '../../accounts/contacts.ts';
-import type { ShardRequest } from '../../shard-request.ts';
-import type { Home } from '../../home.ts';
+import type { ShardRequest } from '../../kernel/shard-request.ts';
+import type { Home } from '../../kernel/home.ts';
 import { listOf } from '../../privacy/filter.ts';
 import type { Interested } from '../../pubsub/audience.ts';
 import type { Node } from '../../pubsub/nodes.ts';
-import type { Account } from '../../resources.ts';
+import type { Account } from '../../state/resources.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { pack } from '../../xml/packed.ts';

@@ -2,10 +2,10 @@
  *  (pubsub/requests.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { deliver } from '../../destination.ts';
-import type { IqAnswer } from '../../feature.ts';
+import { deliver } from '../../kernel/destination.ts';
+import type { IqAnswer } from '../../kernel/feature.ts';
 import type { PubsubLimits } from '../../config.ts';
-import type { Kernel } from '../../kernel.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
 import { eventMessage } from '../../pubsub/events.ts';
 import { readingRefusal } from '../../pubsub/access.ts';
@@ -16,13 +16,13 @@ import { usualOptions } from '../../pubsub/options.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { deliverCopies } from '../../routing/arrive.ts';
 import { answerForService } from '../../routing/service-iq.ts';
-import type { Service } from '../../service.ts';
+import type { Service } from '../../kernel/service.ts';
 import { bounceOf, StanzaError } from '../../stanzas/error.ts';
 import { infoElement } from '../../stanzas/info.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
-import { ask, isTask } from '../../task.ts';
-import type { Task } from '../../task.ts';
+import { ask, isTask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 
 const usual = { ...usualOptions, access_model: ['open'], max_items: ['max'], send_last_published_item: ['on_sub'] };

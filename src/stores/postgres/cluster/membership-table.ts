@@ -1,7 +1,7 @@
 /** The membership table of a cluster: its incarnations (the SQL table `life`), and the owner of each shard. An
  *  incarnation renews its lease and reads the table over a connection of its own, so that it never waits behind the
  *  store. All times are by the database's clock, in milliseconds. Not here: what a node does about the table
- *  (src/nodes). @module */
+ *  (src/cluster/network). @module */
 import { Connection } from '../connection.ts';
 import { failureOf, isContention } from '../failure.ts';
 import type { PostgresStoreOptions } from '../options.ts';

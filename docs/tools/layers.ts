@@ -1,0 +1,67 @@
+/** The layers of the house: which folder may import from which, and what the files really import. The house test holds the one
+ *  to the other; the picture of the architecture is drawn from both. @module */
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** The folders that have sources. */
+export const folders = ['machines', 'src', 'properties', 'docs', 'test'];
+
+/** Every source file, by its path from the root; programs of the release, which nobody changes, are none. */
+export const sourceFiles: readonly string[] = folders
+  .filter((folder) => existsSync(join(root, folder)))
+  .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
+  .filter((name) => name.endsWith('.ts') && !name.endsWith('.d.ts') && !/^(docs\/reference\/api|test\/released\/programs)\//.test(name));
+
+/** The modules of the inspector's page, which browsers load as they are. */
+export const pageModules: readonly string[] = readdirSync(join(root, 'src/inspector/page'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.js')).map((name) => `src/inspector/page/${name}`);
+
+/** Which folders a folder's files may import from, besides their own; packages apart. */
+export const mayImport: readonly (readonly [folder: string, ...others: string[]])[] = [
+  ['machines'],
+  ['src/core', 'machines'],
+  ['src/stores', 'src/core', 'machines'],
+  ['src/runtime', 'src/core', 'machines', 'src/node-http.ts'],
+  ['src/cluster/node', 'src/core', 'machines'],
+  ['src/cluster/workers', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
+  ['src/cluster/network', 'src/cluster/node', 'src/core', 'src/stores', 'src/runtime', 'machines'],
+  ['src/judges', 'src/core', 'machines'],
+  ['src/monitors', 'src/judges', 'src/core', 'machines'],
+  ['src/inspector', 'src/core', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts', 'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
+  ['src/export', 'src/core', 'machines'],
+  ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
+  ['src/build', 'src/cli/built.ts'],
+  ['src/cli', 'src', 'machines', 'properties'],
+  ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/export'],
+];
+
+/** The simulation of the whole server and its commands. They run the real runtime, stores and configuration, so they may
+ *  import all of `src`, and of Node; nothing else in `src` or `properties` may import them. */
+export const simulation = ['properties/simulator', 'properties/run.ts', 'properties/stages.ts', 'properties/simulate.ts'];
+
+/** The folders of the core, each of which builds only on those before it. */
+export const partsOfCore = ['xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing', 'watching', 'streams', 'features', 'rooms', 'federation', 'homes', 'traces'];
+
+/** The folders of the core that every part may use, like the files beside the parts. */
+export const baseOfCore = ['store', 'state', 'kernel'];
+
+/** These and the files beside them say what all parts share (inputs, effects, what there is), and build on nothing but these. */
+export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/private-messages.ts', 'src/core/pubsub/nodes.ts'];
+
+/** These put the parts together. */
+export const wholeOfCore = ['src/core/server.ts', 'src/core/index.ts'];
+
+/** The text of a source. */
+export const sourceOf = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+/** What a file imports, at once or later, types included: project files by their path, packages by their name. */
+export function importsOf(file: string): string[] {
+  return [...sourceOf(file).matchAll(/(?:^|[\s@])(?:import|export)\s[^;'"]*?from\s+'([^']+)'|import\('([^']+)'\)|^import '([^']+)'/gm)]
+    .map(([, a, b, c]) => a ?? b ?? c ?? '')
+    .map((target) => (target.startsWith('.') ? relative(root, join(root, dirname(file), target)) : target));
+}
+
+/** Whether a path is, or is below, one of some others. */
+export const isIn = (file: string, ...where: string[]): boolean => where.some((folder) => file === folder || file.startsWith(`${folder}/`));

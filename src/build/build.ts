@@ -1,0 +1,93 @@
+/** `npm run build`: the package as it is published, in `dist/`: JavaScript modules with declarations, and
+ *  the files that are read at run time; and the server once more, in few files (bundle.ts). The folders are those of the sources, so that every relative path stays what it is.
+ *  Types are not checked again: `npm test` does that. Not here: when npm wants it by itself (prepare.js). @module */
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import ts from 'typescript';
+import packageFile from '../../package.json' with { type: 'json' };
+import { digest, dist, filesIn, folders, isBuilt, mark } from '../cli/built.ts';
+
+export { dist, isBuilt };
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** The scripts of this folder need development dependencies, and run only in a checkout. */
+const isPublished = (file: string): boolean => !file.startsWith('src/build/');
+/** Read at run time, and not imported. */
+const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/') && !file.endsWith('tsconfig.json');
+/** Declarations of packages that have none, which TypeScript does not copy. */
+const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
+/** Large data that only the inspector's page reads. src/inspector/http/files.ts unpacks it. */
+const isCompressed = (file: string): boolean =>
+  /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$/.test(file);
+/** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
+const isRoot = (file: string): boolean =>
+  file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
+
+/** Builds the package, unless it is built.
+ *  @param out the folder, which is emptied first
+ *  @throws Error with every complaint of the compiler about what it has to write */
+export function build(out = dist): void {
+  if (isBuilt(out)) return;
+  const [files, made] = [filesIn(folders).filter(isPublished), digest()];
+  rmSync(out, { recursive: true, force: true });
+  compile(files.filter(isRoot).map((file) => join(root, file)), out);
+  for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
+  const built = readdirSync(out, { recursive: true, encoding: 'utf8' }).map((name) => join(out, name));
+  const declarations = built.filter((file) => file.endsWith('.d.ts'));
+  for (const file of declarations) change(file, nameModules);
+  const needed = publicDeclarations(out);
+  for (const file of declarations) if (!needed.has(file)) rmSync(file);
+  for (const file of built.filter(isCompressed)) {
+    writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
+    rmSync(file);
+  }
+  execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
+  writeFileSync(join(out, mark), made);
+}
+
+function compile(files: readonly string[], out: string): void {
+  const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile) as { config: { compilerOptions: object } };
+  const own = { noEmit: false, outDir: out, rootDir: root, noCheck: true, declaration: true, rewriteRelativeImportExtensions: true, removeComments: false, stripInternal: true };
+  const { options } = ts.parseJsonConfigFileContent({ compilerOptions: { ...config.compilerOptions, ...own }, files }, ts.sys, root);
+  const program = ts.createProgram(files, options);
+  const { diagnostics } = program.emit(undefined, undefined, undefined, false, { after: [() => withoutComments] });
+  const found = [...ts.getPreEmitDiagnostics(program), ...diagnostics];
+  if (found.length === 0) return;
+  throw new Error(ts.formatDiagnostics(found, { getCanonicalFileName: (name) => name, getCurrentDirectory: () => root, getNewLine: () => '\n' }));
+}
+
+/** The documentation is in the declarations. The option `removeComments` would remove it there too. */
+function withoutComments(file: ts.SourceFile): ts.SourceFile {
+  const flags = ts.EmitFlags.NoComments | ts.EmitFlags.NoNestedComments;
+  for (const statement of file.statements) ts.setEmitFlags(statement, flags);
+  return file;
+}
+
+/** The declaration files that the entry points lead to. `exports` lets no program import the others. */
+function publicDeclarations(out: string): ReadonlySet<string> {
+  const entries = Object.values(packageFile.exports).flatMap((entry) => (typeof entry === 'string' ? [] : entry.types));
+  const reached = new Set(entries.map((file) => join(out, file.replace('./dist/', ''))));
+  for (const file of reached) {
+    const { importedFiles, referencedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
+    const modules = importedFiles.map(({ fileName }) => fileName).filter((name) => /^\..*\.js$/.test(name));
+    for (const name of modules) reached.add(join(dirname(file), name.replace(/\.js$/, '.d.ts')));
+    for (const { fileName } of referencedFiles) reached.add(join(dirname(file), fileName));
+  }
+  return reached;
+}
+
+/** Declarations name the modules that are there, and the ambient ones beside them: TypeScript rewrites neither. */
+function nameModules(text: string): string {
+  return text
+    .replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2')
+    .replaceAll(/(<reference path=")[^"]*\/src\/(\w+\.d\.ts)" preserve="true"/g, '$1../$2"');
+}
+
+function change(file: string, by: (text: string) => string): void {
+  writeFileSync(file, by(readFileSync(file, 'utf8')));
+}
+
+if (process.argv[1] === import.meta.filename) build();

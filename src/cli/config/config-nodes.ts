@@ -1,0 +1,42 @@
+/** The key `nodes`: the settings of a server that is one node of a cluster. Not here: what a node does
+ *  (src/cluster/network). @module */
+import { conflict } from './config-check.ts';
+import type { ConfigSource } from './config-source.ts';
+
+/** How a node finds the others of its cluster; it has one of the two secrets.
+ *  @public */
+export interface NodesSettings {
+  /** The URLs of the NATS servers; at least one. They may have passwords. */
+  readonly nats: readonly string[];
+  /** The node's name: letters, digits, `-` and `_`. */
+  readonly name: string;
+  readonly secret?: string;
+  /** An absolute path. */
+  readonly secretFile?: string;
+  readonly shards: number;
+  readonly leaseMs: number;
+  /** An absolute path. */
+  readonly caFile?: string;
+}
+
+/** The settings as a file has them, merged with the defaults. */
+export type WrittenNodes = Omit<NodesSettings, 'nats'> & { readonly nats: string | readonly string[] };
+
+/** The keys that have a say in whether a server can be a node. */
+interface Beside {
+  readonly memory: boolean;
+  readonly store: { readonly url?: string };
+  readonly workers?: number | 'auto';
+}
+
+/** The checked key `nodes`; nothing where no source sets it.
+ *  @throws ConfigError `config-conflict` */
+export function nodesOf(nodes: WrittenNodes, { memory, store, workers }: Beside, sources: readonly ConfigSource[]): { readonly nodes?: NodesSettings } {
+  const source = sources.findLast(({ value }) => value['nodes'] !== undefined);
+  if (source === undefined) return {};
+  if (memory || store.url === undefined) conflict(source, ['nodes'], 'needs a PostgreSQL store', memory ? 'Remove memory.' : 'Set store to the database that all nodes share.');
+  if (workers !== 1) conflict(source, ['nodes'], 'contradicts workers', 'To use more cores, run several nodes on the machine.');
+  if (nodes.secret === undefined && nodes.secretFile === undefined) conflict(source, ['nodes'], 'has no secret', 'Add nodes.secretFile.');
+  if (nodes.secret !== undefined && nodes.secretFile !== undefined) conflict(source, ['nodes', 'secret'], 'contradicts nodes.secretFile', 'Keep one of them.');
+  return { nodes: { ...nodes, nats: [nodes.nats].flat() } };
+}

@@ -1,0 +1,108 @@
+/** The admin queries for `waystate status`, `waystate account` and the metrics. Not here: the inspector's questions
+ *  (src/inspector/cluster). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { AskAll } from '../../cluster/node/admin-queries.ts';
+import type { RunningMember } from '../../cluster/node/member.ts';
+import { statusOf, type NodeState, type Report, type Status } from '../../cluster/node/status.ts';
+import { PRE_AUTH, shardOf } from '../../core/shards.ts';
+import type { Driver } from '../../runtime/driver/driver.ts';
+import type { Metric, Metrics } from '../../runtime/driver/metrics.ts';
+import { version } from '../../version.ts';
+import type { Accounts } from './accounts.ts';
+import { clusterMetrics } from './cluster-metrics.ts';
+
+interface Questions {
+  report(given: null): Report;
+  metrics(given: null): readonly Metric[];
+  /** There is a new account. */
+  regroup(given: null): null;
+}
+
+/** The member that answers. */
+interface Own {
+  readonly domain: string;
+  readonly shards: number;
+  readonly member: RunningMember;
+  readonly metrics: Metrics | undefined;
+  readonly state: () => NodeState;
+  readonly failed: (error: unknown) => void;
+}
+
+/** The deadline of a query: half of Prometheus's default timeout. */
+const answerMs = 5_000;
+const removalMs = 60_000;
+
+export class Overview {
+  /** The member's driver; set before the ports open. */
+  driver: Pick<Driver, 'feed' | 'streams'> | undefined;
+  readonly #own: Own;
+  readonly #ask: AskAll<Questions>;
+
+  constructor(own: Own) {
+    this.#own = own;
+    this.#ask = own.member.adminQueries.open<Questions>({
+      report: () => this.#report(),
+      metrics: () => own.metrics?.values() ?? [],
+      regroup: () => {
+        this.driver?.feed({ type: 'groups.changed' });
+        return null;
+      },
+    }, answerMs, own.failed);
+  }
+
+  async status(): Promise<Status> {
+    return statusOf(this.#own.domain, this.#own.shards, await this.#ask('report', null));
+  }
+
+  async metrics(): Promise<readonly Metric[]> {
+    const [status, { answers }] = await Promise.all([this.status(), this.#ask('metrics', null)]);
+    return clusterMetrics(status, answers);
+  }
+
+  /** Wraps the account operations. A shard request waits for a home however long that takes; an operator gets an error
+   *  instead. */
+  accounts(inner: Accounts): Accounts {
+    return {
+      ...inner,
+      add: async (account, credentials) => {
+        const isNew = await inner.add(account, credentials);
+        if (isNew) await this.#ask('regroup', null);
+        return isNew;
+      },
+      changePassword: async (account, credentials, endsSessions) => {
+        const isKnown = await inner.changePassword(account, credentials, endsSessions);
+        // The query travels behind the request that ends the sessions.
+        if (isKnown && endsSessions) await this.#requireHome(account, 'The password is changed, but open sessions may go on');
+        return isKnown;
+      },
+      remove: async (account) => {
+        await this.#requireHome(account, 'Nothing was removed');
+        return within(removalMs, inner.remove(account), `The home of ${account} has not confirmed the removal. See waystate status, then try again.`);
+      },
+    };
+  }
+
+  async #requireHome(account: BareJid, otherwise: string): Promise<void> {
+    const shard = shardOf(account, this.#own.shards);
+    const { shards } = await this.status();
+    if (shards[shard]?.state !== 'serving') throw new Error(`${otherwise}: shard ${shard}, which has ${account}, is not served. See waystate status, then try again.`);
+  }
+
+  #report(): Report {
+    const { member: { node }, shards, state } = this.#own;
+    const { cores, requests, frames } = node.snapshot();
+    const homes = cores.filter(({ address }) => address.shard !== PRE_AUTH).map((home) => ({ shard: home.address.shard, state: home.state, epoch: home.address.epoch, sessions: home.core.census().resources }));
+    const errands = Array.from({ length: shards }, (_, shard) => sum(cores.map(({ sender }) => sender.openFor(shard))));
+    const waiting = { requests, errands: sum(errands), frames };
+    return { homes, errands, node: { release: version, state: state(), connections: this.driver?.streams ?? 0, sessions: sum(homes.map(({ sessions }) => sessions)), waiting } };
+  }
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
+
+function within<T>(mostMs: number, work: Promise<T>, otherwise: string): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const deadline = setTimeout(() => reject(new Error(otherwise)), mostMs);
+    void work.then(resolve, reject).finally(() => clearTimeout(deadline));
+  });
+}

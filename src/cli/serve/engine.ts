@@ -1,0 +1,41 @@
+/** The engine behind a server's ports: one core (start-alone.ts), or a member of a cluster
+ *  (start-member.ts). @module */
+import type { NodeState, Status } from '../../cluster/node/status.ts';
+import type { CoreConfig } from '../../core/config.ts';
+import type { Log } from '../../runtime/log.ts';
+import type { Metric } from '../../runtime/driver/metrics.ts';
+import type { ServerOptions } from '../../runtime/server.ts';
+import type { Accounts } from '../control/accounts.ts';
+import type { Config } from '../config/config.ts';
+
+export type Phase = Exclude<NodeState, 'without lease'>;
+
+/** The parts that an engine is made with, beside the configuration. */
+export interface EngineParts {
+  readonly coreConfig: CoreConfig;
+  readonly log: Log;
+  readonly servesOperators: boolean;
+  readonly phase: () => Phase;
+  /** Registers a cleanup step for a stop or a failed start. Later steps run first. */
+  readonly atStop: (end: () => unknown) => void;
+}
+
+export interface Engine {
+  /** The options that the engine gives to the runtime. */
+  readonly driven: Pick<ServerOptions, 'core' | 'onDriver' | 'metrics'>;
+  /** The inspector's address, with the token. */
+  readonly inspector: string | undefined;
+  state(): NodeState;
+  /** The status of the whole server. */
+  status(): Promise<Status>;
+  metrics(): Promise<readonly Metric[]>;
+  /** Wraps the account operations so that they reach the other processes. */
+  accounts?(inner: Accounts): Accounts;
+  /** Called once the ports are open. */
+  begin?(): Promise<void>;
+}
+
+export const isMonitored = ({ monitors, inspector }: Config): boolean => monitors ?? inspector.port !== false;
+
+/** Whether metrics are collected. Counting takes time, so it is done only where there is a health port. */
+export const isCounted = ({ health }: Config): boolean => typeof health?.port === 'number';

@@ -1,0 +1,107 @@
+/** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
+import type { Cluster } from '../../cluster/node/cluster.ts';
+import type { Observer } from '../../core/kernel/observer.ts';
+import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
+import type { FileStorage } from '../../runtime/files/storage.ts';
+import type { Log } from '../../runtime/log.ts';
+import { startServer as startRuntime } from '../../runtime/server.ts';
+import { startOperatorServices } from './operator-services.ts';
+import { authoritiesOf, Certificates } from './certificates.ts';
+import type { Config } from '../config/config.ts';
+import { cleanUp } from './cleanup.ts';
+import type { Engine, EngineParts, Phase } from './engine.ts';
+import { Files } from '../data/files.ts';
+import { GroupsKeeper } from './groups.ts';
+import type { Health } from './health.ts';
+import { isExposed } from '../data/secret.ts';
+import type { RunningServer } from './serve.ts';
+import { startAlone } from './start-alone.ts';
+import { coreConfigOf } from './start-core.ts';
+import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
+import { openStore, type OpenedStore } from '../data/store.ts';
+import { collectAfterStart } from './young-generation.ts';
+
+/** What a server is started with, beside its configuration. */
+export interface Surroundings {
+  readonly log: Log;
+  /** Who watches the machines at work; nobody when left out. */
+  readonly observer?: Observer;
+  /** The store of the configuration, where it is being opened already. */
+  readonly store?: Promise<OpenedStore>;
+  /** Where this process is one of several that are the server together. */
+  readonly cluster?: Cluster;
+  /** False where another process of this machine is there for the operator: it has the control socket and the inspector. */
+  readonly servesOperators?: boolean;
+  /** Where another process keeps the uploaded files, and the self-signed certificate. */
+  readonly fileStorage?: FileStorage;
+  readonly ownCertificate?: () => Promise<KeyAndCertificate>;
+}
+
+/** Starts the server that a configuration describes.
+ *  @throws (rejects) when a port can't be opened, or the store or a certificate can't be read; then nothing is left open.
+ *  @example
+ *  const server = await startServer(parseConfig('{ "memory": true }', 'config.json'), { log });
+ *  await server.stop(); */
+export async function startServer(config: Config, surroundings: Surroundings): Promise<RunningServer> {
+  const store = await (surroundings.store ?? openStore(config, surroundings.log));
+  const endings: (() => unknown)[] = [() => store.close()];
+  let phase: Phase = 'starting';
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => {
+    phase = 'stopping';
+    return (stopping ??= cleanUp(...endings));
+  };
+  try {
+    const server = await startParts(config, surroundings, store, { phase: () => phase, atStop: (end) => endings.unshift(end) });
+    phase = 'serving';
+    return { ...server, stop, ...(store.failure && { failure: store.failure }) };
+  } catch (error) {
+    await stop().catch(() => {});
+    throw error;
+  }
+}
+
+async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
+  const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate } = surroundings;
+  const files = Files.of(config, log);
+  const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
+  if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
+  const engine = await startEngine(config, cluster, { coreConfig, log, servesOperators, phase, atStop });
+  const health = servesOperators ? await startHealth(config, engine) : undefined;
+  atStop(() => health?.close());
+  if (observer !== undefined) engine.driven.core.observe?.(observer);
+
+  const { secret } = coreConfig;
+  const certificates = new Certificates(config, log, ownCertificate);
+  const server = await startRuntime({
+    ...engine.driven, log, tls: await certificates.read(), ...(await runtimeOptionsOf(config, store, secret)),
+    ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
+  });
+  atStop(() => server.stop());
+  files?.listen(server.addresses);
+
+  const groups = new GroupsKeeper(config, log, (members) => server.setGroups(members));
+  await groups.read();
+  await engine.begin?.();
+  atStop(groups.keep());
+  atStop(certificates.keep((pair) => server.renew(pair)));
+  collectAfterStart(() => server.streams === 0);
+
+  const addresses = addressesOf(server.addresses);
+  if (servesOperators && !config.memory) atStop(await startOperatorServices(config, { server, engine, store, log }, addresses.c2s ?? Object.values(addresses)[0]));
+  return {
+    addresses: { ...addresses, ...(health && { health: health.address }) },
+    ...(engine.inspector !== undefined && { inspector: engine.inspector }),
+    renewCertificates: async () => server.renew(await certificates.read(), (await authoritiesOf(config)).authorities),
+    readGroups: () => groups.look(),
+  };
+}
+
+async function startEngine(config: Config, cluster: Cluster | undefined, parts: EngineParts): Promise<Engine> {
+  // Loaded only here: one process needs nothing of a cluster.
+  return cluster === undefined ? startAlone(config, parts) : (await import('./start-member.ts')).startMember(config, cluster, parts);
+}
+
+async function startHealth({ health }: Config, engine: Engine): Promise<Health | undefined> {
+  return health === undefined || health.port === false ? undefined : (await import('./health.ts')).openHealth(health.host, health.port, engine);
+}

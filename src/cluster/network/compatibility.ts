@@ -1,0 +1,38 @@
+/** The settings that the nodes of a cluster must share, and the error for a node that differs. Other releases read them
+ *  too, from the column `terms`: a field is never given another meaning. Not here: when they are compared
+ *  (admission.ts). @module */
+import { createHmac } from 'node:crypto';
+import { frameVersion } from '../node/cluster.ts';
+import { schemaVersion } from '../../stores/postgres/schema.ts';
+import type { NodeOptions } from './options.ts';
+
+/** @internal */
+export interface SharedSettings extends Pick<NodeOptions, 'domain' | 'shards' | 'files'> {
+  /** Tells secrets apart without giving them away. */
+  readonly fingerprint: string;
+  readonly frames: { readonly written: number; readonly oldestRead: number };
+  readonly schema: { readonly written: number; readonly oldestBeside: number };
+}
+
+/** @internal */
+export function sharedSettingsOf({ domain, shards, secret, files }: Pick<NodeOptions, 'domain' | 'shards' | 'secret' | 'files'>): SharedSettings {
+  const fingerprint = createHmac('sha256', secret).update('waystate nodes fingerprint').digest('base64url');
+  return { domain, shards, fingerprint, frames: frameVersion, schema: schemaVersion, ...(files && { files }) };
+}
+
+/** Why this node can't run beside another; undefined where it can.
+ *  @internal */
+export function incompatibilityWith(node: string, theirs: SharedSettings, own: SharedSettings): string | undefined {
+  const other = `The running node ${node}`;
+  if (theirs.frames.written < own.frames.oldestRead || own.frames.written < theirs.frames.oldestRead) {
+    return `${other} writes frames of version ${theirs.frames.written} and this release of version ${own.frames.written}, which don't work together: upgrade one release at a time, or stop all nodes first.`;
+  }
+  if (theirs.schema.written < own.schema.oldestBeside) return `${other} can't work with the tables of this release: stop all nodes for this upgrade.`;
+  if (theirs.domain !== own.domain) return `${other} serves ${theirs.domain}, not ${own.domain}: the key domain must be the same on all nodes.`;
+  if (theirs.fingerprint !== own.fingerprint) return `${other} has another secret: nodes.secretFile or nodes.secret must give all nodes the same one.`;
+  if (theirs.shards !== own.shards) return `${other} has ${theirs.shards} shards, not ${own.shards}: nodes.shards can change only while all nodes are stopped.`;
+  if (own.files !== undefined && theirs.files?.address === own.files.address && theirs.files.directory !== own.files.directory) {
+    return `${other} serves ${own.files.address} from another directory: share the folder files of the data directory between all nodes, give each node its own files.url, or set files.enabled to false.`;
+  }
+  return undefined;
+}

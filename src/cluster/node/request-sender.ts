@@ -1,0 +1,131 @@
+/** Sends one home's requests and answers to other homes. A request is kept until it is answered, and goes to each new
+ *  home of its shard. Nothing leaves before the notes that were written with it or earlier are durable: nobody is told
+ *  of a session that the next home would not know of. @module */
+import type { ShardRequest } from '../../core/kernel/shard-request.ts';
+import type { Packed } from '../../core/xml/packed.ts';
+import type { Address, NodeContext } from './envelope.ts';
+
+/** The limit on the unanswered requests for one shard, in characters. */
+const mostLength = 64_000_000;
+
+interface PendingRequest {
+  request: ShardRequest;
+  readonly length: number;
+  /** When the request was first sent, in milliseconds since the epoch. */
+  sentAt: number | undefined;
+  isHeld: boolean;
+}
+
+interface ShardQueue {
+  readonly asked: Map<number, PendingRequest>;
+  length: number;
+}
+
+const lengthOf = (part: Packed | string): number =>
+  (typeof part === 'string' ? part.length : Object.values(part[1]).reduce((sum, value = '') => sum + value.length, 64) + part[2].reduce((sum, child) => sum + lengthOf(child), 0));
+
+export class RequestSender {
+  readonly #context: NodeContext;
+  readonly #from: readonly [number, number];
+  readonly #byShard = new Map<number, ShardQueue>();
+  readonly #byId = new Map<number, ShardQueue>();
+  /** By shard, the epoch of the last home that has said that it has moved. */
+  readonly #moved = new Map<number, number>();
+  /** The number of note writes that were requested, and of those that the store has answered. */
+  #notes = 0;
+  #written = 0;
+  readonly #held = new Set<{ readonly behind: number; readonly send: () => void }>();
+
+  constructor(context: NodeContext, { shard, epoch }: Address) {
+    this.#context = context;
+    this.#from = [shard, epoch];
+  }
+
+  /** The number of unanswered requests. */
+  get open(): number {
+    return this.#byId.size;
+  }
+
+  openFor(shard: number): number {
+    return this.#byShard.get(shard)?.asked.size ?? 0;
+  }
+
+  /** @returns false when too much waits for the shard */
+  ask(id: number, shard: number, request: ShardRequest): boolean {
+    const queue = this.#byShard.get(shard) ?? { asked: new Map(), length: 0 };
+    if (queue.length > mostLength) return false;
+    const pending: PendingRequest = { request, length: 'stanza' in request ? lengthOf(request.stanza) : 256, sentAt: undefined, isHeld: true };
+    this.#byShard.set(shard, queue);
+    this.#byId.set(id, queue);
+    queue.asked.set(id, pending);
+    queue.length += pending.length;
+    this.#behindNotes(() => {
+      pending.isHeld = false;
+      this.#send(id, shard, pending);
+    });
+    return true;
+  }
+
+  /** @returns false when nobody waits for this answer */
+  settle(id: number): boolean {
+    const queue = this.#byId.get(id);
+    if (queue === undefined) return false;
+    queue.length -= queue.asked.get(id)?.length ?? 0;
+    queue.asked.delete(id);
+    return this.#byId.delete(id);
+  }
+
+  answer({ node, shard, epoch }: Address, id: number, reply: unknown): void {
+    this.#behindNotes(() => this.#context.send(node, ['home', shard, epoch, { type: 'answer', id, reply }]));
+  }
+
+  /** Tells all other homes of this home's move, after every answer so far. */
+  announce(type: 'moving' | 'moved'): void {
+    this.#behindNotes(() => {
+      for (const { node, shard, epoch } of this.#context.homes.values()) this.#context.send(node, ['home', shard, epoch, { type, from: this.#from }]);
+    });
+  }
+
+  /** Notes that a home has moved. It has not carried out the unanswered requests, so its successor need not look for
+   *  duplicates. */
+  noteMoved([shard, epoch]: readonly [number, number]): void {
+    if (this.#context.homes.get(shard)?.epoch !== epoch) return;
+    this.#moved.set(shard, epoch);
+    for (const pending of this.#byShard.get(shard)?.asked.values() ?? []) pending.sentAt = undefined;
+  }
+
+  /** Sends a shard's unanswered requests to its new home. */
+  sendAgain(shard: number): void {
+    for (const [id, pending] of this.#byShard.get(shard)?.asked ?? []) {
+      if (pending.sentAt !== undefined) pending.request = { doubtedSince: pending.sentAt, ...pending.request };
+      if (!pending.isHeld) this.#send(id, shard, pending);
+    }
+  }
+
+  noteAsked(): void {
+    this.#notes += 1;
+  }
+
+  /** Sends what has waited for a note. The store answers in order; a failed write counts too, so that messages keep
+   *  flowing. */
+  noteWritten(): void {
+    this.#written += 1;
+    for (const held of this.#held) {
+      if (held.behind > this.#written) return;
+      this.#held.delete(held);
+      held.send();
+    }
+  }
+
+  #behindNotes(send: () => void): void {
+    if (this.#written === this.#notes) send();
+    else this.#held.add({ behind: this.#notes, send });
+  }
+
+  #send(id: number, shard: number, pending: PendingRequest): void {
+    const home = this.#context.homes.get(shard);
+    if (home === undefined || home.epoch === this.#moved.get(shard)) return;
+    pending.sentAt ??= this.#context.at;
+    this.#context.send(home.node, ['home', shard, home.epoch, { type: 'errand', id, from: this.#from, errand: pending.request }]);
+  }
+}

@@ -1,0 +1,75 @@
+/** The push services that an account's clients have enabled: a stored document of the account, with a cache. Not here:
+ *  when they are told (push.ts). @module */
+import { Element, parse } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { Recent } from '../../recent.ts';
+import { ownChildren } from '../../stanzas/stanza.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { serialize } from '../../xml/writer.ts';
+
+/** Accounts whose services are remembered. */
+const MOST_ACCOUNTS = 10_000;
+
+const place = { space: NS.push, key: '' } as const;
+
+/** One push registration. */
+export interface Enabled {
+  readonly jid: string;
+  readonly node: string;
+  /** The client, by the name that it has given itself, or by its resourcepart. */
+  readonly client: string;
+  /** The form that goes with each publication. */
+  readonly options: string;
+}
+
+/** The push registrations of all accounts of a core. */
+export class PushServices {
+  readonly #known = new Recent<readonly Enabled[]>(MOST_ACCOUNTS);
+
+  /** The cached registrations of an account; undefined when the store has to be asked. */
+  cached(account: BareJid): readonly Enabled[] | undefined {
+    return this.#known.get(account);
+  }
+
+  *read(account: BareJid): Task<readonly Enabled[]> {
+    const known = this.#known.get(account);
+    if (known !== undefined) return known;
+    const xml = yield* ask({ op: 'document.read', account, ...place });
+    // What a client has changed meanwhile is newer.
+    const services = this.#known.get(account) ?? (xml === null ? [] : servicesIn(xml));
+    this.#known.set(account, services);
+    return services;
+  }
+
+  /** Changes an account's registrations: in memory at once, so that another client's change builds on this one, and
+   *  durably before the task goes on. */
+  *change(account: BareJid, changed: (services: readonly Enabled[]) => readonly Enabled[]): Task {
+    const services = changed(yield* this.read(account));
+    this.#known.set(account, services);
+    try {
+      yield* ask({ op: 'document.write', account, ...place, xml: documentOf(services) });
+    } catch (failure) {
+      this.forget(account);
+      throw failure;
+    }
+  }
+
+  /** Drops an account from the cache. */
+  forget(account: BareJid): void {
+    this.#known.take(account);
+  }
+}
+
+const servicesIn = (xml: string): readonly Enabled[] =>
+  ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '' }, children }) => ({ jid, node, client, options: children.join('') }));
+
+function documentOf(services: readonly Enabled[]): string {
+  const document = new Element('services', { xmlns: NS.push });
+  for (const { jid, node, client, options } of services) {
+    const service = document.c('service', { jid, node, client });
+    if (options !== '') service.cnode(parse(options));
+  }
+  return serialize(document);
+}

@@ -1,0 +1,278 @@
+/** A stream that another server has opened: the order of what comes over it, and the stanzas that it may send. Spec: RFC 6120 §8.1, §10.1, §10.5.
+ *  Not here: the rules of the order of it all (machines/peer.ts), what is said until stanzas come (inbound-stream.ts), what is acknowledged and what goes
+ *  back the same way (inbound-management.ts), asking another server about a key (link.ts). @module */
+import type { Element } from 'ltx';
+import { stepPeer } from '../../../../machines/peer.ts';
+import type { PeerEvent } from '../../../../machines/peer.ts';
+import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
+import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
+import type { Input, StreamId } from '../../input.ts';
+import { addressesOf, admit } from '../../routing/intercept.ts';
+import { domainOf } from '../../stanzas/jid.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { PeerStream } from '../../kernel/wiring.ts';
+import { markLanguage } from '../../stanzas/language.ts';
+import { signOfLifeFor } from '../../stanzas/ping.ts';
+import { NS } from '../../xml/namespaces.ts';
+import type { Place } from '../../kernel/observer.ts';
+import { returnError } from '../../kernel/destination.ts';
+import type { Task } from '../../store/task.ts';
+import type { Acknowledgements } from '../acknowledgements.ts';
+import type { Answers } from '../answers.ts';
+import { isVerdict, pairOf } from '../dialback.ts';
+import type { Pair } from '../dialback.ts';
+import { InboundManagement } from './inbound-management.ts';
+import type { Senders } from './inbound-management.ts';
+import { InboundStream } from './inbound-stream.ts';
+import type { InboundStreamHost, Opening } from './inbound-stream.ts';
+import { Inbox, keepsItsOrder } from '../inbox.ts';
+import type { Lanes } from '../lanes.ts';
+import type { PeerIdentity, Resumable } from '../resumptions.ts';
+import type { Verification } from '../verifications.ts';
+
+/** What the stream of another server needs of the rest. */
+export interface InboundHost extends InboundStreamHost, Senders {
+  readonly lanes: Lanes;
+  readonly answers: Answers;
+  /** Has the server of a domain say whether a key is its own. */
+  verify(verification: Verification): void;
+  /** The other server's word on a key, over a stream that it has opened itself. */
+  receiveVerdict(pair: Pair, verdict: Element): void;
+  /** The stream is over, and once its connection is gone, everything has been read. */
+  release(stream: StreamId): void;
+  /** The stream is no more. */
+  ended(stream: StreamId): void;
+}
+
+/** One stream of another server. */
+export class Inbound implements PeerStream, Resumable {
+  readonly #kernel: Kernel;
+  readonly #host: InboundHost;
+  readonly #stream: InboundStream;
+  readonly #management: InboundManagement;
+  readonly #inbox: Inbox;
+  #state = stepPeer.initial;
+  /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
+  #isParting = false;
+
+  constructor(kernel: Kernel, host: InboundHost, opening: Opening) {
+    const { stream } = opening;
+    this.#kernel = kernel;
+    this.#host = host;
+    this.#stream = new InboundStream(kernel, host, opening);
+    this.#management = new InboundManagement(kernel, this, host);
+    this.#inbox = new Inbox(kernel, stream, host.lanes);
+    kernel.peers.set(stream, this);
+    for (const effect of stepPeer.initialEffects) this.#perform(effect);
+  }
+
+  get place(): Place {
+    return { machine: 'peer', of: this.#stream.id, state: this.#state.value, waiting: this.#inbox.waiting };
+  }
+
+  get isEstablished(): boolean {
+    return this.#state.value === 'established';
+  }
+
+  get id(): StreamId {
+    return this.#stream.id;
+  }
+
+  get party(): PeerIdentity {
+    const { header: { peer, local }, proofs } = this.#stream;
+    return { domains: `${peer} ${local}`, proofs, isBidirectional: this.#management.isBidirectional };
+  }
+
+  get isFree(): boolean {
+    return this.isEstablished && this.#management.counts === undefined;
+  }
+
+  say(xml: string): void {
+    this.#stream.say(xml);
+  }
+
+  fail(error: string): void {
+    if (this.#isOver) return;
+    this.#management.counts?.close();
+    this.say(error);
+    this.#advance({ type: 'stream.ended' });
+  }
+
+  displace(): void {
+    this.#management.leave();
+    this.#later(() => this.#fail('conflict'));
+  }
+
+  replace(counts: Acknowledgements): void {
+    this.#management.use(counts);
+  }
+
+  /** Says goodbye, after what has come before; only once, or the other server's would not be waited for. */
+  stop(): void {
+    this.#later(() => {
+      if (this.#isOver) return;
+      // With acknowledgements, the last one leaves those stanzas to the other server (XEP-0198 §4).
+      this.#isParting = this.isFree;
+      this.#fail('system-shutdown');
+    });
+  }
+
+  ask(): void {
+    const { counts, isBidirectional } = this.#management;
+    if (counts !== undefined) counts.ask();
+    else if (isBidirectional && this.isEstablished) this.#stream.ask();
+  }
+
+  take(input: Extract<Input, { stream: StreamId }>): void {
+    switch (input.type) {
+      case 'stream.header':
+        return this.#advance(this.#stream.readHeader(input.header, input.entropy));
+      case 'tls.established':
+        return this.#advance(this.#stream.secure(input.channel));
+      case 'stream.element':
+        return this.#receive(input.element);
+      case 'stream.ended':
+        if (this.isEstablished) this.#management.counts?.settle();
+        this.#management.retire();
+        return this.#later(() => this.#advance({ type: 'stream.ended' }));
+      case 'stream.broken':
+        this.#management.retire();
+        return this.#later(() => this.#fail(input.condition, input.text));
+      case 'stream.lost':
+        this.#management.leave();
+        if (!this.#takesStanzas) this.#inbox.clear();
+        return this.#later(() => this.#advance({ type: 'stream.lost' }));
+      default:
+        return undefined;
+    }
+  }
+
+  /** Does something once all that has come is done with. The end of a stream waits its turn, but the peer does not wait for ever: nothing more is sent to it meanwhile. */
+  #later(work: () => void): void {
+    this.#inbox.take({
+      isForStore: () => false,
+      begin: () => {
+        work();
+        return undefined;
+      },
+      failed: () => {},
+    });
+  }
+
+  #receive(element: Element): void {
+    if (element.attrs.xmlns === NS.streamManagement) return this.#manage(element);
+    if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
+    const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
+    const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
+    this.#inbox.take({
+      domain: this.#stream.proofs.maySpeak({ from, to }) ? from : undefined,
+      isForStore: () => keepsItsOrder(this.#kernel, element),
+      begin: () => this.#receiveStanza(element),
+      failed: () => returnError(this.#kernel, element, 'internal-server-error'),
+      handled: this.#management.receive(),
+    });
+  }
+
+  /** Acknowledgements wait for nothing; after the closing tag they still say what has arrived. */
+  #manage(element: Element): void {
+    if (!this.#isOver || element.name === 'a') this.#management.read(element, this.#stream.header.id);
+  }
+
+  #negotiate(element: Element): void {
+    const { name, attrs: { xmlns } } = element;
+    if (isVerdict(element)) return this.#host.receiveVerdict(pairOf(element), element);
+    if (this.#isOver) return; // Nothing can be said to it after the closing tag (RFC 6120 §4.4).
+    if (xmlns === NS.streams && name === 'error') {
+      this.#management.retire();
+      return this.#advance({ type: 'stream.ended' }); // RFC 6120 §4.9.1.1
+    }
+    if (xmlns === NS.bidi && name === 'bidi') {
+      this.#management.isBidirectional = true;
+      return;
+    }
+    const event = this.#stream.read(element);
+    if (event !== undefined) this.#advance(event);
+  }
+
+  /** RFC 6120 §8.1.1.2, §8.1.2.2: a stanza from another server has both addresses, and a `from` of a domain that the
+   *  peer is known to be. What else is wrong with an address concerns this stanza alone. */
+  #receiveStanza(stanza: Element): Task | undefined {
+    if (this.#isOver && !this.#isParting) return undefined;
+    const from = domainOf(stanza.attrs.from ?? '');
+    const to = domainOf(stanza.attrs.to ?? '');
+    if (!this.#takesStanzas) this.#advance({ type: 'stanza.refused' });
+    else if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq') this.#fail('unsupported-stanza-type');
+    else if (from === undefined || to === undefined) this.#fail('improper-addressing'); // §4.9.3.7
+    else if (!this.#stream.proofs.maySpeak({ from: from.domain, to: to.domain })) this.#advance({ type: 'stanza.refused' });
+    else if (!this.#host.isHosted(to.domain)) this.#fail('host-unknown'); // §4.9.3.6
+    else {
+      const { counts, isBidirectional } = this.#management;
+      const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
+      if (sign !== undefined) return void this.#stream.say(sign);
+      const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
+      if (addresses === undefined) return undefined;
+      stanza.attrs.from = addresses.from.full ?? addresses.from.bare;
+      markLanguage(stanza, this.#stream.header.lang);
+      return admit(this.#kernel, stanza, addresses.from, addresses.to);
+    }
+    return undefined;
+  }
+
+  get #takesStanzas(): boolean {
+    return this.isEstablished || this.#isParting;
+  }
+
+  get #isOver(): boolean {
+    return this.#state.value === 'closing' || this.#state.value === 'closed';
+  }
+
+  #fail(condition: StreamErrorCondition, text?: string): void {
+    this.#advance({ type: 'stream.failed', condition, ...(text === undefined ? {} : { text }) });
+  }
+
+  #advance(event: PeerEvent | TimerEvent): void {
+    const wasEstablished = this.isEstablished;
+    const { state, effects, ignored } = this.#kernel.transit('peer', this.#stream.id, stepPeer, this.#state, event);
+    this.#state = state;
+    if (wasEstablished && !this.isEstablished) this.#management.retire();
+    if (state.value === 'closed') {
+      this.#kernel.peers.delete(this.#stream.id);
+      this.#management.release();
+      if (event.type !== 'stream.lost') this.#host.release(this.#stream.id);
+      this.#inbox.clear();
+    }
+    for (const effect of effects) this.#perform(effect);
+    if (state.value === 'closed') this.#host.ended(this.#stream.id);
+    const isMisplaced = ignored && (event.type === 'header.received' || event.type === 'auth.requested' || event.type === 'key.received' || event.type === 'tls.requested');
+    if (isMisplaced) this.#fail('policy-violation');
+  }
+
+  #perform(effect: EffectOf<typeof stepPeer.machine>): void {
+    const { id, header, proofs } = this.#stream;
+    switch (effect.type) {
+      case 'verifyKey':
+        return this.#host.verify(proofs.question(header.id, (event) => {
+          if (!this.#isOver) this.#advance(event);
+        }));
+      case 'confirmKey':
+        this.#stream.perform(effect);
+        return this.#management.offer(proofs.confirm());
+      case 'admit':
+        this.#stream.perform(effect);
+        if (proofs.certified !== undefined && header.local !== undefined) this.#management.offer({ from: proofs.certified, to: header.local });
+        return;
+      case 'startTimer': {
+        const fired = { type: effect.params.timer };
+        return this.#kernel.startTimer(`peer ${id} ${fired.type}`, effect.params.delay, () => this.#advance(fired));
+      }
+      case 'cancelTimer':
+        return this.#kernel.cancelTimer(`peer ${id} ${effect.params.timer}`);
+      case 'sendStreamError':
+      case 'closeStream':
+        this.#management.counts?.close();
+        return this.#stream.perform(effect);
+      default:
+        return this.#stream.perform(effect);
+    }
+  }
+}

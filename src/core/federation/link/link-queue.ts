@@ -1,0 +1,64 @@
+/** The stanzas that wait for a link to another server, in their order.
+ *  Spec: RFC 6120 §10.1. Not here: when they go out (link.ts), what becomes of those that were on their way when a stream was lost
+ *  (repetition.ts). @module */
+import type { StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { isRequest } from '../answers.ts';
+import type { Answers } from '../answers.ts';
+import { refuse } from '../outbound-stanza.ts';
+import type { OutboundStanza, Sender } from '../outbound-stanza.ts';
+import { sortLost } from './repetition.ts';
+
+/** What waits for one link, and where it goes. */
+export class LinkQueue implements Sender {
+  readonly #kernel: Kernel;
+  readonly #limit: number;
+  readonly #answers: Answers;
+  #waiting: OutboundStanza[] = [];
+  /** What was on its way over a stream that is gone. */
+  #returned: OutboundStanza[] = [];
+
+  constructor(kernel: Kernel, limit: number, answers: Answers) {
+    this.#kernel = kernel;
+    this.#answers = answers;
+    this.#limit = limit;
+  }
+
+  /** How much waits. */
+  get length(): number {
+    return this.#waiting.length;
+  }
+
+  /** Keeps a stanza behind the others; one too many goes back.
+   *  @returns whether it waits */
+  add(outbound: OutboundStanza): boolean {
+    const hasRoom = this.#waiting.length < this.#limit;
+    if (hasRoom) this.#waiting.push(outbound);
+    else refuse(this.#kernel, outbound, 'resource-constraint');
+    return hasRoom;
+  }
+
+  takeBack(stanzas: readonly OutboundStanza[]): void {
+    this.#returned = [...this.#returned, ...stanzas];
+  }
+
+  /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it. */
+  restore(): void {
+    const { again, failed } = sortLost(this.#returned);
+    this.#returned = [];
+    this.#waiting = [...again, ...this.#waiting];
+    for (const outbound of failed) if (!isRequest(outbound.stanza) || this.#answers.giveUp(outbound.stanza)) refuse(this.#kernel, outbound, 'remote-server-timeout');
+  }
+
+  /** Hands over all that waits. What is added meanwhile waits for the next time. */
+  empty(take: (outbound: OutboundStanza) => void): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const outbound of waiting) take(outbound);
+  }
+
+  /** Sends back all that waits. */
+  refuse(condition: StanzaErrorCondition): void {
+    this.empty((outbound) => refuse(this.#kernel, outbound, condition));
+  }
+}

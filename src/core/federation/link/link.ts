@@ -1,0 +1,275 @@
+/** One link to another server, where it begins: a stanza for it goes out at once, or waits until its machine has brought up a stream.
+ *  Spec: RFC 6120 §10.1, §10.4, XEP-0198 §5, XEP-0220 §2.1.2, XEP-0288 §2.2. Not here: the rules of the order of it all (machines/link.ts), what
+ *  waits (link-queue.ts), what is on its way (acknowledgements.ts), what is said on the stream (link-stream.ts), keys that are asked about (verifications.ts), which links there
+ *  are (federation.ts). @module */
+import type { Element } from 'ltx';
+import { stepLink } from '../../../../machines/link.ts';
+import type { LinkEvent } from '../../../../machines/link.ts';
+import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
+import type { Input, StreamId } from '../../input.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { PeerStream } from '../../kernel/wiring.ts';
+import type { Place } from '../../kernel/observer.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import { serialize } from '../../xml/writer.ts';
+import type { Acknowledgements } from '../acknowledgements.ts';
+import { isVerdict } from '../dialback.ts';
+import type { Pair } from '../dialback.ts';
+import { LinkQueue } from './link-queue.ts';
+import { LinkStream } from './link-stream.ts';
+import type { LinkStreamHost, LinkStreamOwner } from './link-stream.ts';
+import { handedOver } from '../outbound-stanza.ts';
+import type { OutboundStanza } from '../outbound-stanza.ts';
+import type { SendingLink } from '../resumptions.ts';
+import { Verifications } from '../verifications.ts';
+import type { Verification } from '../verifications.ts';
+
+/** What a link needs of the others. */
+export interface LinkHost extends LinkStreamHost {
+  /** A name for a new stream. */
+  nextStream(): StreamId;
+  /** The link has nothing to do and nothing to wait for any more. */
+  rested(link: Link): void;
+}
+
+/** What becomes of a stream that the other server has opened. `link.idle`: nothing more goes over it, and what comes now waits until the other server has read the rest, or
+ *  a new stream would overtake that (RFC 6120 §10.1). `stream.suspended`: it is lost, and the other server may come back to it. `stream.lost`: it is gone. */
+export type AdoptedFate = 'link.idle' | 'stream.suspended' | 'stream.lost';
+
+/** From one domain of this server to one of another. */
+export class Link implements PeerStream, LinkStreamOwner, SendingLink {
+  readonly from: string;
+  readonly to: string;
+  readonly #kernel: Kernel;
+  readonly #host: LinkHost;
+  #state = stepLink.initial;
+  readonly #queue: LinkQueue;
+  /** Keys that the other server is to be asked about. */
+  readonly #verifications = new Verifications();
+  /** The stream over which stanzas go, or will: of this server's making unless it was adopted. */
+  #stream: LinkStream | undefined;
+  #isAdopted = false;
+  /** What is acknowledged of a stream that is lost, and that the next one is to resume. */
+  #lost: Acknowledgements | undefined;
+  #isUsed = false;
+  /** What is ordered at the moment is being carried out: a stanza that comes in because of it, such as a room's answer to
+   *  a bounce, waits until that is done. */
+  #isAdvancing = false;
+  #hasGrown = false;
+
+  constructor(kernel: Kernel, host: LinkHost, { from, to }: Pair) {
+    this.#kernel = kernel;
+    this.#host = host;
+    this.from = from;
+    this.to = to;
+    this.#queue = new LinkQueue(kernel, host.federation.queueLimit, host.answers);
+  }
+
+  get name(): string {
+    return `${this.from} ${this.to}`;
+  }
+
+  get place(): Place {
+    return { machine: 'link', of: this.name, state: this.#state.value, waiting: this.#queue.length };
+  }
+
+  get isUp(): boolean {
+    return this.#state.value === 'up';
+  }
+
+  /** Sends a stanza, or keeps it until it can be sent; behind whatever was there before. */
+  carry(stanza: Element, to: Jid): void {
+    const outbound = { stanza, to };
+    const counts = this.#stream?.management.counts;
+    if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
+    if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
+    if (!this.#queue.add(outbound)) return;
+    if (this.#isAdvancing) this.#hasGrown = true;
+    else this.#advance({ type: 'stanza.queued' });
+  }
+
+  /** Has the other server say whether a key is its own (XEP-0220 §2.1.2). */
+  verify(verification: Verification): void {
+    this.#verifications.add(verification);
+    // While SASL is under way, or its success restarts the stream, it waits (RFC 6120 §6.4.6).
+    if (this.isUp || this.#state.matches({ opening: 'proving' })) this.#ask();
+    else this.#advance({ type: 'verification.queued' });
+  }
+
+  /** The other server's word on a key; it may come over a stream that it has opened itself (XEP-0288). */
+  receiveVerdict(verdict: Element): void {
+    this.#verifications.settle(verdict);
+  }
+
+  /** A stream that the other server has opened carries stanzas to it from now on, unless there is one already.
+   *  @param counts what is acknowledged on it */
+  adopt(stream: StreamId, counts: Acknowledgements | undefined): void {
+    if (this.#state.value === 'idle') this.#use(stream, counts);
+  }
+
+  /** The stream that was adopted, if one was. */
+  get adopted(): StreamId | undefined {
+    return this.#isAdopted && this.#state.value !== 'suspended' ? this.#stream?.id : undefined;
+  }
+
+  /** On the stream that was adopted stanzas are acknowledged from now on. */
+  count(counts: Acknowledgements): void {
+    if (this.#stream !== undefined) this.#stream.management.counts = counts;
+  }
+
+  /** Learns what becomes of the stream that was adopted. */
+  noteFate(fate: AdoptedFate): void {
+    this.#advance({ type: fate });
+  }
+
+  /** Whether the link waits for the other server to come back to a stream. */
+  isWaitingFor(counts: Acknowledgements): boolean {
+    return this.#state.value === 'suspended' && this.#stream?.management.counts === counts;
+  }
+
+  /** The other server has come back: what waits goes over its new stream. */
+  proceed(stream: StreamId, counts: Acknowledgements): void {
+    if (this.#state.value === 'suspended') this.#use(stream, counts);
+  }
+
+  #use(stream: StreamId, counts: Acknowledgements | undefined): void {
+    this.#stream = new LinkStream(this.#kernel, this.#host, this, stream);
+    this.#stream.management.counts = counts;
+    this.#isAdopted = true;
+    this.#advance({ type: 'stream.adopted' });
+  }
+
+  /** The stream that was adopted has ended; its connection is gone once the other server has read the rest. */
+  inherit(stream: StreamId): void {
+    this.#kernel.peers.set(stream, this);
+    this.#advance({ type: 'stream.ended' });
+  }
+
+  failed(): void {
+    this.#advance({ type: 'stream.failed' });
+  }
+
+  /** Says goodbye, once; nothing more is to be carried. */
+  stop(): void {
+    if (this.#isAdopted || this.#state.value === 'closing') return;
+    this.#advance(this.isUp ? { type: 'link.idle' } : { type: 'stream.failed' });
+  }
+
+  take(input: Extract<Input, { stream: StreamId }>): void {
+    if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
+    else this.#follow(this.#stream?.take(input));
+  }
+
+  ask(): void {
+    if (this.isUp) this.#stream?.ask();
+  }
+
+  #follow(event: LinkEvent | undefined): void {
+    if (event === undefined) return;
+    const isProof = event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.matches({ opening: 'restarted' }));
+    this.#advance(isProof && this.#stream?.management.isOffered === true ? { type: 'management.offered' } : event);
+  }
+
+  #advance(event: LinkEvent | TimerEvent): void {
+    if (event.type === 'stream.failed' && this.#stream !== undefined) this.#stream.isHeard = false;
+    const { state, effects } = this.#kernel.transit('link', this.name, stepLink, this.#state, event);
+    this.#state = state;
+    this.#isAdvancing = true;
+    try {
+      for (const effect of effects) this.#perform(effect);
+    } finally {
+      this.#isAdvancing = false;
+    }
+    const hasGrown = this.#hasGrown;
+    this.#hasGrown = false;
+    if (state.value === 'idle') this.#rest();
+    else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
+    else if (hasGrown) this.#advance({ type: 'stanza.queued' });
+  }
+
+  #perform(effect: EffectOf<typeof stepLink.machine>): void {
+    switch (effect.type) {
+      case 'connect':
+        return this.#connect();
+      case 'flushQueue':
+        return this.#begin();
+      case 'bounceQueue':
+        this.#stream?.management.abandon();
+        this.#queue.restore();
+        this.#queue.refuse(effect.params.condition);
+        return this.#verifications.fail(effect.params.condition);
+      case 'startTimer': {
+        const fired = { type: effect.params.timer };
+        return this.#kernel.startTimer(`link ${this.name} ${effect.params.timer}`, effect.params.delay, () => this.#advance(fired));
+      }
+      case 'cancelTimer':
+        return this.#kernel.cancelTimer(`link ${this.name} ${effect.params.timer}`);
+      case 'requestManagement':
+        this.#stream?.trust(); // It may have something to say already (XEP-0288 §2.2).
+        return this.#stream?.perform(effect.type);
+      case 'sendExternal':
+      case 'sendKey':
+        this.#ask();
+        return this.#stream?.perform(effect.type);
+      default:
+        // A stream that was adopted is ended by who has opened it.
+        if (!this.#isAdopted) this.#stream?.perform(effect.type);
+    }
+  }
+
+  #connect(): void {
+    this.#stream = new LinkStream(this.#kernel, this.#host, this, this.#host.nextStream(), this.#lost);
+    this.#lost = undefined;
+    this.#kernel.peers.set(this.#stream.id, this);
+    this.#kernel.effects.push({ type: 'connect', stream: this.#stream.id, domain: this.to, from: this.from });
+  }
+
+  #ask(): void {
+    this.#verifications.ask((xml) => this.#stream?.say(xml));
+  }
+
+  /** What waits may go out. */
+  #begin(): void {
+    this.#ask();
+    if (!this.#isAdopted) {
+      this.#stream?.trust();
+      this.#stream?.management.abandon();
+      this.#watch();
+    }
+    this.#queue.restore();
+  }
+
+  #send(outbound: OutboundStanza): void {
+    const xml = serialize(outbound.stanza);
+    const counts = this.#stream?.management.counts;
+    this.#isUsed = true;
+    this.#host.answers.ask(outbound.stanza);
+    this.#stream?.say(xml);
+    if (counts === undefined) handedOver(this.#kernel, outbound);
+    else counts.track(outbound, this.#queue, xml.length);
+  }
+
+  /** Looks now and then whether the link is of use. */
+  #watch(): void {
+    this.#isUsed = false;
+    this.#kernel.startTimer(`link ${this.name} use`, 'idleTimeout', () => {
+      if (this.#isUsed) this.#watch();
+      else this.#advance({ type: 'link.idle' });
+    });
+  }
+
+  /** There is no stream any more. What has come in meanwhile has a new one opened, and so has what was on its way. */
+  #rest(): void {
+    const stream = this.#stream;
+    this.#kernel.cancelTimer(`link ${this.name} use`);
+    if (stream !== undefined && this.#kernel.peers.get(stream.id) === this) this.#kernel.peers.delete(stream.id);
+    if (!this.#isAdopted) this.#lost = stream?.management.leave(stream.isBidirectional);
+    this.#stream = undefined;
+    this.#isAdopted = false;
+    this.#verifications.repeat();
+    this.#queue.restore();
+    if (this.#queue.length > 0 || this.#lost !== undefined) this.#advance({ type: 'stanza.queued' });
+    else if (this.#verifications.isWaiting) this.#advance({ type: 'verification.queued' });
+    else this.#host.rested(this);
+  }
+}

@@ -1,0 +1,197 @@
+/** The part of the core that everything else stands on: what there is (streams, accounts), timers, and the one place
+ *  where a machine is advanced. It decides nothing. Not here: requests to the store and tasks (task-runner.ts), how
+ *  modules reach each other (wiring.ts). @module */
+import type { Element } from 'ltx';
+import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
+import type { BareJid, FullJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import type { Wire } from '../../../machines/wires.ts';
+import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
+import type { ArchiveIds } from '../archive/ids.ts';
+import { defaultDelays, defaultResumption } from '../config.ts';
+import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
+import type { Decision, Fate, Removal, Transition } from './observer.ts';
+import { SharedGroups } from '../groups.ts';
+import { Home } from './home.ts';
+import { Extensions } from './extensions.ts';
+import type { Feature, Host, Question } from './feature.ts';
+import { Reading } from './reading.ts';
+import { Recent } from '../recent.ts';
+import type { Account, Resource, Stream } from '../state/resources.ts';
+import type { Farewell } from '../state/presence-records.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { StreamId } from '../input.ts';
+import type { Service } from './service.ts';
+import type { PeerStream, Wiring } from './wiring.ts';
+import { TaskRunner } from './task-runner.ts';
+
+/** Accounts of which it is remembered when they were there last. */
+const MOST_REMEMBERED = 10_000;
+
+export class Kernel extends TaskRunner implements Host {
+  readonly config: CoreConfig;
+  readonly features: readonly Feature[];
+  /** Those that are asked about stanzas. */
+  readonly interceptors: readonly Feature[];
+  readonly extensions: Extensions;
+  /** Absent where this core is the whole server. */
+  readonly home: Home | undefined;
+  /** What the server has asked, by whom it has asked and the request's `id`. */
+  readonly questions = new Map<string, (result: Element | undefined, error?: Element) => void>();
+  readonly streams = new Map<StreamId, Stream>();
+  /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
+   *  while it writes, and may then give messages back (messages/congested.ts). */
+  readonly sockets = new Map<StreamId, Resource>();
+  readonly accounts = new Map<BareJid, Account>();
+  readonly groups = new SharedGroups();
+  /** What rooms owe to full JIDs, by full JID and room. */
+  readonly farewells = new Map<FullJid, Map<BareJid, Farewell>>();
+  /** Since when accounts have been unavailable, or have looked so, to all who may know; of those that went most lately, and as long as the server runs
+   *  (RFC 6121 §4.3.2 rule 3). */
+  readonly lastUnavailable = new Recent<number>(MOST_REMEMBERED);
+  /** When accounts have logged in last, of those that did so most lately; for administrators (XEP-0133 §4.9). */
+  readonly lastLogin = new Recent<number>(MOST_REMEMBERED);
+  /** Resources whose routes drain, the oldest first (DESIGN D5). */
+  readonly draining = new Set<Resource>();
+  /** Sessions that may be resumed, by the name that their clients know. */
+  readonly resumable = new Map<string, Resource>();
+  /** Of these, the ones whose streams are lost, the first to be lost first; and the characters that wait for them. */
+  readonly detached = new Set<Resource>();
+  waitingLength = 0;
+  readonly resumptionLimits: ResumptionLimits;
+  /** Streams of other servers and of components. */
+  readonly peers = new Map<StreamId, PeerStream>();
+  /** Who answers for the domains of this server that have no accounts, by domain. */
+  readonly services = new Map<string, Service>();
+  /** Of accounts that are away and were written to of late: to make them costs four times as much as an identifier. */
+  readonly archiveIds = new Recent<ArchiveIds>(MOST_REMEMBERED);
+  /** When the archives are looked through next, in milliseconds since the epoch. */
+  tidyAt = 0;
+  /** How many messages the store was asked to keep for who is away. */
+  kept = 0;
+  readonly reading = new Reading();
+  /** Characters that are held back for all accounts together (messages/held.ts). */
+  heldLength = 0;
+  /** How many messages and stanzas that is. */
+  heldCount = 0;
+  /** The time of the input at hand, in milliseconds since the epoch. */
+  at = 0;
+  /** When the server was started. */
+  startedAt: number | undefined;
+  /** Told of each step of each machine; costs nothing while it is not set. */
+  onTransition: ((transition: Transition) => void) | undefined;
+  /** Told of each decision about a message; costs nothing while it is not set. */
+  onDecision: ((decision: Decision) => void) | undefined;
+  /** Which clients have copies of a message, as long as somebody watches. */
+  readonly copied = new WeakMap<Element, readonly string[]>();
+  /** Told of the fate of each message; costs nothing while it is not set. */
+  onFate: ((fate: Fate) => void) | undefined;
+  /** Told what came of each removal of an account. */
+  onRemoval: ((removal: Removal) => void) | undefined;
+  /** The server says goodbye to its clients, and will to other servers once they have left. */
+  isStopping = false;
+  #lastGeneration = 0;
+  readonly #timers = new Map<string, () => void>();
+
+  readonly wiring: Wiring;
+
+  constructor(config: CoreConfig, features: readonly Feature[], wiring: (kernel: Kernel) => Wiring) {
+    super();
+    this.config = config;
+    this.home = config.home && new Home(this, config.home);
+    this.startedAt = config.startedAt;
+    this.resumptionLimits = { ...defaultResumption, ...config.resumption };
+    this.wiring = wiring(this);
+    this.features = features;
+    this.interceptors = features.filter(({ stanza }) => stanza !== undefined);
+    this.extensions = new Extensions(this);
+  }
+
+  /** How many timers run. */
+  get timers(): number {
+    return this.#timers.size;
+  }
+
+  /** Sends one first-level element, unless the closing tag has been sent. */
+  send(stream: { readonly id: StreamId; readonly isEnded?: boolean }, xml: string): void {
+    if (stream.isEnded !== true) this.effects.push({ type: 'send', stream: stream.id, xml });
+  }
+
+  submit(stanza: Element): void {
+    this.wiring.submit(stanza);
+  }
+
+  request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void {
+    this.wiring.request(question, answered);
+  }
+
+  /** Ends a session. Its client is told why, if it is there. */
+  dismiss(resource: Resource, error: StreamErrorContent): void {
+    if (resource.isDetached) this.wiring.session(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
+    else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
+  }
+
+  expel(account: BareJid): void {
+    this.wiring.expel(account);
+  }
+
+  /** Remembers for a while that an account is no more. */
+  noteDeparture(account: BareJid): void {
+    const timer = `departed ${account}`;
+    this.departures.note(account, this.lastRequest);
+    this.cancelTimer(timer);
+    this.startTimer(timer, 'requestTimeout', () => this.departures.forget(account));
+  }
+
+  /** Whether an address is in a room that the resource has come to in this session. */
+  isInRoom({ jid }: Resource, { bare }: Jid): boolean {
+    return (this.farewells.get(jid)?.get(bare)?.state.context.visits ?? 0) > 0;
+  }
+
+  /** Carries one machine's effect over to the machine of the same resource for which it is an event. */
+  carry({ to, event }: Wire, resource: Resource): void {
+    switch (to) {
+      case 'stream':
+        this.wiring.stream(resource.stream, event);
+        break;
+      case 'session':
+        return this.wiring.session(resource, event);
+      case 'presence':
+        return this.wiring.presence(resource, event);
+      case 'route':
+        return this.wiring.route(resource, event);
+    }
+  }
+
+  /** Advances one machine by one event, in sight of whoever watches. */
+  transit<M extends AnyStateMachine>(machine: string, of: string, step: Stepper<M>, state: SnapshotFrom<M>, event: EventFrom<M> | TimerEvent): Step<M> {
+    const result = step(state, event);
+    if (this.onTransition !== undefined) {
+      const value = (snapshot: SnapshotFrom<M>): unknown => (snapshot as { value: unknown }).value;
+      this.onTransition({ machine, of, event, from: value(state), to: value(result.state), effects: result.effects, ignored: result.ignored });
+    }
+    return result;
+  }
+
+  /** A number for a new binding of a full JID (DESIGN D1). */
+  nextGeneration(): number {
+    this.#lastGeneration += 1;
+    return this.#lastGeneration;
+  }
+
+  /** Starts a timer for a machine's delay; for another time where that is agreed with a client. */
+  startTimer(timer: string, delay: string, fired: () => void, delayMs = this.config.delays[delay as keyof Delays] ?? defaultDelays[delay as keyof Delays]): void {
+    this.#timers.set(timer, fired);
+    this.effects.push({ type: 'startTimer', timer, delayMs });
+  }
+
+  cancelTimer(timer: string): void {
+    if (this.#timers.delete(timer)) this.effects.push({ type: 'cancelTimer', timer });
+  }
+
+  /** A timer has run out; one that was cancelled meanwhile means nothing. */
+  fire(timer: string): void {
+    const fired = this.#timers.get(timer);
+    this.#timers.delete(timer);
+    fired?.();
+  }
+}

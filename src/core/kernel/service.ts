@@ -1,0 +1,25 @@
+/** Whoever answers for a domain of this server that has no accounts: rooms, a component.
+ *  Not here: how a stanza gets there (destination.ts). @module */
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Place } from './observer.ts';
+import type { Task } from '../store/task.ts';
+
+/** A domain that is served beside the accounts'. */
+export interface Service {
+  readonly domain: string;
+  /** How service discovery lists it (XEP-0030 §4); not at all when left out. */
+  readonly name?: string;
+  /** Takes a stanza, and owns the element from now on.
+   *  @param stanza stamped with `from`, which its sender may use, and with `to`
+   *  @param to an address of the domain */
+  receive(stanza: Element, from: Jid, to: Jid): void;
+  /** Where its machines stand, for whoever begins to watch.
+   *  @param most so many of each that it has of one room and no more */
+  places?(most: number): Iterable<Place>;
+  /** An account of this server is being removed: whoever takes its name is a stranger. Its sessions have ended. */
+  forget?(account: BareJid): Task;
+  /** The server is about to stop. */
+  stop?(): void;
+}

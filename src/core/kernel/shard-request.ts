@@ -1,0 +1,172 @@
+/** Shard requests: what other homes and its node ask of a home, and what a home asks of its node. All of it is JSON. A
+ *  request is kept until it is answered, and otherwise goes to the shard's next home, so each kind must be safe to
+ *  carry out twice. A release may add kinds and fields, and changes none. In frames and orders a request is under the
+ *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
+ *  (homes/request-handlers.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Channel, Input, StreamId } from '../input.ts';
+import type { NoteOperations } from '../shards.ts';
+import type { Packed } from '../xml/packed.ts';
+import type { Credentials, RoomListing } from '../store/store.ts';
+import type { Removal } from './observer.ts';
+
+/** A stream at the moment when SASL has identified its account. */
+export interface AuthenticatedStream {
+  readonly channel: Channel;
+  readonly origin: string;
+  readonly entropy: string;
+  readonly lang: string | undefined;
+  readonly peer: string | undefined;
+  readonly version: string | undefined;
+  /** The client's SASL2 request, without its credentials (XEP-0388 §2.3). */
+  readonly login: Packed | undefined;
+  readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
+}
+
+/** How presence is delivered. `shared`: by a subscription. `directed`: a resource that is about to be available gets it then. `parting`: the end of directed
+ *  presence, which a resource may have heard as a subscriber already. */
+export type Manner = 'shared' | 'directed' | 'parting';
+
+/** Counts and listings of the rooms of some shards. */
+export interface Survey {
+  readonly rooms: number;
+  /** The number of rooms of the creator whom the request names. */
+  readonly created: number;
+  /** The public rooms, where the request names no creator. */
+  readonly listings: readonly RoomListing[];
+}
+
+/** One stanza for several addresses of the shard. */
+interface Copies {
+  readonly stanza: Packed;
+  readonly recipients: readonly string[];
+}
+
+/** An account's details, for administrators. */
+export interface Profile {
+  /** The time of the last login, in milliseconds since the epoch. */
+  readonly lastLogin: number | undefined;
+  readonly resources: readonly string[];
+  /** The account's roster items, where they were asked for. */
+  readonly contacts: readonly Packed[];
+}
+
+/** A message of the day. */
+export interface Motd {
+  /** The message's number: a time in milliseconds since the epoch, greater for each new message. */
+  readonly number: number;
+  /** When the message was written or edited. */
+  readonly at: number;
+  /** The text; empty once the message is deleted. */
+  readonly text: string;
+}
+
+/** Requests about creating and removing accounts. */
+interface AccountRequests {
+  /** `from` is being removed, and ends a subscription whatever privacy lists say. */
+  'contact.leave': { request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' }; reply: null };
+  /** The roster of `to` keeps nothing that would hold for a successor of `from`. */
+  'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
+  /** An account of another home is being removed: groups, rooms and services forget it. */
+  'account.forget': { request: { readonly account: BareJid }; reply: null };
+  /** The account has been removed from the store. */
+  'account.gone': { request: { readonly account: BareJid }; reply: null };
+  /** The account has been removed from the store: its own home ends its sessions. */
+  'account.expel': { request: { readonly account: BareJid }; reply: null };
+  /** Gives the account another password, and ends its sessions; false when there is no such account. */
+  'account.rekey': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
+  /** An account was added or removed, so the shared groups are computed again. */
+  'groups.fill': { request: object; reply: null };
+  /** Counts a registration from an origin, for all nodes together; false when it exceeds the limit. */
+  'registration.count': { request: { readonly origin: string; readonly accounts: number; readonly perMs: number }; reply: boolean };
+}
+
+/** Requests that extensions make. */
+interface FeatureRequests {
+  /** An IQ request of the server for a client; false when the client is not connected. */
+  'question.put': { request: { readonly to: string; readonly stanza: Packed }; reply: boolean };
+  /** The answer to an IQ request of this home has arrived at another home. */
+  'question.answer': { request: { readonly stanza: Packed }; reply: null };
+  /** An event, for the clients of the recipients that ask for the node, and for addresses that have `subscribed`. `verdicts`: who may hear it; a full JID that
+   *  is not named counts as its bare JID. */
+  'node.tell': { request: Copies & { readonly node: string; readonly subscribed: readonly string[]; readonly verdicts: Readonly<Record<string, boolean>> }; reply: null };
+  /** Tells a client the newest items of accounts of the shard. */
+  'node.greet': { request: { readonly reader: string; readonly owners: readonly BareJid[]; readonly nodes: readonly string[] }; reply: null };
+  /** `to` sees an account that it did not see before. */
+  'node.meet': { request: { readonly to: BareJid; readonly seen: BareJid }; reply: null };
+  /** A headline that is written already. `stanza` has its attributes only. */
+  'headline.deliver': { request: { readonly to: string; readonly stanza: Packed; readonly xml: string }; reply: null };
+  'admin.online': { request: object; reply: readonly BareJid[] };
+  /** An account's details; null when there is no such account. */
+  'admin.profile': { request: { readonly account: BareJid; readonly withContacts: boolean }; reply: Profile | null };
+  /** Ends the sessions of an address; false when it has none. */
+  'admin.dismiss': { request: { readonly address: string }; reply: boolean };
+  'admin.announce': { request: { readonly text: string }; reply: null };
+  'motd.keep': { request: { readonly message: Motd }; reply: null };
+  /** Tells the message of the day to all who are there and have not had it. */
+  'motd.tell': { request: object; reply: null };
+}
+
+/** Every kind of shard request, with its reply. */
+export interface ShardRequests extends AccountRequests, FeatureRequests {
+  /** Takes a stanza for an address of the shard; answered once that is durable or on a route. */
+  'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
+  /** Sends a stanza of the program's own, in the name of an address of the shard. */
+  'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
+  /** A stanza of a room or a service, for several recipients. */
+  'stanza.copy': { request: Copies; reply: null };
+  /** A resource's presence, for several recipients. */
+  'presence.copy': { request: Copies & { readonly manner: Manner }; reply: null };
+  /** A resource probes the presence of these accounts or resources. */
+  'presence.probe': { request: { readonly from: string; readonly contacts: readonly string[] }; reply: null };
+  /** The presence that a probe has found. As a reply it could overtake older presence, so it is a request. */
+  'presence.show': { request: { readonly to: string; readonly stanzas: readonly Packed[] }; reply: null };
+  /** Whether a resource has yet to hear that `from` is unavailable. */
+  'presence.believed': { request: { readonly to: string; readonly from: string }; reply: boolean };
+  /** Which of these addresses were connected and no longer are. */
+  'presence.gone': { request: { readonly addresses: readonly string[] }; reply: readonly string[] };
+  'rooms.survey': { request: { readonly creator: BareJid | undefined }; reply: Survey };
+  /** Whether an account exists. Answered after the earlier stanzas for that account. */
+  'account.exists': { request: { readonly to: BareJid }; reply: boolean };
+  'account.remove': { request: { readonly account: BareJid }; reply: boolean };
+  /** Ends the sessions of an account whose password has changed; at a pre-authentication core, the logins that may have
+   *  used the old password. `outcome`: the result of the account's removal, for the observers of that node. */
+  'account.bar': { request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined }; reply: null };
+  /** The node's first request: recovers what the former home has left. */
+  'home.open': { request: object; reply: null };
+  /** The node's last request to a home that stops. */
+  'home.close': { request: object; reply: null };
+  /** The node's requests to a home that moves, in this order: detach the clients; close the streams of other servers
+   *  and components; stop waiting for rooms' goodbyes; write the handoff state. */
+  'home.part': { request: object; reply: null };
+  'home.settle': { request: object; reply: null };
+  'home.hurry': { request: object; reply: null };
+  'home.pack': { request: object; reply: null };
+  'stream.admit': { request: { readonly stream: StreamId; readonly newcomer: AuthenticatedStream }; reply: null };
+  /** The process with the socket stops, and the home goes on. */
+  'stream.evict': { request: { readonly stream: StreamId }; reply: null };
+  /** These stanzas never left the socket of a client that a former home of the account had. */
+  'messages.unsent': { request: { readonly account: BareJid; readonly stanzas: readonly string[] }; reply: null };
+}
+
+/** A shard request: its kind and its parameters. With `doubtedSince` it may have been carried out already, at this time
+ *  or later, in milliseconds since the epoch. */
+export type ShardRequest<K extends keyof ShardRequests = keyof ShardRequests> = { [T in K]: { readonly type: T; readonly doubtedSince?: number } & ShardRequests[T]['request'] }[K];
+
+/** A notice from a home to its node. It travels as a store request without a reply, since programs know a closed list
+ *  of effects. */
+export type HomeNotice =
+  /** Without `reply` the request has failed. */
+  | { readonly op: 'home.answer'; readonly errand: number; readonly reply?: unknown }
+  /** A pre-authentication core passes a stream on. `queue`: what the client has sent meanwhile. */
+  | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: AuthenticatedStream; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
+  /** Every pre-authentication core is to get `account.bar`. */
+  | { readonly op: 'home.bar'; readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
+
+/** The operations that a home asks of its node, beside those of every store. */
+export interface HomeOperations extends NoteOperations {
+  'home.ask': { request: { readonly shard: number; readonly errand: ShardRequest }; reply: unknown };
+}
+
+/** A request: its operation's name beside its parameters. */
+export type HomeRequest<O extends keyof HomeOperations = keyof HomeOperations> = { [T in O]: { readonly op: T } & HomeOperations[T]['request'] }[O];

@@ -1,0 +1,141 @@
+/** Requests to the store, and the tasks that wait for their replies. Not here: what a task is (task.ts), the state that
+ *  tasks work on (kernel.ts). @module */
+import { Departures } from '../store/departures.ts';
+import type { Effect } from '../effect.ts';
+import type { AllOperations } from '../store/node-operations.ts';
+import type { StreamId } from '../input.ts';
+import type { Credentials, StoreReply, StoreRequest } from '../store/store.ts';
+import { StoreFailure } from '../store/task.ts';
+import type { Derivation, Task } from '../store/task.ts';
+
+interface Pending {
+  readonly stream: StreamId | undefined;
+  replied(reply: StoreReply | Credentials): void;
+  failed(): void;
+}
+
+/** A task that runs, and the last request that was made before it began. */
+interface Work<R> {
+  readonly task: Task<R>;
+  readonly since: number;
+  readonly done: (result: R) => void;
+  readonly failed: () => void;
+}
+
+/** What a task yields to wait for something else than the store. */
+interface Wait<R = unknown> {
+  readonly op: 'task.wait';
+  readonly begin: (done: (result: R) => void, failed: () => void) => void;
+}
+
+export class TaskRunner {
+  /** The effects of the step at hand, in order. */
+  effects: Effect[] = [];
+  /** The stream that the work at hand is for, to be ended if an invariant breaks. */
+  concerned: StreamId | undefined;
+  readonly departures = new Departures();
+  #lastRequest = 0;
+  readonly #pending = new Map<number, Pending>();
+
+  /** How many requests to the store are not answered yet. */
+  get requests(): number {
+    return this.#pending.size;
+  }
+
+  /** The number of the last request that was made. */
+  protected get lastRequest(): number {
+    return this.#lastRequest;
+  }
+
+  /** Asks the store, and goes on with its reply.
+   *  @param after ask only once all that was sent over this stream has left the process */
+  ask<O extends keyof AllOperations>(
+    request: { readonly op: O } & AllOperations[O]['request'],
+    replied: (reply: AllOperations[O]['reply']) => void,
+    failed: () => void,
+    after?: StreamId,
+  ): void {
+    const number = this.#await({ stream: this.concerned, replied: replied as Pending['replied'], failed });
+    const operation = request as unknown as StoreRequest;
+    this.effects.push(after === undefined ? { type: 'store', request: number, operation } : { type: 'store', request: number, operation, after });
+  }
+
+  /** Runs a task to its end, waiting for the store as often as it asks. */
+  run<R>(task: Task<R>, done: (result: R) => void = () => {}, failed: () => void = () => {}): void {
+    this.#resume({ task, since: this.#lastRequest, done, failed }, () => task.next());
+  }
+
+  /** Runs tasks side by side, inside a task, until all have ended.
+   *  @throws StoreFailure when one has failed */
+  *all<R>(tasks: readonly Task<R>[]): Task<readonly R[]> {
+    return tasks.length === 0 ? [] : yield* this.until<readonly R[]>((done, failed) => this.#runAll(tasks, done, failed));
+  }
+
+  /** Waits, inside a task, until one of two functions is called. */
+  *until<R = void>(begin: Wait<R>['begin']): Task<R> {
+    return (yield ({ op: 'task.wait', begin } satisfies Wait<R> as unknown as StoreRequest)) as R;
+  }
+
+  /** Goes on where a reply was awaited. */
+  settle(request: number, reply: StoreReply | Credentials): void {
+    this.#take(request)?.replied(reply);
+  }
+
+  /** Goes on where a reply was awaited and will not come. */
+  fail(request: number): void {
+    this.#take(request)?.failed();
+  }
+
+  #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation | Wait, R>): void {
+    const { task, done, failed } = work;
+    let next: IteratorResult<StoreRequest | Derivation | Wait, R>;
+    try {
+      next = advance();
+    } catch (error) {
+      // Whoever waits for the task is told in either case; only a failure of the store ends here.
+      failed();
+      if (error instanceof StoreFailure) return;
+      throw error;
+    }
+    if (next.done === true) return done(next.value);
+    const replied = (reply: StoreReply | Credentials): void => this.#resume(work, () => task.next(reply));
+    const refused = (): void => this.#resume(work, () => task.throw(new StoreFailure()));
+    if (next.value.op === 'credentials.derive') this.#derive(next.value.password, replied, refused);
+    else if (next.value.op === 'task.wait') next.value.begin((result) => replied(result as StoreReply), refused);
+    else if (this.departures.isOutdated(next.value, work.since)) refused();
+    else this.ask(next.value, replied, refused);
+  }
+
+  #runAll<R>(tasks: readonly Task<R>[], done: (results: readonly R[]) => void, failed: () => void): void {
+    const results: R[] = [];
+    let [left, hasFailed] = [tasks.length, false];
+    const end = (isDone: boolean): void => {
+      hasFailed ||= !isDone;
+      if ((left -= 1) > 0) return;
+      if (hasFailed) failed();
+      else done(results);
+    };
+    tasks.forEach((task, index) => this.run(task, (result) => {
+      results[index] = result;
+      end(true);
+    }, () => end(false)));
+  }
+
+  #derive(password: string, replied: (credentials: Credentials) => void, failed: () => void): void {
+    const number = this.#await({ stream: this.concerned, replied: replied as Pending['replied'], failed });
+    this.effects.push({ type: 'deriveCredentials', request: number, password });
+  }
+
+  #await(pending: Pending): number {
+    this.#lastRequest += 1;
+    this.#pending.set(this.#lastRequest, pending);
+    return this.#lastRequest;
+  }
+
+  #take(request: number): Pending | undefined {
+    const pending = this.#pending.get(request);
+    this.#pending.delete(request);
+    this.concerned = pending?.stream;
+    return pending;
+  }
+}

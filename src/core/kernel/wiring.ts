@@ -1,0 +1,55 @@
+/** How the modules of the core reach each other without importing each other. Not here: who is wired to whom
+ *  (server.ts). @module */
+import type { Element } from 'ltx';
+import type { PresenceEvent } from '../../../machines/presence.ts';
+import type { RouteEvent } from '../../../machines/route.ts';
+import type { SessionEvent } from '../../../machines/session.ts';
+import type { StreamEvent } from '../../../machines/stream.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { TimerEvent } from '../../../machines/step.ts';
+import type { Question } from './feature.ts';
+import type { Account, Resource, Stream } from '../state/resources.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Input, StreamId } from '../input.ts';
+import type { Task } from '../store/task.ts';
+
+/** Whom a change of the filter can concern. */
+export interface Concerned {
+  /** The only contact; all of them where it is left out. */
+  readonly contact?: BareJid | undefined;
+  /** Addresses that lists mention: occupants of a room of which the user hears, among others. */
+  readonly mentioned?: readonly string[];
+}
+
+/** How one machine's effect becomes another machine's event: what each module does with an event of
+ *  its machine, wired together in server.ts so that no two modules import each other. */
+export interface Wiring {
+  /** False when the event means nothing in the stream's state. */
+  stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
+  session(resource: Resource, event: SessionEvent): void;
+  route(resource: Resource, event: RouteEvent | TimerEvent): void;
+  /** `stanza`: the presence that the client has sent, if it has. */
+  presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
+  /** The stanza at hand is done with: the next one of the stream may be processed. */
+  whenIdle(stream: Stream): void;
+  /** Changes what the filter depends on, and tells those for whom that makes a difference
+   *  (presence/privacy-change.ts). */
+  changePrivacy(account: Account, change: () => void, concerned: Concerned): void;
+  /** Ends all that there is in memory of an account that is no more (sessions/expel.ts). */
+  expel(account: BareJid): void;
+  /** Takes a stanza for an address of the accounts' domain. */
+  arrive(stanza: Element, to: Jid): Task | undefined;
+  /** Sends a stanza of the server's own (routing/submit.ts). */
+  submit(stanza: Element): void;
+  /** Asks somebody in the server's name, or an account's (routing/questions.ts). */
+  request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
+  /** Takes a stanza for an address of a domain that is not of this server. */
+  transmit(stanza: Element, from: Jid, to: Jid): void;
+}
+
+/** A stream whose other end is no client. */
+export interface PeerStream {
+  take(input: Extract<Input, { stream: StreamId }>): void;
+  /** Asks the other end for a sign of life, where it answers over this very stream. */
+  ask(): void;
+}

@@ -1,0 +1,60 @@
+/** What is said to all: messages of type `groupchat`. Spec: XEP-0045 §7.4, §8.1, XEP-0359 §3, XEP-0421 §3.
+ *  Not here: who may change the subject (subject.ts), private messages (private.ts). @module */
+import { Element } from 'ltx';
+import { NS } from '../../xml/namespaces.ts';
+import { hasWords } from '../../messages/content.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import { childElements } from '../../stanzas/stanza.ts';
+import { refuse } from '../state/answer.ts';
+import { isArchiving, isForArchive } from './archive.ts';
+import { messageIdOf, occupantIdElement, stanzaIdOf } from '../state/identifiers.ts';
+import { noteChange } from '../state/lifecycle.ts';
+import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
+import type { Occupant, Received, Room, Sent } from '../state/room.ts';
+import { changeSubject, isSubjectChange } from '../state/subject.ts';
+
+/** A message for everybody. */
+export function receiveGroupchat(room: Room, received: Received): readonly Sent[] {
+  const { stanza, from, to, at } = received;
+  if (to.resource !== undefined) return refuse(received, 'bad-request'); // §7.5
+  const occupant = occupantAt(room, from);
+  if (occupant === undefined) return refuse(received, 'not-acceptable');
+  const isSubject = isSubjectChange(stanza);
+  if (isSubject) {
+    const fault = changeSubject(room, occupant, stanza, at);
+    if (fault !== undefined) return refuse(received, fault);
+    noteChange(room);
+  } else if (roleOf(occupant) === 'visitor') return refuse(received, 'forbidden');
+  const message = reflected(room, occupant, stanza, messageIdOf(at, room.identified += 1));
+  if (isArchiving(room) && isForArchive(stanza)) return [{ stanza: message, to: everybody(room), archive: occupant.user }];
+  identify(room, message, at);
+  return [{ stanza: message, to: everybody(room) }];
+}
+
+/** Gives a message its identifier, and keeps it for who comes later if there is something to read in it.
+ *  @param archived its identifier in the archive, where it has one */
+export function identify(room: Room, message: Element, at: number, archived?: string): void {
+  const id = archived ?? stanzaIdOf(room.key, at, room.identified);
+  message.c('stanza-id', { xmlns: NS.stanzaIds, by: room.jid.bare, id });
+  if (!isSubjectChange(message) && hasWords(message)) room.history.remember(message, { by: room.jid.bare, at, id });
+}
+
+/** A message of an occupant as the room sends it: in the occupant's name, without what only the room may say. It keeps
+ *  its `id`, or gets one (XEP-0045 §7.4). */
+export function reflected(room: Room, occupant: Occupant, stanza: Element, id: string): Element {
+  const { type, 'xml:lang': lang } = stanza.attrs;
+  const message = new Element('message', {
+    from: occupantJid(room, occupant.nick), id: stanza.attrs.id ?? id, ...(type === undefined ? {} : { type }), ...(lang === undefined ? {} : { 'xml:lang': lang }),
+  });
+  message.children = childElements(stanza).filter((child) => !isOfTheRoom(room, child));
+  message.children.push(occupantIdElement(occupant.id));
+  return message;
+}
+
+/** What a client may not say in the room's name (XEP-0421 §4, XEP-0359 §5, XEP-0203 §6). */
+function isOfTheRoom(room: Room, { name, attrs }: Element): boolean {
+  const { xmlns = '' } = attrs;
+  if (xmlns === NS.mucUser || xmlns === NS.muc || xmlns === NS.occupantIds) return true;
+  const claimed = xmlns === NS.stanzaIds && name === 'stanza-id' ? attrs.by : xmlns === NS.delay ? attrs.from : undefined;
+  return claimed !== undefined && parseJid(claimed)?.bare === room.jid.bare;
+}

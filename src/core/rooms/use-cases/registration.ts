@@ -1,0 +1,69 @@
+/** Registering with a room: a user becomes a member, and a nick is its own. Spec: XEP-0045 §7.10, XEP-0077 §3. Not here:
+ *  who may register (access.ts). @module */
+import { Element } from 'ltx';
+import { NS } from '../../xml/namespaces.ts';
+import { beyond, StanzaError } from '../../stanzas/error.ts';
+import { ownChildren } from '../../stanzas/stanza.ts';
+import { mayRegister } from '../state/access.ts';
+import { answer, confirm, refuse } from '../state/answer.ts';
+import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
+import { noteChange } from '../state/lifecycle.ts';
+import { changeAffiliation } from '../state/members.ts';
+import { isTaken, nickOf } from '../state/nick.ts';
+import { affiliationOf } from '../state/room.ts';
+import type { Received, Room, Sent } from '../state/room.ts';
+
+const formType = `${NS.muc}#register`;
+
+/** A request of `jabber:iq:register`. */
+export function receiveRegistration(room: Room, received: Received, query: Element): readonly Sent[] {
+  const { stanza, from } = received;
+  const isRemoval = ownChildren(query, 'remove').length > 0;
+  // A user can always look up and cancel a registration of its own.
+  const isOwn = room.affiliations.get(from.bare)?.nick !== undefined && (stanza.attrs.type === 'get' || isRemoval);
+  if (!isOwn && !mayRegister(room, from.bare)) return refuse(received, 'not-allowed');
+  if (stanza.attrs.type === 'get') return answer(received, requirementsOf(room, received));
+  if (isRemoval) return unregister(room, received);
+  const form = formIn(query);
+  return form === undefined ? refuse(received, 'bad-request') : register(room, received, form);
+}
+
+function requirementsOf(room: Room, { from }: Received): Element {
+  const query = new Element('query', { xmlns: NS.register });
+  const nick = room.affiliations.get(from.bare)?.nick;
+  if (nick !== undefined) {
+    query.c('registered');
+    query.c('username').t(nick);
+    return query;
+  }
+  query.c('instructions').t('Choose the nick that you want to have to yourself.');
+  query.cnode(formElement('form', formType, [{ var: 'muc#register_roomnick', type: 'text-single', label: 'Desired nick', values: [], isRequired: true }]));
+  return query;
+}
+
+function register(room: Room, received: Received, form: Element): readonly Sent[] {
+  const { from } = received;
+  const { limits } = room.surroundings;
+  const submitted = readForm(form, formType, limits);
+  if (submitted instanceof StanzaError) return refuse(received, submitted);
+  if (form.attrs.type !== 'submit' || !submitted.has('muc#register_roomnick')) return refuse(received, 'bad-request');
+  const nick = nickOf(submitted.get('muc#register_roomnick')?.[0], limits);
+  if (nick instanceof StanzaError) return refuse(received, new StanzaError('not-acceptable', nick.text));
+  if (isTaken(room, nick, from.bare)) return refuse(received, 'conflict');
+  const before = room.affiliations.get(from.bare);
+  if (before === undefined && room.affiliations.size >= limits.affiliations) return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
+  const affiliation = affiliationOf(room, from.bare);
+  const sent = changeAffiliation(room, from.bare, { affiliation: affiliation === 'none' ? 'member' : affiliation, nick: nick.nick }, {});
+  noteChange(room);
+  return [...confirm(received), ...sent];
+}
+
+/** The nick is given up, and with it the membership that it came with (XEP-0077 §3.2). */
+function unregister(room: Room, received: Received): readonly Sent[] {
+  const { bare } = received.from;
+  if (room.affiliations.get(bare)?.nick === undefined) return refuse(received, 'registration-required');
+  const affiliation = affiliationOf(room, bare);
+  const sent = changeAffiliation(room, bare, { affiliation: affiliation === 'member' ? 'none' : affiliation }, {});
+  noteChange(room);
+  return [...confirm(received), ...sent];
+}

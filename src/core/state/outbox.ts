@@ -1,0 +1,82 @@
+/** What is on its way to a client that acknowledges what it gets: data. Spec: XEP-0198 §4, §5. Not here: what happens to it (write.ts), the counts
+ *  (machines/acknowledged.ts). @module */
+import { stepAcknowledged } from '../../../machines/acknowledged.ts';
+import { MODULUS } from '../stanzas/acknowledgements.ts';
+import type { Jid } from '../stanzas/jid.ts';
+
+/** Told once whether a stanza has been received: acknowledged, where the client does that, or else written. */
+export interface Receipt {
+  (isReceived: boolean): void;
+  /** What it decides about, for a home that moves and can take only data along. */
+  message?: OwedMessage | undefined;
+}
+
+/** A message that is decided about once more unless a client receives it. */
+export interface OwedMessage {
+  readonly xml: string;
+  readonly to: Jid;
+  /** When it was accepted, in milliseconds since the epoch. */
+  readonly at: number;
+  /** It is set aside once it is received (decision 0022). */
+  readonly isForAside?: boolean;
+  /** One of several clients has it. */
+  isReceived?: boolean;
+}
+
+export interface Parcel {
+  xml: string;
+  receipt: Receipt | undefined;
+  /** The client has answered a ping that came behind it. */
+  isRead?: true;
+}
+
+/** Messages that were written to a client that doesn't acknowledge, and went to other clients too, until they are known
+ *  to have left the process (messages/recipients.ts). */
+export interface WrittenMessages {
+  /** Oldest first. `revoke` says that one has not left, and gives the message if no other client has it. */
+  readonly records: { readonly xml: string; readonly revoke: () => OwedMessage | undefined }[];
+  /** Characters of the records. */
+  length: number;
+  /** The core has asked whether they have left. */
+  isConfirming: boolean;
+}
+
+/** What is on its way to a client that acknowledges. */
+export class Outbox {
+  state = stepAcknowledged.initial;
+  /** What was written and is not acknowledged, in its order. */
+  written: Parcel[] = [];
+  /** What has come since the stream was lost, in its order. It has no number yet, and may still be changed. */
+  waiting: Parcel[] = [];
+  /** Characters of both, and how many of them are counted in what waits for all lost sessions together. */
+  length = 0;
+  counted = 0;
+  /** When something was acknowledged, or all was; in milliseconds since the epoch. */
+  movedAt = 0;
+  /** What was written last when the client was asked. */
+  asked: Parcel | undefined;
+  /** The ping that is to show whether the client has read more than it counts, and what was written last before it. */
+  check: { readonly id: string; readonly last: Parcel } | undefined;
+  /** The client has closed its stream in order. */
+  isClosed = false;
+  /** Stanzas of the client that are done with, behind one that is not, or since nothing is acknowledged any more. */
+  finished = 0;
+  /** The session is over, and how much of what the client has sent was handled is still to be told. */
+  isOwed = false;
+  /** The name under which the session may be resumed, and for how many milliseconds; absent where it may not. */
+  resumption: { readonly id: string; readonly time: number } | undefined;
+  /** While the client is away: when its time is over, in milliseconds since the epoch. */
+  expiresAt = 0;
+  /** What the client had handled when it came back. */
+  returnedWith = 0;
+
+  /** How many stanzas of the client were handled; too few while one is at work. */
+  get handled(): number {
+    return (this.state.context.handled + this.finished) % MODULUS;
+  }
+
+  /** The stream is lost, and another one may come. */
+  get isDetached(): boolean {
+    return this.state.value === 'waiting';
+  }
+}

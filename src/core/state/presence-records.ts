@@ -1,0 +1,48 @@
+/** What the core remembers about presence between a user and others: data. Not here: who changes it (accounts/,
+ *  presence/, messages/coming.ts). @module */
+import type { stepFarewell } from '../../../machines/farewell.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { RosterRecord } from '../store/store.ts';
+
+/** A roster in memory; the store has the same. */
+export interface Roster {
+  version: number;
+  readonly records: Map<BareJid, RosterRecord>;
+  /** By contact, while it is being written: what is written last, and what the store has until then. */
+  readonly writing: Map<BareJid, { record: RosterRecord; written: RosterRecord | undefined }>;
+  /** Contacts that are approved, and hear nothing yet: that waits until it is written and they have been told
+   *  (RFC 6121 §3.1.5). With the record that approves them. */
+  readonly unshown: Map<BareJid, RosterRecord>;
+  /** What groups put into it (../groups.ts); `records` has it together with the user's own, which is kept here where
+   *  there is any. */
+  readonly shared: Map<BareJid, RosterRecord>;
+  readonly own: Map<BareJid, RosterRecord>;
+  groupsVersion: string;
+  /** Its clients have not been told of all changes: they have to ask for it anew. */
+  isBehind: boolean;
+}
+
+/** What one room owes to one full JID. It may outlive the route (decision 0011). */
+export interface Farewell {
+  state: typeof stepFarewell.initial;
+  /** The nick under which the room knows the resource, as far as anybody has said. */
+  nick: string;
+  /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for
+   *  nobody. */
+  isSaid?: boolean;
+}
+
+/** Presence for a resource that does not hear any yet, in its order. */
+export interface AwaitedPresence {
+  presence: { readonly from: string; readonly xml: string }[];
+  /** Of all that has come. */
+  length: number;
+}
+
+/** That somebody who was told of a resource has parted from it. */
+export interface Parting {
+  /** When, in milliseconds since the epoch. */
+  readonly at: number;
+  /** It knows that the resource is not there for it, and need not be told. */
+  readonly isKnown: boolean;
+}

@@ -1,0 +1,302 @@
+/** Who is connected: streams, the connected resources that they have bound, and the accounts that
+ *  these belong to. Data, and what a delivery decision may know of a route. Not here: what happens to
+ *  them (the other modules of the core); what an account has stored (store.ts). @module */
+import type { Element } from 'ltx';
+import { stepDelivery } from '../../../machines/delivery.ts';
+import type { stepDirectedPresence } from '../../../machines/directed-presence.ts';
+import type { stepIq } from '../../../machines/iq.ts';
+import { stepPresence } from '../../../machines/presence.ts';
+import { stepRoster } from '../../../machines/roster.ts';
+import { stepRoute } from '../../../machines/route.ts';
+import { stepSession } from '../../../machines/session.ts';
+import { stepStream } from '../../../machines/stream.ts';
+import { viewOf } from '../../../machines/view.ts';
+import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
+import type { Eligibility } from '../../../machines/whether.ts';
+import type { PresenceView } from '../../../machines/which.ts';
+import type { ArchiveIds } from '../archive/ids.ts';
+import type { RecentPrivateMessages } from '../archive/private-messages.ts';
+import type { DeferredStanzas } from './client-state.ts';
+import type { SharedGroups } from '../groups.ts';
+import type { Channel, Input, StreamId } from '../input.ts';
+import type { Outbox, WrittenMessages } from './outbox.ts';
+import type { Privacy } from '../privacy/list.ts';
+import type { Collection, Node } from '../pubsub/nodes.ts';
+import type { Recent } from '../recent.ts';
+import type { ResourceView } from './resource-view.ts';
+import { StoreCursor } from './store-cursor.ts';
+import type { Login } from './login.ts';
+import type { AwaitedPresence, Parting, Roster } from './presence-records.ts';
+import type { BacklogOf, HeldStanzaOf } from './backlog.ts';
+
+/** Inputs of one stream that are processed in order, each after the one before it is done with. */
+export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 'stream.broken' | 'stream.lost' }>;
+
+/** One client's stream: its channel, its machine's state, and what waits to be processed (RFC 6120 §4). */
+export class Stream {
+  readonly id: StreamId;
+  readonly origin: string;
+  channel: Channel;
+  state = stepStream.initial;
+  /** Where the machine is, for a quick look (it is the same as `state.value`). */
+  isBound = false;
+  /** The server's header has been sent since the stream began, or began anew. */
+  isOpen = false;
+  /** The server's closing tag has been sent. */
+  isEnded = false;
+  /** Once SASL has succeeded. */
+  account: BareJid | undefined;
+  /** Once a resource is bound. */
+  resource: Resource | undefined;
+  /** Accounts that this exchange of SASL opens no more: it began before they were removed, or had another password. */
+  barred: Set<BareJid> | undefined;
+  /** While the client logs in by SASL2. */
+  login: Login | undefined;
+  /** The installation of the client, as `authenticate` has called it; absent when it has not said. */
+  client: string | undefined;
+  /** The last request to bind, to be answered. */
+  bindRequest: Element | undefined;
+  /** The language of the peer's header (RFC 6120 §4.7.4). */
+  lang: string | undefined;
+  peer: string | undefined;
+  /** What the version in the peer's header is answered with (RFC 6120 §4.7.5); given as the stream begins. */
+  version: string | undefined;
+  /** Unpredictable characters, of the connection and then of the last header. */
+  entropy: string;
+  /** Something of this stream waits for the store, or for SASL. */
+  isBusy = false;
+  /** The queue is being worked off. */
+  isProceeding = false;
+  /** What waits is nothing but messages on their way to the store; others may follow them there. */
+  isStoring = false;
+  /** In a cluster, none of these waits for an archive before it leaves this home. */
+  isHandingOver = false;
+  /** What is being processed, and waits for the store, is presence that will make the resource available. */
+  isShowing = false;
+  /** Stanzas of this stream that wait for the store. */
+  tasks = 0;
+  isPaused = false;
+  /** The session that this stream has asked for, and does not have yet. */
+  claims: Resource | undefined;
+  /** The last request to resume one. */
+  resumeRequest: Element | undefined;
+  /** What was handled of the session that it has asked for and does not get, where it is known. */
+  handledBefore: number | undefined;
+  /** In a cluster, until when the client may be sending again what it had sent in that session; in milliseconds since the epoch. */
+  repeatsUntil = 0;
+  /** The client was asked for a sign of life, and has sent nothing since. */
+  isSilent = false;
+  queue: Queued[] = [];
+
+  constructor(id: StreamId, channel: Channel, { origin = '', entropy = '' }: { readonly origin?: string; readonly entropy?: string }) {
+    this.id = id;
+    this.origin = origin;
+    this.entropy = entropy;
+    this.channel = channel;
+  }
+}
+
+/** A session that has ended while its client was away, and how many stanzas of the client were handled (XEP-0198 §5). */
+export interface Ended {
+  readonly id: string;
+  readonly h: number;
+  /** When, in milliseconds since the epoch. */
+  readonly at: number;
+}
+
+/** A stanza that is held back for one resource. */
+export type HeldStanza = HeldStanzaOf<Resource>;
+
+/** What is held back for an account. */
+export type Backlog = BacklogOf<Resource>;
+
+/** An account while somebody needs it. */
+export class Account {
+  readonly jid: BareJid;
+  /** By resourcepart; draining ones included, closed ones not. */
+  readonly resources = new Map<string, Resource>();
+  /** Whether the store knows it; undefined until the store has been asked. False for the account of
+   *  an anonymous user, of which nothing is kept (XEP-0175). */
+  exists: boolean | undefined;
+  /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
+  isLeaving = false;
+  /** Grows with each message that the store may have kept for it; 0 when it never had any. */
+  kept = 0;
+  /** Up to which of these the store has none any more. */
+  forgotten = 0;
+  /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
+  canSetAside = false;
+  /** Characters of such messages on their way to the store. */
+  copying = 0;
+  /** Absent when there are no privacy lists: then nothing is asked of them. The roster is at hand where they are. */
+  privacy: Privacy | undefined;
+  /** The groups of the server, once the account is at hand. */
+  groups: SharedGroups | undefined;
+  /** Absent until the roster is needed. */
+  roster: Roster | undefined;
+  /** What it publishes, once somebody has asked. */
+  nodes: Collection | undefined;
+  /** The hash of the picture that it publishes, once it is known, and the node that has it; empty when there is none. */
+  photo: { readonly id: string; readonly node: Node | undefined } | undefined;
+  /** The identifiers of its archive, once they are needed. */
+  archiveIds: ArchiveIds | undefined;
+  /** Messages for it that were given to the archive, and how many of them are in there; and the last of those on their way, by who has said it. */
+  accepted = 0;
+  arrived = 0;
+  readonly arriving = new Map<string, number>();
+  /** The same of those that are decided about when the archive has them. */
+  readonly undecided = new Map<string, number>();
+  /** Messages that were copied of late, each with the other party: their errors concern all clients (XEP-0280 §6.1). */
+  copied: Recent<true> | undefined;
+  /** What occupants of rooms have said to it in private of late. */
+  privateMessages: RecentPrivateMessages | undefined;
+  /** What waits for what is stored; absent when nothing does. */
+  backlog: Backlog | undefined;
+  /** Sessions that have ended while their clients were away (sessions/ended.ts); absent until somebody asks. */
+  ended: readonly Ended[] | undefined;
+  /** Tasks that are at work on the account. */
+  users = 0;
+
+  constructor(jid: BareJid) {
+    this.jid = jid;
+  }
+
+  /** The resources that are available to others (RFC 6121 §4.2). */
+  *shown(): Generator<Resource> {
+    for (const resource of this.resources.values()) if (resource.isShown) yield resource;
+  }
+
+  /** The resources that hear presence which is sent to the bare JID. */
+  *listening(): Generator<Resource> {
+    for (const resource of this.resources.values()) if (resource.hearsPresence) yield resource;
+  }
+}
+
+/** Somebody who has asked for a session, and gets it when what has begun for the old stream is done. */
+export interface Claim {
+  readonly stream: Stream;
+  /** What the client has handled. */
+  readonly h: number;
+}
+
+/** A resource from resource binding until its route has closed (RFC 6120 §7.1, DESIGN D1). */
+export class Resource implements Eligibility, PresenceView, ResourceView {
+  readonly jid: FullJid;
+  readonly account: Account;
+  /** The present one, or the last (XEP-0198 §5). */
+  stream: Stream;
+  /** Once the client acknowledges what it gets. */
+  outbox: Outbox | undefined;
+  /** Until then, once it shares a message with another client. */
+  written: WrittenMessages | undefined;
+  /** The installation of the client, where it has named itself (`Stream.client`). */
+  readonly client: string | undefined;
+  claim: Claim | undefined;
+  /** It wants copies of what its account sends and gets elsewhere (XEP-0280). */
+  hasCarbons = false;
+  /** What can wait, while nobody looks at the client (XEP-0352). */
+  deferred: DeferredStanzas | undefined;
+  /** Tells this binding of the full JID from an earlier one (DESIGN D1). */
+  readonly generation: number;
+  session = stepSession.initial;
+  presence = stepPresence.initial;
+  roster = stepRoster.initial;
+  route = stepRoute.initial;
+  delivery = stepDelivery.initial;
+  readonly cursor = new StoreCursor();
+  /** What the server has asked the client, by the request's `id`. */
+  readonly requests = new Map<string, typeof stepIq.initial>();
+  lastRequest = 0;
+  /** What was told to whom by directed presence, by the address that was told. */
+  directed: Map<string, typeof stepDirectedPresence.initial> | undefined;
+  /** Of those, who has parted since, by address: a room that has put the resource out, somebody who is unavailable. The first to part first. */
+  parted: Map<string, Parting> | undefined;
+  /** In a cluster, the resources of other homes that have told this one of themselves, whatever its filter made of that; true where they named its full JID. */
+  neighbours: Map<string, boolean> | undefined;
+  /** While the resource is about to become available, and something waits for that: the presence that it is to get then
+   *  (messages/coming.ts). */
+  awaited: AwaitedPresence | undefined;
+  /** Requests of others that it has neither answered nor acknowledged. */
+  unanswered: Set<string> | undefined;
+  /** The last presence without `to`, `from` stamped: what is shown of the resource. Undefined while it is not
+   *  available, and while it is in invisible mode (XEP-0186). */
+  lastPresence: Element | undefined;
+  /** The name of the privacy list that the session has made active (XEP-0016 §2.2). */
+  activeList: string | undefined;
+  /** The session has asked for privacy lists, or for the block list: it is told of every change (XEP-0191 §3.3). */
+  knowsLists = false;
+  knowsBlocked = false;
+
+  constructor(jid: FullJid, account: Account, stream: Stream, generation: number) {
+    this.jid = jid;
+    this.account = account;
+    this.stream = stream;
+    this.client = stream.client;
+    this.generation = generation;
+  }
+
+  /** An `id` for a request of the server, unique within the stream as RFC 6120 §8.1.3 asks. It counts nothing
+   *  else: a stranger must not learn from it who else connects (RFC 6121 §11). */
+  nextRequestId(): string {
+    this.lastRequest += 1;
+    return `server-${this.lastRequest}`;
+  }
+
+  get resourcepart(): string {
+    return this.jid.slice(this.account.jid.length + 1);
+  }
+
+  get isDraining(): boolean {
+    return viewOf(this.route.value, this.presence.value).isDraining;
+  }
+
+  /** Stanzas for it are held back (messages/held.ts). */
+  get isHeldBack(): boolean {
+    const { value } = this.delivery;
+    return value !== 'live' && value !== 'closed';
+  }
+
+  /** The state of `delivery` under the names that extensions and other cluster nodes know. */
+  get flush(): ResourceView['flush'] {
+    const { value } = this.delivery;
+    return value === 'confirming' ? 'leaving' : value === 'reading' || value === 'congested' ? value : undefined;
+  }
+
+  /** Its stream is lost, and may be resumed. */
+  get isDetached(): boolean {
+    return this.outbox?.isDetached === true;
+  }
+
+  /** Something can be sent to it: its route is there, and its transport lives or will be replaced. */
+  get isReachable(): boolean {
+    return this.route.value !== 'closed' && (this.stream.state.value !== 'closed' || this.isDetached);
+  }
+
+  /** It has said that it is available, to whomever. */
+  get isAvailable(): boolean {
+    return viewOf(this.route.value, this.presence.value).isAvailable;
+  }
+
+  /** It hears presence that is sent to the bare JID: one in invisible mode also before it has sent any
+   *  (RFC 6121 §8.5.2.1.2, XEP-0186 §3.1.1). */
+  get hearsPresence(): boolean {
+    return this.isAvailable || this.presence.value === 'hidden';
+  }
+
+  /** Whether it is available to others than itself. */
+  get isShown(): boolean {
+    return this.lastPresence !== undefined;
+  }
+
+  get hasOptedOut(): boolean {
+    return viewOf(this.route.value, this.presence.value).hasOptedOut;
+  }
+
+  get isInterested(): boolean {
+    return this.roster.value !== 'connected';
+  }
+
+  get priority(): number {
+    return this.presence.context.priority;
+  }
+}

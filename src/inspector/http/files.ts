@@ -1,0 +1,56 @@
+/** The files of the page: those that are there when the server starts, by name, so that no path is ever made of
+ *  what a browser asks for. @module */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { sheets } from '../data/sheets.ts';
+
+/** One file. */
+export interface PageFile {
+  readonly type: string;
+  readonly body: Buffer;
+}
+
+const types: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.css': 'text/css; charset=utf-8',
+  '.js': 'text/javascript; charset=utf-8',
+  '.json': 'application/json',
+  '.svg': 'image/svg+xml',
+};
+
+/** What a page can look at: a server, also with actors beside it; a cluster; the actors of the program that has the inspector; those that other programs report;
+ *  or nothing that lives. */
+export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
+
+/** Reads the folder of the page, and the sources of the machines.
+ *  @param live what is looked at: the page knows it from its first line
+ *  @param hasOwn whether the embedding program has given machines to play with; the page then asks for them
+ *  @returns by the path under which each is served, such as `/app.js` or `/machines/route.svg` */
+export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; readonly hasOwn?: boolean }): ReadonlyMap<string, PageFile> {
+  const folder = join(import.meta.dirname, '..', 'page');
+  const page = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap((stored) => {
+    // The built package has the largest files compressed.
+    const name = stored.replace(/\.gz$/, '');
+    const type = types[extname(name)];
+    if (type === undefined || name === 'tsconfig.json') return [];
+    const bytes = readFileSync(join(folder, stored));
+    const body = name === stored ? bytes : gunzipSync(bytes);
+    return [[name === 'index.html' ? '/' : `/${name}`, { type, body }] as const];
+  });
+  const files = new Map([...page, ...machineTexts()]);
+  const first = files.get('/');
+  const known = `${live === 'server' ? '' : `data-live="${live}" `}${hasOwn ? 'data-own ' : ''}`;
+  if (first !== undefined && known !== '') files.set('/', { ...first, body: Buffer.from(first.body.toString().replace('<html ', `<html ${known}`)) });
+  return files;
+}
+
+/** The source of each machine of the catalogue, `/machines/NAME.ts`, and its page of the documentation, `/machines/NAME.md`,
+ *  as far as they are installed. */
+function machineTexts(): readonly (readonly [string, PageFile])[] {
+  // The built code is one folder deeper, in `dist/`, which has neither.
+  const root = join(import.meta.dirname, '..', '..', '..', import.meta.filename.endsWith('.ts') ? '' : '..');
+  return [...sheets.keys()].flatMap((name) => [[`${name}.ts`, join(root, 'machines')], [`${name}.md`, join(root, 'docs', 'reference', 'machines')]] as const)
+    .filter(([name, folder]) => existsSync(join(folder, name)))
+    .map(([name, folder]) => [`/machines/${name}`, { type: 'text/plain; charset=utf-8', body: readFileSync(join(folder, name)) }]);
+}

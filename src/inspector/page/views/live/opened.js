@@ -1,0 +1,118 @@
+/** Whoever is open: what its machines have done and what that made the server do, its messages and why they went where
+ *  they went, and where its machines are. The steps come first: they are what one opens it for. Not here: its steps (steps.js). @module */
+import { cardOf } from '../../shared/card.js';
+import { closingPart } from './closing.js';
+import { age, empty, h, keptOf, keyed, setText } from '../../shared/dom.js';
+import { messageItem } from './messages.js';
+import { machines } from '../../shared/sheets.js';
+import { stepsView } from './steps.js';
+
+/** @import { CitedEntry, Opened } from '../../../views/view.ts' */
+/** @import { MachineSheet } from '../../../data/sheets.ts' */
+/** @import { Described } from '../../../record/source.ts' */
+/** @import { Card } from '../../shared/card.js' */
+
+/** @typedef {Described['contexts'][number]} Context */
+
+/** What is kept here of what the server may have forgotten. */
+const kept = 2000;
+
+/** Makes the panel. It is shown while something is open.
+ *  @param {{ readonly close: () => void }} options */
+export function openedView({ close }) {
+  let key = '';
+  /** Undefined until the machines are known: cards without their levels would stay so.
+   *  @type {ReadonlyMap<string, MachineSheet> | undefined} */
+  let sheets;
+  /** What came last, and how much of it is not drawn. @type {{ opened: Opened, at: number, fresh: CitedEntry[] } | undefined} */
+  let waiting;
+  /** @type {CitedEntry[]} */
+  let entries = [];
+  let missed = 0;
+  let last = 0;
+  machines().catch(() => new Map()).then((all) => {
+    sheets = all;
+    draw();
+  });
+
+  const title = h('h1', { tabindex: '-1' });
+  const about = h('p.hint', {});
+  const cards = h('div.cards', {});
+  const closing = closingPart();
+  const contexts = h('div.contexts', {});
+  const messages = h('ul.messages', {});
+  const messagesTitle = h('h2', {}, 'Messages');
+  const steps = stepsView();
+  const element = h('section.opened', { 'aria-label': 'Open', hidden: true },
+    h('header', {}, title, h('button', { type: 'button', click: close, title: 'Escape' }, 'Close')), about, closing.element, steps.element, messagesTitle, messages, h('h2', {}, 'Machines'), cards, contexts);
+
+  return {
+    element,
+    get last() {
+      return last;
+    },
+    /** @param {string} wanted the key of who is to be shown; nothing, and the panel is hidden */
+    open(wanted) {
+      element.hidden = wanted === '';
+      if (wanted === key) return;
+      key = wanted;
+      entries = [];
+      waiting = undefined;
+      missed = last = 0;
+      for (const list of [cards, contexts, messages]) empty(list);
+      steps.clear(key);
+      setText(title, '');
+      setText(about, '');
+      closing.show(undefined);
+    },
+    show,
+  };
+
+  /** @param {Opened | null} opened
+   *  @param {number} at */
+  function show(opened, at) {
+    if (opened === null) {
+      setText(about, document.documentElement.dataset['live'] === 'cluster' ? 'It has ended, or its shard has a new home. Look for it in the list.' : 'It has ended, and the inspector has dropped it.');
+      return;
+    }
+    if (opened.last < last) entries = []; // the server has forgotten, and counts anew
+    last = opened.last;
+    entries = [...entries, ...opened.entries];
+    missed += opened.missed + Math.max(0, entries.length - kept);
+    entries = entries.slice(-kept);
+    waiting = { opened, at, fresh: [...(waiting?.fresh ?? []), ...opened.entries] };
+    draw();
+  }
+
+  function draw() {
+    if (sheets === undefined || waiting === undefined) return;
+    const all = sheets;
+    const { opened, at, fresh } = waiting;
+    const { row, messages: own, described } = opened;
+    waiting = undefined;
+    setText(title, row.name);
+    setText(about, `${row.isOver ? 'Ended. ' : ''}Seen for ${age(at - row.since)}, ${row.transitions} steps.${row.place === undefined ? '' : ` At ${row.place}.`}`);
+    closing.show(opened);
+    const theirs = new Map(described?.machines.map((machine) => [machine.name, machine]));
+    keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {
+      const [machine = ''] = slot.split(' ', 1);
+      return cardOf(slot, theirs.get(machine) ?? all.get(machine), described === undefined || all.has(machine));
+    });
+    keyed(contexts, described?.contexts ?? [], ({ slot }) => slot, contextOf);
+    for (const entry of fresh) {
+      if (!('machine' in entry) || entry.part !== '' || entry.transition === undefined) continue;
+      /** @type {Card | undefined} */ (keptOf(cards, entry.machine))?.taken(entry.transition);
+    }
+    messagesTitle.hidden = own.length === 0;
+    keyed(messages, own, ({ n }) => String(n), messageItem);
+    steps.show({ entries, missed, name: row.name, messages: own, sheets: all });
+  }
+}
+
+/** What an actor keeps in mind, folded.
+ *  @param {Context} of */
+function contextOf({ slot }) {
+  const text = h('code', {});
+  const shown = h('details.context', {}, h('summary', {}, `Context of ${slot}`), h('pre', {}, text));
+  return Object.assign(shown, { update: (/** @type {Context} */ { context }) => setText(text, JSON.stringify(context, null, 2)) });
+}

@@ -1,0 +1,261 @@
+/** Sees what a page may ask for, while one does: the last transitions of everybody, the last messages with what
+ *  was decided about them, the stanzas of the sessions that are open on a page. Redacted as it comes in, bounded
+ *  everywhere; while nobody looks it is the core inside and nothing else. Not here: how it is kept (entries.ts, fates.ts),
+ *  who may look (server.ts), what of it is sent (feed.ts). @module */
+import type { Effect } from '../../core/effect.ts';
+import type { Input, Order } from '../../core/input.ts';
+import { tell } from '../../core/traces/recording.ts';
+import type { Fate, Transition } from '../../core/kernel/observer.ts';
+import { redacted } from '../../core/watching/redaction.ts';
+import type { Redaction } from '../../core/watching/redaction.ts';
+import type { Core } from '../../core/server.ts';
+import { Entries } from './entries.ts';
+import type { Listener, Step } from './entries.ts';
+import { Fates } from './fates.ts';
+import type { FateEntry, FateLimits } from './fates.ts';
+import { Opened } from './opened.ts';
+import { Pace } from './pace.ts';
+import type { PaceLimits } from './pace.ts';
+import type { Ring } from './ring.ts';
+import { Roll } from './roll.ts';
+import type { Owner, RollLimits } from './roll.ts';
+import { statePath } from '../data/sheets.ts';
+import type { Described, Source, Told } from './source.ts';
+import type { Subject } from './subject.ts';
+
+/** How much is kept. */
+export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
+  /** Entries of all subjects together. */
+  readonly total: number;
+  /** Characters of one stanza. */
+  readonly stanza: number;
+}
+
+/** Some 30 MB at the most, with entries of the usual size.
+ *  @example
+ *  const limits = { ...recorderLimits, total: 10_000 };
+ *  const recorder = new Recorder(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), { keepBodies: false }, limits);
+ *  recorder.isLooking; // false */
+export const recorderLimits: RecorderLimits = { subjects: 20_000, ended: 500, entries: 200, total: 50_000, fates: 1_000, stanza: 4_000, id: 200, entriesAtOnce: 200, fatesAtOnce: 1_000, stretchMs: 250 };
+
+/** Makes a core that can be looked at.
+ *  @example
+ *  const recorder = new Recorder(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), { keepBodies: false });
+ *  // Whoever drives the core drives this one instead.
+ *  recorder.core.step({ type: 'server.stopping' }, Date.now());
+ *  recorder.isLooking; // false */
+export class Recorder {
+  /** Does what the core inside does. */
+  readonly core: Core;
+  /** Whom it has seen.
+   *  @internal */
+  roll: Roll;
+  /** How many stanzas wait for whom, when it was last counted.
+   *  @internal */
+  waiting: ReadonlyMap<Subject, number> = new Map();
+  /** Machines that are looked at beside those of the core.
+   *  @internal */
+  source: Source | undefined;
+  readonly #inner: Core;
+  readonly #redaction: Redaction;
+  readonly #limits: RecorderLimits;
+  readonly #entries: Entries;
+  #messages: Fates;
+  readonly #pace: Pace;
+  readonly #opened = new Opened();
+  #leave: (() => void) | undefined;
+  /** Asks no more for decisions; undefined while it doesn't. */
+  #leaveDecisions: (() => void) | undefined;
+  /** Grows with everything that is kept.
+   *  @internal */
+  version = 0;
+  /** How often it has failed to keep something; whom it looked at is none the worse for it.
+   *  @internal */
+  faults = 0;
+
+  constructor(core: Core, redaction: Redaction, limits: RecorderLimits = recorderLimits) {
+    this.#inner = core;
+    this.#redaction = redaction;
+    this.#limits = limits;
+    this.roll = new Roll(limits);
+    this.#messages = new Fates(limits);
+    this.#pace = new Pace(limits);
+    this.#entries = new Entries(redaction, limits, this.#pace);
+    this.core = {
+      step: (input, at) => (this.#leave === undefined ? core.step(input, at) : this.#step(input, at)),
+      order: (order, at) => (this.#leave === undefined ? core.order?.(order, at) ?? [] : this.#step(order, at)),
+      observe: (observer) => core.observe(observer),
+      standing: (stream) => core.standing(stream),
+      places: () => core.places(),
+      waiting: () => core.waiting(),
+      sight: (watcher, contact) => core.sight(watcher, contact),
+      census: () => core.census(),
+    };
+  }
+
+  /** The last messages.
+   *  @internal */
+  get fates(): Ring<FateEntry> {
+    return this.#messages.ring;
+  }
+
+  /** Whether somebody looks: until then it keeps nothing, and costs nothing. */
+  get isLooking(): boolean {
+    return this.#leave !== undefined;
+  }
+
+  /** Begins to look, with everybody who is there already.
+   *  @param at the time, in milliseconds since the epoch
+   *  @internal */
+  begin(at: number): void {
+    if (this.#leave !== undefined) return;
+    this.#entries.at = at;
+    for (const standing of this.#inner.standing()) this.roll.enter(standing, at);
+    for (const place of this.#inner.places()) this.roll.place(place, at);
+    this.count();
+    const leave = this.#inner.observe({
+      onTransition: (transition) => this.#safely(() => this.#noteTransition(transition)),
+      onFate: (fate) => this.#noteFate(fate),
+    });
+    const leaveSource = this.source?.watch((make) => this.#safely(() => this.#noteTold(make())));
+    this.#leave = () => {
+      leave();
+      leaveSource?.();
+    };
+    this.#askDecisions(true);
+  }
+
+  /** Counts what waits, and for whom.
+   *  @internal */
+  count(): void {
+    const before = this.waiting;
+    const waiting = new Map<Subject, number>();
+    for (const { machine, of, waiting: number } of this.#inner.waiting()) {
+      const subject = machine === 'stream' ? this.roll.session(of) : this.roll.ownerOf(machine, of, this.#entries.at)?.subject;
+      if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + number);
+    }
+    this.waiting = waiting;
+    if (waiting.size !== before.size || [...waiting].some(([subject, number]) => before.get(subject) !== number)) this.version += 1;
+  }
+
+  /** Looks no more, and forgets everything.
+   *  @internal */
+  end(): void {
+    this.#leave?.();
+    this.#leave = undefined;
+    this.#askDecisions(false);
+    this.roll = new Roll(this.#limits);
+    this.#messages = new Fates(this.#limits);
+    this.waiting = new Map();
+    this.#entries.clear();
+  }
+
+  /** Keeps the stanzas of a session too, until the function that is given back is called.
+   *  @internal */
+  open(key: string): () => void {
+    return this.#opened.open(key);
+  }
+
+  /** Tells of each entry that is kept, until the function that is given back is called.
+   *  @internal */
+  listen(listener: Listener): () => void {
+    return this.#entries.listen(listener);
+  }
+
+  /** What else is to be said of a subject that is open.
+   *  @internal */
+  describe(key: string): Described | undefined {
+    let described: Described | undefined;
+    this.#safely(() => void (described = redacted(this.source?.describe(key), this.#redaction) as Described | undefined));
+    return described;
+  }
+
+  #step(input: Input | Order, at: number): readonly Effect[] {
+    const { streams } = this.#opened;
+    this.#entries.turn(at);
+    this.#askDecisions(this.#pace.follow(input, at, streams, () => this.#opened.keys.map((key) => this.roll.get(key)?.name ?? '')));
+    // Before the step: the core stamps what it is given (RFC 6120 §8.1.2.1).
+    if (streams.size > 0 && input.type === 'stream.element' && streams.has(input.stream)) this.#safely(() => this.#noteStanza(input.stream, 'in', input.element));
+    const effects = tell(this.#inner, input, at);
+    if (streams.size > 0) for (const effect of effects) if (effect.type === 'send' && streams.has(effect.stream)) this.#safely(() => this.#noteStanza(effect.stream, 'out', effect.xml));
+    if (input.type === 'sasl.succeeded') this.#notePassing(input.stream, effects);
+    return effects;
+  }
+
+  /** A stream that a door has passed on is not over: its home shows it. */
+  #notePassing(stream: string, effects: readonly Effect[]): void {
+    const subject = this.roll.session(stream);
+    if (subject !== undefined && effects.some((effect) => effect.type === 'store' && String(effect.operation.op) === 'home.pass')) this.roll.forget(subject);
+  }
+
+  /** In a rush a decision is put into words only where it will be kept. */
+  #askDecisions(wanted: boolean): void {
+    if (wanted === (this.#leaveDecisions !== undefined)) return;
+    this.#leaveDecisions?.();
+    this.#leaveDecisions = wanted ? this.#inner.observe({ onDecision: (decision) => this.#safely(() => this.#messages.decided(decision)) }) : undefined;
+  }
+
+  /** A fault of the one who looks must not become one of the stream that is looked at. */
+  #safely(note: () => void): void {
+    try {
+      note();
+    } catch {
+      this.faults += 1;
+      this.version += 1;
+    }
+  }
+
+  #noteTransition({ machine, of, event, from, to, effects, ignored }: Transition): void {
+    const owner = this.roll.ownerOf(machine, of, this.#entries.at);
+    if (owner === undefined) return;
+    if (machine === 'stream' && owner.subject.name === of) this.#nameOf(of);
+    this.#noteStep(owner, { machine, event, from: statePath(from), to: statePath(to), effects, ignored });
+  }
+
+  #noteTold({ of, at, machine, part, to, isEnd, step }: Told): void {
+    this.#entries.turn(at);
+    const subject = this.roll.guest(of, at);
+    if (subject === undefined) return;
+    if (step !== undefined) return this.#noteStep({ subject, part }, { machine, to, ...step }, isEnd);
+    subject.place(machine, part, to, isEnd);
+    this.version += 1;
+  }
+
+  #noteStep({ subject, part }: Owner, step: Step, isEnd?: boolean): void {
+    const { machine, to } = step;
+    subject.transitions += 1;
+    if (to !== step.from || isEnd !== undefined || !subject.has(machine, part)) {
+      subject.place(machine, part, to, isEnd);
+      this.roll.settle(subject);
+    }
+    this.version += 1;
+    this.#entries.keepStep(subject, part, step);
+  }
+
+  /** A stream that has just bound its resource tells its full JID, and where the machines of the resource begin. */
+  #nameOf(stream: string): void {
+    const [standing] = this.#inner.standing(stream);
+    if (standing?.jid !== undefined) this.roll.enter(standing, this.#entries.at);
+  }
+
+  #noteStanza(stream: string, way: 'in' | 'out', stanza: unknown): void {
+    const subject = this.roll.session(stream);
+    if (subject === undefined) return;
+    this.version += 1;
+    this.#entries.keepStanza(subject, way, stanza);
+  }
+
+  #countMessage(jid: string | undefined): void {
+    const subject = jid === undefined ? undefined : this.roll.sessionAt(jid);
+    if (subject === undefined) return;
+    subject.messages += 1;
+    subject.last = this.#entries.at;
+  }
+
+  #noteFate(fate: Fate): void {
+    this.version += 1;
+    for (const jid of [fate.from, ...(fate.routes ?? [])]) this.#countMessage(jid);
+    if (!this.#pace.take()) return this.fates.skip();
+    this.#safely(() => this.#messages.keep(fate, this.#entries.at));
+  }
+}

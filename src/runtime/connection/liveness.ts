@@ -1,0 +1,130 @@
+/** Finds connections that are dead although something is on its way to them. TCP probes a silent line, but not one on which data waits to be
+ *  acknowledged: that one it gives up after a quarter of an hour, and Node can't tell it to hurry. So who was written to and has not been
+ *  heard of is asked for a sign of life, and given up when none comes. Who is not written to is not woken. Spec: RFC 6120 §4.6.1, RFC 7395 §3.8.
+ *  Not here: what is asked (tcp.ts, websocket.ts, `stream.silent` of `Core.order`). @module */
+import type { Clock, Timeout } from '../clock.ts';
+import { defaultLimits } from '../limits.ts';
+import type { Limits } from '../limits.ts';
+
+/** A connection, to whoever watches it. */
+export interface Watched {
+  /** Asks the peer for what it must answer.
+   *  @returns false when no question is outstanding yet; one that is sent later is told by {@link Pulse.asked} */
+  ask(): boolean;
+  /** Whether the peer has yet to answer or to read something, however long ago that was written. */
+  isBehind?(): boolean;
+  /** Whether the server itself does not read from the peer, and so can't hear its answer. */
+  isPaused?(): boolean;
+  /** Sends something for which a proxy between the two counts the line as used. */
+  readonly keepOpen?: () => void;
+  /** The peer has not answered. */
+  giveUp(): void;
+}
+
+/** What has been seen of one connection since somebody last looked. */
+export class Pulse {
+  readonly #watched: Watched;
+  #hasSpoken = false;
+  #wasHeard = false;
+  /** Written to, and not heard of since. */
+  #isOwed = false;
+  #owedSince: number | undefined;
+  /** When a question was last called for, and since when one has been outstanding. */
+  #triedAt: number | undefined;
+  #askedAt: number | undefined;
+  #spokenAt: number;
+
+  constructor(watched: Watched, now: number) {
+    this.#watched = watched;
+    this.#spokenAt = now;
+  }
+
+  /** Something was read. */
+  heard(): void {
+    this.#wasHeard = true;
+    this.#isOwed = false;
+  }
+
+  /** Something was written. */
+  spoke(): void {
+    this.#hasSpoken = true;
+    this.#isOwed = true;
+  }
+
+  /** The question that was called for has been sent: in a cluster it comes from another process, a moment later. */
+  asked(): void {
+    this.#askedAt ??= this.#triedAt;
+  }
+
+  /** Does what is due. Times are those of the looks, so that nothing has to be timed as it goes by. */
+  look(now: number, { silenceMs, answerMs, keepOpenMs }: LivenessTimes): void {
+    if (this.#wasHeard || this.#watched.isPaused?.() === true) {
+      this.#owedSince = this.#triedAt = this.#askedAt = undefined;
+    }
+    if (this.#hasSpoken) this.#spokenAt = now;
+    this.#wasHeard = this.#hasSpoken = false;
+    if (this.#isOwed || this.#watched.isBehind?.() === true) this.#owedSince ??= now;
+    if (this.#askedAt !== undefined) {
+      if (now - this.#askedAt < answerMs) return;
+      this.#askedAt = Infinity;
+      this.#watched.giveUp();
+    } else if (this.#owedSince !== undefined && now - this.#owedSince >= silenceMs) {
+      this.#triedAt = now;
+      if (this.#watched.ask()) this.#askedAt = now;
+      else this.#owedSince = now;
+    } else if (this.#watched.keepOpen !== undefined && now - this.#spokenAt >= keepOpenMs) {
+      this.#watched.keepOpen();
+      this.spoke();
+    }
+  }
+}
+
+/** Milliseconds. */
+export interface LivenessTimes {
+  /** How long somebody who was written to may be silent before it is asked. */
+  readonly silenceMs: number;
+  /** How long it may take to answer. */
+  readonly answerMs: number;
+  /** How long nothing may be written to a WebSocket. */
+  readonly keepOpenMs: number;
+}
+
+/** Watches connections, all by one timer, which runs while there are any. */
+export class Liveness {
+  readonly #times: LivenessTimes;
+  readonly #pulses = new Set<Pulse>();
+  readonly #clock: Clock;
+  #timer: Timeout | undefined;
+
+  constructor(limits: Limits, clock: Clock) {
+    this.#clock = clock;
+    const { silenceMs = 60_000, answerMs = 30_000, webSocketPingMs: keepOpenMs = 45_000 } = { ...defaultLimits, ...limits };
+    this.#times = { silenceMs, answerMs, keepOpenMs };
+  }
+
+  watch(watched: Watched): Pulse {
+    const pulse = new Pulse(watched, this.#clock.now());
+    this.#pulses.add(pulse);
+    if (this.#timer === undefined) this.#lookLater();
+    return pulse;
+  }
+
+  forget(pulse: Pulse): void {
+    this.#pulses.delete(pulse);
+    if (this.#pulses.size > 0) return;
+    this.#clock.clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #lookLater(): void {
+    const periodMs = Math.min(5_000, ...Object.values(this.#times).map((ms) => ms / 6));
+    this.#timer = this.#clock.setTimeout(() => this.#look(), periodMs);
+    this.#timer.unref();
+  }
+
+  #look(): void {
+    this.#lookLater();
+    const now = this.#clock.now();
+    for (const pulse of [...this.#pulses]) pulse.look(now, this.#times);
+  }
+}

@@ -1,0 +1,273 @@
+/** A store that keeps everything in memory and forgets it at the end of the process: for tests, for
+ *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { FullStore, ReaderStanding } from '../../core/store/node-operations.ts';
+import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import { Archives } from './memory-archive.ts';
+import type { Kept } from './memory-archive.ts';
+import { Nodes } from './memory-nodes.ts';
+import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
+import type { Operations, OperationsOf } from '../operations.ts';
+
+/** A message that waits; where an archive has it too, its text is there. */
+interface Waiting extends Omit<OfflineMessage, 'archived'> {
+  readonly kept?: Kept;
+}
+
+interface Account {
+  credentials: Credentials;
+  rosterVersion: number;
+  readonly roster: Map<BareJid, RosterRecord>;
+  offlineSequence: number;
+  offline: Waiting[];
+  /** How many of them are set aside. */
+  aside: number;
+  readonly documents: Map<string, string>;
+  privacy: string | null;
+}
+
+/** The accounts, and the highest numbers of those that were removed: a new account of an old name
+ *  goes on above them, so that no version a contact list was cached under ever comes again. */
+interface Memory {
+  readonly accounts: Map<BareJid, Account>;
+  readonly rooms: Map<BareJid, { readonly record: RoomRecord; readonly listing: RoomListing }>;
+  readonly archives: Archives;
+  readonly nodes: Nodes;
+  retiredVersion: number;
+  retiredSequence: number;
+}
+
+/** Makes a store of plain maps. Its replies come asynchronously, as those of every store do.
+ *  @returns A store without accounts; it rejects a write for an account that it does not have.
+ *  @public
+ *  @example
+ *  const store = memoryStore();
+ *  const account = parseBare('juliet@capulet.lit')!;
+ *  await store.perform({ op: 'account.create', account, credentials: await deriveCredentials('secret') }); // true
+ *  await store.perform({ op: 'account.list', domain: 'capulet.lit' }); // ['juliet@capulet.lit']
+ *  await store.close(); */
+export function memoryStore(): FullStore {
+  const memory: Memory = { accounts: new Map(), rooms: new Map(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
+  const operations: Operations = {
+    ...accountOperations(memory),
+    ...rosterOperations(memory),
+    ...offlineOperations(memory),
+    ...documentOperations(memory),
+    ...privacyOperations(memory),
+    ...roomOperations(memory),
+    ...archiveOperations(memory),
+    ...nodeOperations(memory),
+  };
+  let closed = false;
+  return {
+    keepsArchives: true,
+    keepsNodes: true,
+    async perform(request) {
+      if (closed) throw storeClosed();
+      return carryOut(operations, request);
+    },
+    async close() {
+      closed = true;
+    },
+  };
+}
+
+function existing(memory: Memory, jid: BareJid): Account {
+  const account = memory.accounts.get(jid);
+  if (account === undefined) throw noAccount(jid);
+  return account;
+}
+
+function accountOperations(memory: Memory): OperationsOf<'account' | 'credentials'> {
+  const { accounts } = memory;
+  return {
+    'account.list': ({ domain, contact }) =>
+      [...accounts].flatMap(([jid, { roster }]) => (jid.slice(jid.indexOf('@') + 1) === domain && (contact === undefined || roster.has(contact)) ? [jid] : [])),
+    'account.create': ({ account, credentials }) => {
+      if (accounts.has(account)) return false;
+      accounts.set(account, {
+        credentials,
+        rosterVersion: memory.retiredVersion,
+        roster: new Map(),
+        offlineSequence: memory.retiredSequence,
+        offline: [],
+        aside: 0,
+        documents: new Map(),
+        privacy: null,
+      });
+      return true;
+    },
+    'account.remove': ({ account }) => {
+      const removed = accounts.get(account);
+      if (removed === undefined) return false;
+      // An empty roster is another than the last one of the same name.
+      memory.retiredVersion = Math.max(memory.retiredVersion, removed.rosterVersion + 1);
+      memory.retiredSequence = Math.max(memory.retiredSequence, removed.offlineSequence);
+      memory.archives.remove(account);
+      memory.nodes.removeAll(account);
+      return accounts.delete(account);
+    },
+    'account.read': ({ account }) => {
+      const found = accounts.get(account);
+      const { offline, aside } = found ?? { offline: [], aside: 0 };
+      return { exists: found !== undefined, offline: offline.length - aside, aside, ...((found?.privacy ?? null) !== null && { guarded: true }) };
+    },
+    'credentials.read': ({ account }) => accounts.get(account)?.credentials ?? null,
+    'credentials.write': ({ account, credentials }) => {
+      const found = accounts.get(account);
+      if (found !== undefined) found.credentials = credentials;
+      return found !== undefined;
+    },
+  };
+}
+
+function rosterOperations(memory: Memory): OperationsOf<'roster'> {
+  return {
+    'roster.read': ({ account }) => {
+      const found = memory.accounts.get(account);
+      return { version: found?.rosterVersion ?? 0, records: [...(found?.roster.values() ?? [])] };
+    },
+    'roster.write': ({ account, record }) => {
+      const found = existing(memory, account);
+      found.roster.set(record.jid, record);
+      return ++found.rosterVersion;
+    },
+    'roster.remove': ({ account, jid }) => {
+      const found = existing(memory, account);
+      found.roster.delete(jid);
+      return ++found.rosterVersion;
+    },
+  };
+}
+
+function offlineOperations(memory: Memory): OperationsOf<'offline'> {
+  return {
+    'offline.append': ({ account, archived, ...message }) => {
+      const kept = archived === undefined ? undefined : memory.archives.find(account, archived);
+      if (archived !== undefined && kept === undefined) throw notArchived(account, archived);
+      return append(memory.accounts.get(account), message, kept);
+    },
+    'offline.read': ({ account, maxBytes, after }) => {
+      const { offline } = memory.accounts.get(account) ?? { offline: [] };
+      return pageOf(offline.filter(({ sequence, aside }) => (after === undefined ? aside === undefined : sequence > after)).map(read), maxBytes);
+    },
+    'offline.remove': ({ account, upTo, aside }) => {
+      const found = memory.accounts.get(account);
+      if (found === undefined) return null;
+      found.offline = aside === undefined
+        ? found.offline.filter(({ sequence }) => sequence > upTo)
+        : found.offline.map((message) => (message.sequence > upTo ? message : setAside(message, aside)));
+      tidy(found, aside);
+      return null;
+    },
+  };
+}
+
+type Appended = Omit<Parameters<Operations['offline.append']>[0], 'account' | 'archived'>;
+
+function append(account: Account | undefined, { at, xml, limit, screened, aside }: Appended, kept?: Kept): ReturnType<Operations['offline.append']> {
+  if (account === undefined) return 'no-account';
+  if (account.privacy !== null && screened !== true) return 'guarded';
+  if (isFull(account, { limit, ...(aside && { aside }) })) return 'full';
+  const message = { sequence: ++account.offlineSequence, at, xml, ...(kept && { kept }) };
+  account.offline.push(aside === undefined ? message : setAside(message, aside));
+  if (aside !== undefined) tidy(account, aside);
+  return 'stored';
+}
+
+const isFull = (account: Account, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
+  aside === undefined && account.offline.length - account.aside >= limit;
+
+const read = ({ kept, ...message }: Waiting): OfflineMessage =>
+  (kept === undefined ? message : { ...message, xml: kept.xml, ...(!kept.isExpired && { archived: kept.id }) });
+
+const setAside = (message: Waiting, { had, at }: Aside): Waiting =>
+  ({ ...message, aside: { had: namesOf(message.aside?.had ?? [], had), at: message.aside?.at ?? at } });
+
+/** Counts what is set aside, and forgets of it what is too old or too much. */
+function tidy(account: Account, { since, limit }: Pick<Aside, 'since' | 'limit'> = { since: -Infinity, limit: Infinity }): void {
+  const young = account.offline.filter(({ aside }) => aside !== undefined && aside.at >= since);
+  const kept = new Set(young.slice(Math.max(0, young.length - limit)));
+  account.offline = account.offline.filter((message) => message.aside === undefined || kept.has(message));
+  account.aside = kept.size;
+}
+
+function documentOperations(memory: Memory): OperationsOf<'document'> {
+  const name = (space: string, key: string): string => JSON.stringify([space, key]);
+  return {
+    'document.read': ({ account, space, key }) =>
+      memory.accounts.get(account)?.documents.get(name(space, key)) ?? null,
+    'document.write': ({ account, space, key, xml }) => {
+      existing(memory, account).documents.set(name(space, key), xml);
+      return null;
+    },
+  };
+}
+
+function roomOperations({ rooms, accounts, archives }: Memory): OperationsOf<'room'> {
+  return {
+    'room.list': ({ domain }) => [...rooms.values()].map(({ listing }) => listing).filter(({ room }) => room.slice(room.indexOf('@') + 1) === domain),
+    'room.read': ({ room }) => rooms.get(room)?.record ?? null,
+    'room.write': ({ record, listing }) => {
+      rooms.set(record.room, { record, listing });
+      return null;
+    },
+    'room.remove': ({ room }) => {
+      if (rooms.delete(room) && !accounts.has(room)) archives.remove(room);
+      return null;
+    },
+  };
+}
+
+function privacyOperations(memory: Memory): OperationsOf<'privacy'> {
+  return {
+    'privacy.read': ({ account }) => memory.accounts.get(account)?.privacy ?? null,
+    'privacy.write': ({ account, xml }) => {
+      existing(memory, account).privacy = xml;
+      return null;
+    },
+  };
+}
+
+function archiveOperations({ accounts, rooms, archives }: Memory): OperationsOf<'archive'> {
+  return {
+    'archive.append': ({ entries }) => entries.map(({ offline, ...entry }) => {
+      const account = accounts.get(entry.owner);
+      if (account === undefined && !rooms.has(entry.owner)) return 'no-owner';
+      if (offline === undefined) return { id: archives.append(entry).id };
+      if (account !== undefined && account.privacy !== null && offline.screened !== true) return 'guarded';
+      const isRefused = offline.required === true && account !== undefined && isFull(account, offline);
+      if (isRefused) return { id: 0, waits: false };
+      const kept = archives.append(entry);
+      return { id: kept.id, waits: append(account, { at: entry.at, xml: '', ...offline }, kept) === 'stored' };
+    }),
+    'archive.read': (query) => archives.read(query),
+    'archive.replace': ({ owner, id, xml }) => archives.replace(owner, id, xml),
+    'archive.expire': ({ before, limit }) => archives.expire(before, limit),
+  };
+}
+
+function nodeOperations({ accounts, nodes }: Memory): OperationsOf<'node' | 'item'> {
+  return {
+    'node.list': ({ owner }) => nodes.list(owner),
+    'node.write': ({ owner, node, record, most }) => {
+      if (!accounts.has(owner) && isAccount(owner)) throw noAccount(owner);
+      nodes.write(owner, node, record, most);
+      return null;
+    },
+    'node.remove': ({ owner, node }) => nodes.remove(owner, node),
+    'item.write': ({ owner, node, item, most }) => {
+      nodes.publish(owner, node, item, most);
+      return null;
+    },
+    'item.read': (request) => nodes.read(request),
+    'item.last': ({ owners, nodes: names, reader }) => nodes.last(owners, names).map((last) => (reader === undefined ? last : { ...last, standing: standingOf(accounts.get(last.owner), reader) })),
+    'item.remove': ({ owner, node, ids }) => nodes.retract(owner, node, ids),
+  };
+}
+
+/** How somebody stands to an owner of nodes, of which a service has no roster. */
+function standingOf(owner: Account | undefined, reader: BareJid): ReaderStanding {
+  const { subscription, groups } = owner?.roster.get(reader) ?? {};
+  return { isGuarded: (owner?.privacy ?? null) !== null, ...(subscription !== undefined && groups !== undefined && { contact: { subscription, groups } }) };
+}

@@ -1,0 +1,102 @@
+/** The exclusive lock on a data directory, held by one server or, briefly, one command. SQLite holds the lock, on a
+ *  file that stays empty: it needs no hard link, works between containers that share a volume, and ends with the
+ *  process. Another file describes the owner, and is trusted only while the lock is held. Not here: the locks on the
+ *  store itself, which several processes may have open (sqlite-database.ts). @module */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { makeDirectory } from '../directory.ts';
+import { busy, codeOf, createPrivately, defaultPatienceMs, failureOf, pause } from './sqlite-database.ts';
+import type { SqliteStoreOptions } from './sqlite-database.ts';
+
+/** The process that has a directory to itself.
+ *  @internal */
+export interface Owner {
+  readonly pid: number;
+  readonly host: string;
+  /** A time of ISO 8601. */
+  readonly since: string;
+  /** Whether the owner will finish in a moment, so that others wait for it. */
+  readonly isBrief: boolean;
+  /** The domain that the owner serves and its client address, once it listens. */
+  readonly domain?: string;
+  readonly address?: string;
+  /** The owner's control socket (src/cli/control/control.ts). */
+  readonly control?: string;
+}
+
+/** The `code` of the error for a second owner; an error class would not survive the transfer between threads. */
+const ownedCode = 'WAYSTATE_OWNED';
+
+/** Whether a store can't be opened because its directory is somebody else's.
+ *  @internal */
+export const isOwned = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === ownedCode;
+
+const ownerFile = (directory: string): string => join(directory, 'waystate.owner');
+
+/** Makes this process the owner of a directory, which is made where it is missing.
+ *  @returns lets go of it
+ *  @throws Error for which {@link isOwned} is true, of one sentence that names the owner; or one that says why the store can't be opened.
+ *  @internal */
+export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }: SqliteStoreOptions): () => void {
+  const file = join(directory, 'waystate.lock');
+  let lock: DatabaseSync | undefined;
+  try {
+    makeDirectory(directory, 0o700);
+    createPrivately(file);
+    // The lock file is never written, so it needs no journal. SQLite doesn't wait, since it could not name the owner.
+    lock = new DatabaseSync(file, { timeout: 0 });
+    lock.exec('PRAGMA journal_mode = MEMORY');
+    take(lock, directory, busyTimeoutMs);
+    describe(directory, { pid: process.pid, host: hostname(), since: new Date().toISOString(), isBrief: exclusive === 'briefly' });
+  } catch (error) {
+    lock?.close();
+    throw isOwned(error) ? error : failureOf(directory, error);
+  }
+  const held = lock;
+  return () => {
+    rmSync(ownerFile(directory), { force: true });
+    held.close();
+  };
+}
+
+function take(lock: DatabaseSync, directory: string, patienceMs: number): void {
+  const stepMs = 10;
+  for (let waitedMs = 0; ; waitedMs += stepMs) {
+    try {
+      return lock.exec('BEGIN IMMEDIATE');
+    } catch (error) {
+      if (codeOf(error) !== busy) throw error;
+      // An owner describes itself as soon as it is one.
+      pause(stepMs);
+      const owner = ownerOf(directory);
+      if (owner?.isBrief === false || waitedMs >= patienceMs) throw Object.assign(new Error(refusalOf(directory, owner)), { code: ownedCode });
+    }
+  }
+}
+
+function refusalOf(directory: string, owner: Owner | undefined): string {
+  if (owner === undefined) return `The data directory ${directory} is in use by another process, or on a file system without locks.`;
+  const { pid, host, since, address } = owner;
+  const place = [...(address === undefined ? [] : [`at ${address}`]), ...(host === hostname() ? [] : [`on ${host}`])].join(' ');
+  return `The data directory ${directory} is in use by process ${pid}${place && ` ${place}`}, since ${since.slice(0, 16).replace('T', ' ')} UTC.`;
+}
+
+/** The described owner of a directory, if any; after a crash it is a process that is gone.
+ *  @internal */
+export function ownerOf(directory: string): Owner | undefined {
+  try {
+    return JSON.parse(readFileSync(ownerFile(directory), 'utf8')) as Owner;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes the description of a directory's owner. Only the owner may call this.
+ *  @internal */
+export function describe(directory: string, owner: Owner): void {
+  // A file that another user has left can be removed, but not overwritten.
+  rmSync(ownerFile(directory), { force: true });
+  writeFileSync(ownerFile(directory), JSON.stringify(owner), { mode: 0o600, flag: 'wx' });
+}

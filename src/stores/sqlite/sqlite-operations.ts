@@ -1,0 +1,192 @@
+/** The operations of the store as SQL statements, prepared once. Each is carried out inside a
+ *  transaction that sqlite-batch.ts opens; the tables are in schema.ts. Not here: messages that wait
+ *  (sqlite-offline.ts), those that are archived (sqlite-archive.ts), nodes (sqlite-nodes.ts). @module */
+import type { DatabaseSync } from 'node:sqlite';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import { noAccount } from '../operations.ts';
+import type { Operations, OperationsOf as Of } from '../operations.ts';
+import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
+import { IdCache } from './sqlite-known.ts';
+import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
+import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
+
+/** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
+ *  @internal */
+export interface SqliteOperations extends Operations {
+  forget(): void;
+}
+
+/** Prepares every statement of the store.
+ *  @internal */
+export function sqliteOperations(database: DatabaseSync): SqliteOperations {
+  const queue = offlineQueue(database);
+  const known = new IdCache(database);
+  const removeArchive = archiveRemoval(database, known);
+  return {
+    ...accountOperations(database, removeArchive),
+    ...credentialsOperations(database),
+    ...rosterOperations(database),
+    ...offlineOperations(database, queue),
+    ...documentOperations(database),
+    ...privacyOperations(database),
+    ...roomOperations(database, removeArchive),
+    ...archiveOperations(database, queue, known),
+    ...nodeOperations(database),
+    forget: () => known.forget(),
+  };
+}
+
+type Removal = ReturnType<typeof archiveRemoval>;
+
+function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'account'> {
+  // The first @ is the separator: a localpart can't contain one (RFC 7622 §3.3).
+  const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
+  const listHolders = database.prepare(`
+    SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? AND id IN (SELECT account FROM roster WHERE jid = ?) ORDER BY jid`);
+  const create = database.prepare(`
+    INSERT INTO account (jid, roster_version, offline_sequence)
+    SELECT ?, roster_version, offline_sequence FROM retired WHERE true
+    ON CONFLICT (jid) DO NOTHING RETURNING id`);
+  const addCredentials = database.prepare('INSERT INTO credentials (account, keys) VALUES (?, ?)');
+  const retire = database.prepare(`
+    UPDATE retired SET
+      -- An empty roster is another than the last one of the same name.
+      roster_version = max(retired.roster_version, account.roster_version + 1),
+      offline_sequence = max(retired.offline_sequence, account.offline_sequence)
+    FROM account WHERE account.jid = ?`);
+  const remove = database.prepare('DELETE FROM account WHERE jid = ?');
+  const removeNodes = nodeRemoval(database, removalBatchSize);
+  const read = database.prepare(`
+    SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded
+    FROM account WHERE jid = ?`);
+  return {
+    'account.list': ({ domain, contact }) => (contact === undefined ? list.all(domain) : listHolders.all(domain, contact)).map((row) => row['jid'] as BareJid),
+    'account.create': ({ account, credentials }) => {
+      const created = create.get(account) as { id: number } | undefined;
+      if (created === undefined) return false;
+      addCredentials.run(created.id, JSON.stringify(credentials));
+      return true;
+    },
+    'account.remove': ({ account }) => {
+      retire.run(account);
+      const isRemoved = remove.run(account).changes === 1;
+      if (isRemoved) removeArchive(account);
+      if (isRemoved) removeNodes(account);
+      return isRemoved;
+    },
+    'account.read': ({ account }) => {
+      const row = read.get(account) as { waiting: number; aside: number; guarded: number } | undefined;
+      return { exists: row !== undefined, offline: row?.waiting ?? 0, aside: row?.aside ?? 0, ...(row?.guarded === 1 && { guarded: true }) };
+    },
+  };
+}
+
+function credentialsOperations(database: DatabaseSync): Of<'credentials'> {
+  const read = database.prepare('SELECT keys FROM credentials WHERE account = (SELECT id FROM account WHERE jid = ?)');
+  const write = database.prepare('UPDATE credentials SET keys = ? WHERE account = (SELECT id FROM account WHERE jid = ?)');
+  return {
+    'credentials.read': ({ account }) => {
+      const row = read.get(account) as { keys: string } | undefined;
+      return row === undefined ? null : (JSON.parse(row.keys) as Credentials);
+    },
+    'credentials.write': ({ account, credentials }) => write.run(JSON.stringify(credentials), account).changes === 1,
+  };
+}
+
+function rosterOperations(database: DatabaseSync): Of<'roster'> {
+  type Row = { readonly id: number; readonly version: number } | undefined;
+  const version = database.prepare('SELECT id, roster_version AS version FROM account WHERE jid = ?');
+  const read = database.prepare('SELECT record FROM roster WHERE account = ?');
+  const advance = database.prepare(`
+    UPDATE account SET roster_version = max(roster_version + 1, ?)
+    WHERE jid = ? RETURNING id, roster_version AS version`);
+  const write = database.prepare(`
+    INSERT INTO roster (account, jid, record) VALUES (?, ?, ?)
+    ON CONFLICT (account, jid) DO UPDATE SET record = excluded.record`);
+  const remove = database.prepare('DELETE FROM roster WHERE account = ? AND jid = ?');
+  return {
+    'roster.read': ({ account }) => {
+      const found = version.get(account) as Row;
+      if (found === undefined) return { version: 0, records: [] };
+      const records = read.all(found.id).map(({ record }) => JSON.parse(record as string) as RosterRecord);
+      return { version: found.version, records };
+    },
+    'roster.write': ({ account, record, at = 0 }) => {
+      const advanced = advance.get(at, account) as Row;
+      if (advanced === undefined) throw noAccount(account);
+      write.run(advanced.id, record.jid, JSON.stringify(record));
+      return advanced.version;
+    },
+    'roster.remove': ({ account, jid, at = 0 }) => {
+      const advanced = advance.get(at, account) as Row;
+      if (advanced === undefined) throw noAccount(account);
+      remove.run(advanced.id, jid);
+      return advanced.version;
+    },
+  };
+}
+
+function documentOperations(database: DatabaseSync): Of<'document'> {
+  const read = database.prepare(`
+    SELECT xml FROM document
+    WHERE account = (SELECT id FROM account WHERE jid = ?) AND space = ? AND key = ?`);
+  const write = database.prepare(`
+    INSERT INTO document (account, space, key, xml)
+    SELECT id, ?, ?, ? FROM account WHERE jid = ?
+    ON CONFLICT (account, space, key) DO UPDATE SET xml = excluded.xml`);
+  return {
+    'document.read': ({ account, space, key }) => {
+      const row = read.get(account, space, key) as { xml: string } | undefined;
+      return row?.xml ?? null;
+    },
+    'document.write': ({ account, space, key, xml }) => {
+      if (write.run(space, key, xml, account).changes !== 1) throw noAccount(account);
+      return null;
+    },
+  };
+}
+
+function roomOperations(database: DatabaseSync, removeArchive: Removal): Of<'room'> {
+  const list = database.prepare("SELECT listing FROM room WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
+  const read = database.prepare('SELECT record FROM room WHERE jid = ?');
+  const write = database.prepare(`
+    INSERT INTO room (jid, record, listing) VALUES (?, ?, ?)
+    ON CONFLICT (jid) DO UPDATE SET record = excluded.record, listing = excluded.listing`);
+  const remove = database.prepare('DELETE FROM room WHERE jid = ?');
+  return {
+    'room.list': ({ domain }) => list.all(domain).map(({ listing }) => JSON.parse(listing as string) as RoomListing),
+    'room.read': ({ room }) => {
+      const row = read.get(room) as { record: string } | undefined;
+      return row === undefined ? null : (JSON.parse(row.record) as RoomRecord);
+    },
+    'room.write': ({ record, listing }) => {
+      write.run(record.room, JSON.stringify(record), JSON.stringify(listing));
+      return null;
+    },
+    'room.remove': ({ room }) => {
+      if (remove.run(room).changes === 1) removeArchive(room);
+      return null;
+    },
+  };
+}
+
+function privacyOperations(database: DatabaseSync): Of<'privacy'> {
+  const read = database.prepare('SELECT lists FROM privacy WHERE account = (SELECT id FROM account WHERE jid = ?)');
+  const mark = database.prepare('UPDATE account SET guarded = ? WHERE jid = ? RETURNING id');
+  const write = database.prepare('INSERT INTO privacy (account, lists) VALUES (?, ?) ON CONFLICT (account) DO UPDATE SET lists = excluded.lists');
+  const remove = database.prepare('DELETE FROM privacy WHERE account = ?');
+  return {
+    'privacy.read': ({ account }) => {
+      const row = read.get(account) as { lists: string } | undefined;
+      return row?.lists ?? null;
+    },
+    'privacy.write': ({ account, xml }) => {
+      const marked = mark.get(xml === null ? 0 : 1, account) as { id: number } | undefined;
+      if (marked === undefined) throw noAccount(account);
+      if (xml === null) remove.run(marked.id);
+      else write.run(marked.id, xml);
+      return null;
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/** The thread of the SQLite store: takes batches, carries them out, answers when they are durable.
+ *  Started by sqlite.ts only; the other end of its port is batched-store.ts. @module */
+import { parentPort, workerData } from 'node:worker_threads';
+import type { AnyRequest } from '../../core/store/node-operations.ts';
+import { batchRunner } from './sqlite-batch.ts';
+import { own } from './owner.ts';
+import { removalBatchSize } from './sqlite-archive.ts';
+import { openDatabase } from './sqlite-database.ts';
+import type { SqliteStoreOptions } from './sqlite-database.ts';
+import { sqliteOperations } from './sqlite-operations.ts';
+
+/** What the thread is told: a batch, which it answers with the outcomes, or null, to close.
+ *  @internal */
+export type ToThread = readonly AnyRequest[] | null;
+
+if (parentPort === null) throw new Error('sqlite-worker must run in a worker thread');
+const port = parentPort;
+
+// An error here ends the thread, and reaches the other side as the worker's `error` event.
+const options = workerData as SqliteStoreOptions;
+// Before the file is opened, which may bring it up to date.
+const letGo = options.exclusive ? own(options) : () => {};
+const database = openDatabase(options);
+const run = batchRunner(database, sqliteOperations(database));
+let clearing: NodeJS.Timeout | undefined;
+port.on('message', (message: ToThread) => {
+  if (message === null) return close();
+  port.postMessage(run(message));
+  if (message.some(({ op }) => op === 'account.remove' || op === 'room.remove')) clearSoon();
+});
+if (database.prepare("SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''").get() !== undefined) clearSoon();
+port.postMessage(null);
+
+/** A big archive of somebody who is gone, and many items, go little by little, so that nobody has to wait for long. */
+function clearSoon(): void {
+  clearing ??= setTimeout(() => {
+    clearing = undefined;
+    const [outcome] = run([{ op: 'archive.expire', before: 0, limit: removalBatchSize }]);
+    if (outcome !== undefined && 'reply' in outcome && outcome.reply === removalBatchSize) clearSoon();
+  }, 100);
+}
+
+/** The last connection to a database writes its log back and removes it; one that isn't the last
+ *  writes back what it can. */
+function close(): void {
+  clearTimeout(clearing);
+  database.exec('PRAGMA wal_checkpoint');
+  database.close();
+  letGo();
+  port.close();
+}

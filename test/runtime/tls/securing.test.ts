@@ -1,0 +1,54 @@
+/** What a connection is like right after its handshake. Spec: RFC 6120 §5.4.3. @module */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
+import { afterEach, expect, test } from 'vitest';
+import { serverEndPoint } from '../../../src/runtime/tls/channel-binding.ts';
+import { securedForClients } from '../../../src/runtime/tls/securing.ts';
+import type { Secured } from '../../../src/runtime/tls/securing.ts';
+import { Identity } from '../../../src/runtime/tls/tls.ts';
+import { certificate, politeAuthenticator } from '../running.ts';
+
+const ends: (() => void)[] = [];
+afterEach(() => {
+  for (const end of ends.splice(0)) end();
+});
+
+/** A client's connection at both of its ends.
+ *  @param amid called when the handshake has begun */
+async function secured(identity: Identity, amid = (): void => {}): Promise<Secured & { readonly client: TLSSocket }> {
+  const secure = securedForClients({ policy: { authenticator: politeAuthenticator, domain: 'localhost', tlsRequired: true, insecurePlain: false }, identity, timeoutMs: 5000 });
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const accepted = once(server, 'connection') as Promise<[Socket]>;
+  const client = connectTls({ socket: connect((server.address() as AddressInfo).port, '127.0.0.1'), rejectUnauthorized: false });
+  const [plain] = await accepted;
+  ends.push(() => client.destroy(), () => plain.destroy(), () => server.close());
+  const securing = secure(plain);
+  amid();
+  return { ...(await securing), client };
+}
+
+test('securing: on one machine the answer to a client waits a moment, since @xmpp/client 0.14 listens for it a turn after it has written', async () => {
+  const { socket, client } = await secured(new Identity(await certificate()));
+  expect(socket.writableCorked).toBe(1);
+  socket.write('<proceed/>');
+  expect(String((await once(client, 'data'))[0])).toBe('<proceed/>');
+  expect(socket.writableCorked).toBe(0);
+});
+
+test('securing: a connection is bound to the certificate that its client was shown, though there is another by the end of the handshake (RFC 5929 §4.1)', async () => {
+  const [first, second] = [await certificate(), await certificate()];
+  const identity = new Identity(first);
+  const endPointOf = ({ security }: Secured): Buffer => Buffer.from(security.sasl.bindings.get('tls-server-end-point') ?? []);
+  const shownTo = (client: TLSSocket): Buffer | undefined => serverEndPoint(client.getPeerX509Certificate()?.raw ?? Buffer.alloc(0));
+  const early = await secured(identity, () => identity.renew(second));
+  const late = await secured(identity);
+  expect(endPointOf(early)).toEqual(shownTo(early.client));
+  expect(endPointOf(late)).toEqual(shownTo(late.client));
+  expect(endPointOf(early)).toEqual(serverEndPoint(new X509Certificate(first.cert).raw));
+  expect(endPointOf(late)).toEqual(serverEndPoint(new X509Certificate(second.cert).raw));
+});
