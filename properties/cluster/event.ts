@@ -1,7 +1,7 @@
 /** The events that can be observed in a simulated cluster, and their text in a log. @module */
 import type { Element } from 'ltx';
 import type { ShardRequest } from '../../src/core/kernel/shard-request.ts';
-import type { AnyRequest } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { HomeConfig, NoteRequest } from '../../src/core/shards.ts';
 import { unpack } from '../../src/core/xml/packed.ts';
 import { DOMAIN, wordsOf } from './plan.ts';

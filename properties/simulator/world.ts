@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
-import type { FullStore } from '../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
 import { messageIn } from '../world/copies.ts';

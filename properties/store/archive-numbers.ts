@@ -1,7 +1,7 @@
 /** The numbers that a store gives to the messages of its archives. Which ones is its own affair: they are above 0, grow within an archive, and none is given
  *  twice. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { Reply } from './model.ts';
 
 interface Known {

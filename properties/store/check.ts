@@ -2,7 +2,7 @@
  *  Not here: that a store keeps what it has answered for when its machine fails. @module */
 import fc from 'fast-check';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest, FullStore } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import type { Store, StoreRequest } from '../../src/core/store/store.ts';
 import { ArchiveNumbers } from './archive-numbers.ts';
 import type { History } from './history.ts';

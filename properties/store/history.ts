@@ -1,6 +1,6 @@
 /** What a history of requests says of who is there. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 
 /** All requests that were not rejected, in their order. */
 export type History = readonly AnyRequest[];

@@ -3,7 +3,8 @@
  *  from 1 in each life of an account; what a store's own are to that, numbers.ts knows. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../../src/core/store/archive-operations.ts';
-import type { AllOperations, AnyRequest, LastItem, ReaderStanding } from '../../src/core/store/node-operations.ts';
+import type { LastItem, ReaderStanding } from '../../src/core/store/node-operations.ts';
+import type { AllOperations, AnyRequest } from '../../src/core/store/operations.ts';
 import type { Aside, OfflineMessage, RosterRecord, StoreReply } from '../../src/core/store/store.ts';
 import { archivedIn, expiring, pageOf } from './archive-model.ts';
 import { life, roomsOf } from './history.ts';

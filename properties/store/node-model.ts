@@ -1,6 +1,7 @@
 /** What a store that keeps nodes must have in them, and show of them, after a history. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest, ItemPage, ItemRecord, NodeOperations, NodeRecord } from '../../src/core/store/node-operations.ts';
+import type { ItemPage, ItemRecord, NodeOperations, NodeRecord } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import { fittingOf } from './archive-model.ts';
 import type { History, Request } from './history.ts';
 

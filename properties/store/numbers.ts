@@ -1,7 +1,7 @@
 /** The numbers that a store gives: versions of rosters and sequences of messages. Which ones is its own affair; they grow, and none comes
  *  again for the same address, also when its account was removed and made anew (RFC 6121 §2.6). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { OfflineMessage } from '../../src/core/store/store.ts';
 import type { Reply } from './model.ts';
 

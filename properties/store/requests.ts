@@ -1,7 +1,7 @@
 /** Random requests to a store: few accounts, contacts and keys, so that they meet. @module */
 import fc from 'fast-check';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AnyRequest } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
 import { credentials, listing, record, roomRecord } from './records.ts';
 

@@ -3,7 +3,8 @@
  *  durability, which is the business of the real ones (src/stores). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchiveOperation, ArchiveOutcome, ArchivingOperations, ArchivingRequest } from '../../src/core/store/archive-operations.ts';
-import type { AnyRequest, LastItem, NodeOperations } from '../../src/core/store/node-operations.ts';
+import type { LastItem, NodeOperations } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { Aside, OfflineMessage, OfflinePage, RosterRecord, StoreReply, StoreRequest } from '../../src/core/store/store.ts';
 import type { Request } from '../store/history.ts';
 import type { KeptNode } from '../store/node-model.ts';

@@ -46,8 +46,9 @@ export type {
 } from './store/archive-operations.ts';
 
 export type {
-  AllOperations, AnyRequest, FullStore, ItemPage, ItemRecord, LastItem, NodeAffiliation, NodeOperations, NodeRecord, NodeStore, ReaderStanding,
+  ItemPage, ItemRecord, LastItem, NodeAffiliation, NodeOperations, NodeRecord, NodeStore, ReaderStanding,
 } from './store/node-operations.ts';
+export type { AllOperations, AnyRequest, FullStore } from './store/operations.ts';
 
 // Traces: what happened, step by step, in a file.
 export { TraceError, TRACE_VERSION, decodeTrace, encodeLine, encodeTrace } from './traces/trace.ts';

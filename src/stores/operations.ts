@@ -1,7 +1,8 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { AllOperations, NodeRecord } from '../core/store/node-operations.ts';
+import type { NodeRecord } from '../core/store/node-operations.ts';
+import type { AllOperations } from '../core/store/operations.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The name of an operation, those for archives and nodes included.

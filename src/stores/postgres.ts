@@ -1,5 +1,5 @@
 /** PostgreSQL as a store. Not here: all of its work (postgres/), which is loaded with the driver when the first one is opened. @module */
-import type { FullStore } from '../core/store/node-operations.ts';
+import type { FullStore } from '../core/store/operations.ts';
 import type { PostgresStoreOptions } from './postgres/options.ts';
 
 /** A store in a PostgreSQL database, which it has to itself.

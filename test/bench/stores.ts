@@ -1,7 +1,7 @@
 /** PostgreSQL beside SQLite: `npm run bench -- --only stores [messages]`. Requests as the core makes them, through the whole store, and both wait for the disk.
  *  It starts a PostgreSQL of its own, with the default settings, and reaches it by a Unix socket. @module */
 import { rmSync } from 'node:fs';
-import type { AnyRequest, FullStore } from '../../src/core/store/node-operations.ts';
+import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { copyStore } from '../../src/cli/commands/copy.ts';
 import { postgresStore } from '../../src/stores/postgres.ts';
 import { sqliteStore } from '../../src/stores/sqlite/sqlite.ts';

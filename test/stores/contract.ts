@@ -1,7 +1,7 @@
 /** What every store must do: the suite that memory.test.ts, sqlite.test.ts and postgres/store.long.test.ts run.
  *  Not here: random histories (model.test.ts), durability (kill.test.ts). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { FullStore } from '../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { credentials, record } from '../../properties/store/records.ts';
-import type { FullStore } from '../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Store } from '../../src/core/store/store.ts';
 
 export { credentials, listing, record, roomRecord } from '../../properties/store/records.ts';

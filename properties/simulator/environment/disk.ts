@@ -1,7 +1,7 @@
 /** The real memory store or the real SQLite operations, behind a simulated delay. The store can stall and fail, and
  *  outlives a crash of its server. Spec: src/core/store/store.ts. @module */
 import { DatabaseSync } from 'node:sqlite';
-import type { AnyRequest, FullStore } from '../../../src/core/store/node-operations.ts';
+import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { migrate } from '../../../src/stores/sqlite/schema.ts';
 import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';

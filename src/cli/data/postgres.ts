@@ -1,5 +1,5 @@
 /** PostgreSQL for the server and the commands. Not here: the choice of a store (store.ts). @module */
-import type { FullStore } from '../../core/store/node-operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
 import { own } from '../../stores/sqlite/owner.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
 import type { PostgresStoreOptions } from '../../stores/postgres/options.ts';

@@ -1,6 +1,6 @@
 /** The store of a node. A request belongs to the incarnation in which it is made, and is refused once that has
  *  ended. @module */
-import type { AllOperations, AnyRequest, FullStore } from '../../core/store/node-operations.ts';
+import type { AllOperations, AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { NoteOperations } from '../../core/shards.ts';
 import type { AccountLocks } from '../../runtime/account-queue.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';

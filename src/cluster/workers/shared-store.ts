@@ -1,6 +1,6 @@
 /** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop travel as one batch. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { FullStore } from '../../core/store/node-operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue, type AccountLocks } from '../../runtime/account-queue.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';

@@ -2,7 +2,7 @@
  *  tasks work on (kernel.ts). @module */
 import { Departures } from '../store/departures.ts';
 import type { Effect } from '../effect.ts';
-import type { AllOperations } from '../store/node-operations.ts';
+import type { AllOperations } from '../store/operations.ts';
 import type { StreamId } from '../input.ts';
 import type { Credentials, StoreReply, StoreRequest } from '../store/store.ts';
 import { StoreFailure } from '../store/task.ts';

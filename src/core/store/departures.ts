@@ -1,7 +1,7 @@
 /** Recently removed accounts. Work that began before a removal must not affect a new account of the same name. Not
  *  here: the removal (sessions/removal.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { AnyRequest } from './node-operations.ts';
+import type { AnyRequest } from './operations.ts';
 
 const changes: ReadonlySet<AnyRequest['op']> = new Set([
   'account.remove', 'credentials.write', 'roster.write', 'roster.remove', 'offline.append', 'offline.remove', 'document.write', 'privacy.write',

@@ -1,7 +1,6 @@
 /** What the core asks of a store that keeps nodes (XEP-0060, XEP-0163), beside what it asks of every store (./store.ts): data only. Not here: who asks, and what
  *  a node may do (../pubsub). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivingOperations, ArchivingStore } from './archive-operations.ts';
 import type { RosterRecord, Store, StoreOperations } from './store.ts';
 
 /** What somebody may do at a node beside what its access model says (XEP-0060 §4.1). */
@@ -83,15 +82,4 @@ export interface NodeOperations {
 export interface NodeStore extends Store {
   readonly keepsNodes: true;
   perform<O extends keyof StoreOperations | keyof NodeOperations>(request: { readonly op: O } & (StoreOperations & NodeOperations)[O]['request']): Promise<(StoreOperations & NodeOperations)[O]['reply']>;
-}
-
-/** All that the core can ask. */
-export interface AllOperations extends ArchivingOperations, NodeOperations {}
-
-/** A request: its operation's name beside its parameters. */
-export type AnyRequest = { [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'] }[keyof AllOperations];
-
-/** A store that can be asked all of it. */
-export interface FullStore extends ArchivingStore, NodeStore {
-  perform<O extends keyof AllOperations>(request: { readonly op: O } & AllOperations[O]['request']): Promise<AllOperations[O]['reply']>;
 }

@@ -1,6 +1,6 @@
 /** Work that waits for the store: a generator that yields requests and is resumed with the replies.
  *  Not here: who resumes it (server.ts). @module */
-import type { AllOperations } from './node-operations.ts';
+import type { AllOperations } from './operations.ts';
 import type { Credentials, StoreReply, StoreRequest } from './store.ts';
 
 /** To have the salted keys of a password derived, which takes a while. */

@@ -1,7 +1,8 @@
 /** A store that keeps everything in memory and forgets it at the end of the process: for tests, for
  *  embedding and for `--memory`. Not here: its archives (memory-archive.ts) and nodes (memory-nodes.ts), durability (sqlite.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { FullStore, ReaderStanding } from '../../core/store/node-operations.ts';
+import type { ReaderStanding } from '../../core/store/node-operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
 import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';

@@ -1,6 +1,6 @@
 /** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip. Variables of PL/pgSQL begin with an
  *  underscore, which no column does; `r` is the request. Not here: the table of all of them (procedures.ts). @module */
-import type { AllOperations } from '../../core/store/node-operations.ts';
+import type { AllOperations } from '../../core/store/operations.ts';
 import type { Operation, Reply } from '../operations.ts';
 
 /** @internal */

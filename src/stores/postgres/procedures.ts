@@ -1,6 +1,6 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does (accounts.ts, offline.ts, archive.ts,
  *  nodes.ts, rooms.ts). @module */
-import type { AllOperations } from '../../core/store/node-operations.ts';
+import type { AllOperations } from '../../core/store/operations.ts';
 import type { Operation, Reply } from '../operations.ts';
 import { accountProcedures } from './accounts.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';

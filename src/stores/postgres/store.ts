@@ -2,7 +2,7 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { AllOperations, FullStore } from '../../core/store/node-operations.ts';
+import type { AllOperations, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { Operation, Reply } from '../operations.ts';

@@ -2,7 +2,7 @@
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
  *  Not here: what the thread does with a batch (sqlite-worker.ts). @module */
 import type { Worker } from 'node:worker_threads';
-import type { AllOperations, AnyRequest, FullStore } from '../../core/store/node-operations.ts';
+import type { AllOperations, AnyRequest, FullStore } from '../../core/store/operations.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { Operation, Reply } from '../operations.ts';
 import type { Outcome } from './sqlite-batch.ts';

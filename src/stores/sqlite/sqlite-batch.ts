@@ -1,7 +1,7 @@
 /** Carries out a batch of requests in one transaction: one wait for the disk, however many requests
  *  there are (group commit). A request that fails is undone alone. @module */
 import type { DatabaseSync } from 'node:sqlite';
-import type { AnyRequest } from '../../core/store/node-operations.ts';
+import type { AnyRequest } from '../../core/store/operations.ts';
 import { carryOut, isWrite } from '../operations.ts';
 import type { Reply } from '../operations.ts';
 import type { SqliteOperations } from './sqlite-operations.ts';

@@ -1,7 +1,7 @@
 /** The thread of the SQLite store: takes batches, carries them out, answers when they are durable.
  *  Started by sqlite.ts only; the other end of its port is batched-store.ts. @module */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { AnyRequest } from '../../core/store/node-operations.ts';
+import type { AnyRequest } from '../../core/store/operations.ts';
 import { batchRunner } from './sqlite-batch.ts';
 import { own } from './owner.ts';
 import { removalBatchSize } from './sqlite-archive.ts';

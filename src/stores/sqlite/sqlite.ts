@@ -4,7 +4,7 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { WorkerOptions } from 'node:worker_threads';
-import type { FullStore } from '../../core/store/node-operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
 import { BatchedStore } from './batched-store.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 

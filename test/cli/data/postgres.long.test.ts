@@ -10,7 +10,7 @@ import { moveAccounts } from '../../../src/cli/commands/move.ts';
 import { withAccounts } from '../../../src/cli/control/account-access.ts';
 import { startServer } from '../../../src/cli/serve/start.ts';
 import { verifyServer } from '../../../src/cli/commands/verify.ts';
-import type { FullStore } from '../../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../../src/core/store/operations.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { tables } from '../../../src/stores/tables.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { Departures } from '../../../src/core/store/departures.ts';
-import type { AnyRequest } from '../../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../../src/core/store/operations.ts';
 
 const [gone, there] = ['juliet@capulet.example', 'romeo@capulet.example'] as [BareJid, BareJid];
 const requestsOf = (who: BareJid): readonly AnyRequest[] => [

@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import type { FullStore, ItemPage } from '../../../src/core/store/node-operations.ts';
+import type { ItemPage } from '../../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../../src/core/store/operations.ts';
 
 type Victim = ChildProcessByStdio<null, Readable, Readable>;
 

@@ -2,7 +2,8 @@
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { FullStore, ItemRecord, NodeRecord } from '../../../src/core/store/node-operations.ts';
+import type { ItemRecord, NodeRecord } from '../../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../../src/core/store/operations.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { domainsIn } from '../../../src/stores/sqlite/domains.ts';
 import { moveDomain } from '../../../src/stores/sqlite/move.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ArchivePage } from '../../../src/core/store/archive-operations.ts';
-import type { AnyRequest } from '../../../src/core/store/node-operations.ts';
+import type { AnyRequest } from '../../../src/core/store/operations.ts';
 import { migrate } from '../../../src/stores/sqlite/schema.ts';
 import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';
 import type { BatchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import ts from 'typescript';
-import type { FullStore } from '../../../src/core/store/node-operations.ts';
+import type { FullStore } from '../../../src/core/store/operations.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { durableContract, storeContract } from '../contract.ts';
 import { create, juliet, record, romeo, temporaryDirectory } from '../fixtures.ts';

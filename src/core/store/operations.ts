@@ -1,0 +1,14 @@
+/** Every operation that the core can ask of a store: the basic ones, those of archives, and those of nodes. @module */
+import type { ArchivingOperations, ArchivingStore } from './archive-operations.ts';
+import type { NodeOperations, NodeStore } from './node-operations.ts';
+
+/** All that the core can ask. */
+export interface AllOperations extends ArchivingOperations, NodeOperations {}
+
+/** A request: its operation's name beside its parameters. */
+export type AnyRequest = { [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'] }[keyof AllOperations];
+
+/** A store that can be asked all of it. */
+export interface FullStore extends ArchivingStore, NodeStore {
+  perform<O extends keyof AllOperations>(request: { readonly op: O } & AllOperations[O]['request']): Promise<AllOperations[O]['reply']>;
+}
