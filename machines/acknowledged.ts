@@ -1,15 +1,15 @@
-/** What two ends of a stream know of each other's stanzas: how many were sent and have arrived, and how many were handled. The machine knows
- *  numbers only; who has the stanzas keeps those that nobody has acknowledged yet, in their order. One stream of a client has one, and so
- *  has a link to another server. Spec: XEP-0198 §4, §5. Not here: who may resume a stream (session.ts), what becomes of stanzas that were
- *  never acknowledged (core). @module */
+/** What two ends of a stream know of each other's stanzas: how many were sent and have arrived, and how many were
+ *  handled. The machine knows numbers only; who has the stanzas keeps those that nobody has acknowledged yet, in their
+ *  order. One stream of a client has one, and so has a link to another server. Spec: XEP-0198 §4, §5. Not here: who may
+ *  resume a stream (session.ts), what becomes of stanzas that were never acknowledged (core). @module */
 import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';
 
 /** What concerns the counts. */
 export type AcknowledgedEvent =
-  /** Both ends have agreed to count, from here on: up to `modulus` - 1, which is followed by 0 (2^32 in XEP-0198 §4). When `window` stanzas
-   *  are not acknowledged, the other end is asked at once. */
+  /** Both ends have agreed to count, from here on: up to `modulus` - 1, which is followed by 0 (2^32 in XEP-0198 §4).
+   *  When `window` stanzas are not acknowledged, the other end is asked at once. */
   | { readonly type: 'counting.begun'; readonly modulus: number; readonly window: number }
   | { readonly type: 'stanza.written' }
   /** This end answers for a stanza that has come: it need not be sent again. */
@@ -39,19 +39,33 @@ export interface AcknowledgedContext {
   readonly handled: number;
 }
 
-/** Whether the other end can have handled `h` stanzas: no more than were written, and a count ends before the modulus (XEP-0198 §4).
+/** Whether the other end can have handled `h` stanzas: no more than were written, and a count ends before the modulus
+ *  (XEP-0198 §4).
  *  @example
- *  const counts = { ...stepAcknowledged.initial.context, range: { modulus: 2 ** 32, window: 10 }, sent: 1, acked: 2 ** 32 - 1 };
+ *  const counts = {
+ *    ...stepAcknowledged.initial.context,
+ *    range: { modulus: 2 ** 32, window: 10 },
+ *    sent: 1,
+ *    acked: 2 ** 32 - 1,
+ *  };
  *  // After the highest count comes 0.
  *  isWithin(counts, 0); // true
  *  isWithin(counts, 2); // false */
-export const isWithin = (counts: AcknowledgedContext, h: number): boolean => h < (counts.range?.modulus ?? 0) && after(counts, h) <= after(counts, counts.sent);
+export const isWithin = (counts: AcknowledgedContext, h: number): boolean =>
+  h < (counts.range?.modulus ?? 0) && after(counts, h) <= after(counts, counts.sent);
 
 /** How far a count is beyond what the other end has handled. */
-const after = ({ acked, range }: AcknowledgedContext, count: number): number => (count < acked ? count - acked + (range?.modulus ?? 0) : count - acked);
-const following = ({ range }: AcknowledgedContext, count: number): number => (count + 1 === range?.modulus ? 0 : count + 1);
-const forgotten = ({ context, event }: { readonly context: AcknowledgedContext; readonly event: AcknowledgedEvent }): { count: number } =>
-  ({ count: after(context, 'h' in event ? event.h : context.acked) });
+const after = ({ acked, range }: AcknowledgedContext, count: number): number =>
+  count < acked ? count - acked + (range?.modulus ?? 0) : count - acked;
+const following = ({ range }: AcknowledgedContext, count: number): number =>
+  count + 1 === range?.modulus ? 0 : count + 1;
+const forgotten = ({
+  context,
+  event,
+}: {
+  readonly context: AcknowledgedContext;
+  readonly event: AcknowledgedEvent;
+}): { count: number } => ({ count: after(context, 'h' in event ? event.h : context.acked) });
 
 /** The statechart; {@link stepAcknowledged} advances it.
  *  @example
@@ -78,7 +92,10 @@ export const acknowledgedMachine = setup({
     resend: () => {},
     /** Decide what becomes of the stanzas that are left. */
     dealOut: () => {},
-    noteRange: assign({ range: ({ context, event }) => (event.type === 'counting.begun' ? { modulus: event.modulus, window: event.window } : context.range) }),
+    noteRange: assign({
+      range: ({ context, event }) =>
+        event.type === 'counting.begun' ? { modulus: event.modulus, window: event.window } : context.range,
+    }),
     noteWritten: assign({ sent: ({ context }) => following(context, context.sent) }),
     noteHandled: assign({ handled: ({ context }) => following(context, context.handled) }),
     noteAcked: assign({ acked: ({ context, event }) => ('h' in event ? event.h : context.acked) }),
@@ -108,9 +125,16 @@ export const acknowledgedMachine = setup({
       on: {
         'stanza.written': { target: 'due', meta: { spec: 'XEP-0198 §4' }, actions: 'noteWritten' },
         'stanza.handled': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteHandled' },
-        'ack.requested': { meta: { spec: 'XEP-0198 §4' }, actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) } },
+        'ack.requested': {
+          meta: { spec: 'XEP-0198 §4' },
+          actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) },
+        },
         'ack.received': [
-          { guard: 'isTooHigh', meta: { spec: 'XEP-0198 §6' }, actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) } },
+          {
+            guard: 'isTooHigh',
+            meta: { spec: 'XEP-0198 §6' },
+            actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) },
+          },
           { meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
         ],
         'ack.wanted': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
@@ -124,14 +148,31 @@ export const acknowledgedMachine = setup({
       after: { ackDelay: { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] } },
       on: {
         'stanza.written': [
-          { target: 'asking', guard: 'isLong', meta: { spec: 'XEP-0198 §4' }, actions: ['noteWritten', 'requestAck', 'noteAsked'] },
+          {
+            target: 'asking',
+            guard: 'isLong',
+            meta: { spec: 'XEP-0198 §4' },
+            actions: ['noteWritten', 'requestAck', 'noteAsked'],
+          },
           { meta: { spec: 'XEP-0198 §4' }, actions: 'noteWritten' },
         ],
         'stanza.handled': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteHandled' },
-        'ack.requested': { meta: { spec: 'XEP-0198 §4' }, actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) } },
+        'ack.requested': {
+          meta: { spec: 'XEP-0198 §4' },
+          actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) },
+        },
         'ack.received': [
-          { guard: 'isTooHigh', meta: { spec: 'XEP-0198 §6' }, actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) } },
-          { target: 'counting', guard: 'isAll', meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
+          {
+            guard: 'isTooHigh',
+            meta: { spec: 'XEP-0198 §6' },
+            actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) },
+          },
+          {
+            target: 'counting',
+            guard: 'isAll',
+            meta: { spec: 'XEP-0198 §4' },
+            actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
+          },
           { meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
         ],
         'ack.wanted': { target: 'asking', meta: { spec: 'XEP-0198 §4' }, actions: ['requestAck', 'noteAsked'] },
@@ -145,25 +186,52 @@ export const acknowledgedMachine = setup({
       on: {
         'stanza.written': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteWritten' },
         'stanza.handled': { meta: { spec: 'XEP-0198 §4' }, actions: 'noteHandled' },
-        'ack.requested': { meta: { spec: 'XEP-0198 §4' }, actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) } },
+        'ack.requested': {
+          meta: { spec: 'XEP-0198 §4' },
+          actions: { type: 'sendAck', params: ({ context }) => ({ h: context.handled }) },
+        },
         'ack.received': [
-          { guard: 'isTooHigh', meta: { spec: 'XEP-0198 §6' }, actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) } },
+          {
+            guard: 'isTooHigh',
+            meta: { spec: 'XEP-0198 §6' },
+            actions: { type: 'refuseCount', params: ({ context, event }) => ({ h: event.h, sent: context.sent }) },
+          },
           // Whoever miscounts is not asked again and again: only once there is something new.
-          { target: 'counting', guard: 'isAnswered', meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
-          { target: 'due', meta: { spec: 'XEP-0198 §4' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
+          {
+            target: 'counting',
+            guard: 'isAnswered',
+            meta: { spec: 'XEP-0198 §4' },
+            actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
+          },
+          {
+            target: 'due',
+            meta: { spec: 'XEP-0198 §4' },
+            actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
+          },
         ],
         'stream.lost': { target: 'waiting', meta: { spec: 'XEP-0198 §5' } },
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },
     },
     waiting: {
-      description: 'The stream is lost. What was written is kept for another one; what comes is not counted before it is written there.',
+      description:
+        'The stream is lost. What was written is kept for another one; '
+        + 'what comes is not counted before it is written there.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
         'stanza.handled': { meta: { spec: 'XEP-0198 §5' }, actions: 'noteHandled' },
         'stream.resumed': [
-          { target: 'counting', guard: 'isAll', meta: { spec: 'XEP-0198 §5' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked'] },
-          { target: 'asking', meta: { spec: 'XEP-0198 §5' }, actions: [{ type: 'forget', params: forgotten }, 'noteAcked', 'resend', 'requestAck', 'noteAsked'] },
+          {
+            target: 'counting',
+            guard: 'isAll',
+            meta: { spec: 'XEP-0198 §5' },
+            actions: [{ type: 'forget', params: forgotten }, 'noteAcked'],
+          },
+          {
+            target: 'asking',
+            meta: { spec: 'XEP-0198 §5' },
+            actions: [{ type: 'forget', params: forgotten }, 'noteAcked', 'resend', 'requestAck', 'noteAsked'],
+          },
         ],
         'queue.released': { target: 'released', meta: { spec: 'XEP-0198 §5' }, actions: 'dealOut' },
       },
@@ -178,7 +246,11 @@ export const acknowledgedMachine = setup({
 
 /** Advances the counts by one event; performs nothing.
  *  @example
- *  const { state } = stepAcknowledged(stepAcknowledged.initial, { type: 'counting.begun', modulus: 2 ** 32, window: 10 });
+ *  const { state } = stepAcknowledged(stepAcknowledged.initial, {
+ *    type: 'counting.begun',
+ *    modulus: 2 ** 32,
+ *    window: 10,
+ *  });
  *  const handled = stepAcknowledged(state, { type: 'stanza.handled' });
  *  stepAcknowledged(handled.state, { type: 'ack.requested' }).effects; // [{ type: 'sendAck', params: { h: 1 } }] */
 export const stepAcknowledged = stepOf(acknowledgedMachine);

@@ -1,6 +1,7 @@
-/** A machine compiled to a table, cell by cell as they are needed: XState itself is asked once for each state, event and answer of the guards,
- *  and what it did is done again without it, at a thirtieth of the cost. Held to the interpreter, state by state, by test/machines/compiled.test.ts.
- *  Not here: machines that are more than a tree of states with named guards and actions; the interpreter takes those. @module */
+/** A machine compiled to a table, cell by cell as they are needed: XState itself is asked once for each state, event
+ *  and answer of the guards, and what it did is done again without it, at a thirtieth of the cost. Held to the
+ *  interpreter, state by state, by test/machines/compiled.test.ts. Not here: machines that are more than a tree of
+ *  states with named guards and actions; the interpreter takes those. @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { interpret, surroundings } from './interpreter.ts';
@@ -11,7 +12,9 @@ interface Given {
   readonly event: EventObject;
 }
 /** One of XState's own, such as `stateIn`, also looks at the state. */
-type Guard = ((given: Given) => boolean) & { readonly check?: (state: Snapshot, given: Given, guard: Guard) => boolean };
+type Guard = ((given: Given) => boolean) & {
+  readonly check?: (state: Snapshot, given: Given, guard: Guard) => boolean;
+};
 type Params = (given: Given) => unknown;
 /** Gives new values of the context. */
 type Assign = (given: Given, params: unknown) => object;
@@ -54,11 +57,20 @@ const NONE: readonly never[] = [];
 
 /** A step that gives what the interpreter gives; undefined for a machine that can't be compiled.
  *  @param initial the state in which the machine begins */
-export function compile(machine: AnyStateMachine, initial: Snapshot): ((state: Snapshot, event: EventObject) => { readonly state: Snapshot; readonly effects: readonly Ordered[]; readonly ignored: boolean }) | undefined {
+export function compile(
+  machine: AnyStateMachine,
+  initial: Snapshot,
+):
+  | ((
+      state: Snapshot,
+      event: EventObject,
+    ) => { readonly state: Snapshot; readonly effects: readonly Ordered[]; readonly ignored: boolean })
+  | undefined {
   if (!isTree(machine.config)) return undefined;
   const guards = machine.implementations.guards as Readonly<Record<string, Guard>>;
   const actions = machine.implementations.actions as Readonly<Record<string, Action>>;
-  if (Object.values(actions).some((action) => action.resolve !== undefined && action.assignment === undefined)) return undefined;
+  if (Object.values(actions).some((action) => action.resolve !== undefined && action.assignment === undefined))
+    return undefined;
 
   const events: ReadonlySet<string> = new Set(machine.events);
   const places = new Map<string, Place>();
@@ -71,7 +83,10 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): ((state: S
   const placeOf = (value: Snapshot['value'], snapshot?: Snapshot): Place => {
     const found = known.get(value) ?? places.get(JSON.stringify(value));
     if (found !== undefined) return found;
-    const place = { snapshot: snapshot ?? machine.resolveState({ value, context: initial.context } as never), cells: new Map<string, readonly Branch[]>() };
+    const place = {
+      snapshot: snapshot ?? machine.resolveState({ value, context: initial.context } as never),
+      cells: new Map<string, readonly Branch[]>(),
+    };
     places.set(JSON.stringify(value), place);
     known.set(place.snapshot.value, place);
     return place;
@@ -92,7 +107,11 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): ((state: S
       const taken = interpret(shadow, from, { type });
       if (taken === undefined) return branches;
       const [guard] = asked;
-      branches.push({ guard: guard === undefined ? undefined : guards[guard], deeds: taken.effects.map((effect) => deedOf(effect, actions)), next: placeOf(taken.state.value) });
+      branches.push({
+        guard: guard === undefined ? undefined : guards[guard],
+        deeds: taken.effects.map((effect) => deedOf(effect, actions)),
+        next: placeOf(taken.state.value),
+      });
       if (guard === undefined) return branches;
       refused.add(guard);
     }
@@ -122,7 +141,16 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): ((state: S
         else effects.push(worked === undefined ? { type: effect.type } : { type: effect.type, params: worked });
       }
       const { snapshot } = next;
-      return { state: next === place && context === state.context ? state : context === snapshot.context ? snapshot : { ...snapshot, context }, effects, ignored: false };
+      return {
+        state:
+          next === place && context === state.context
+            ? state
+            : context === snapshot.context
+              ? snapshot
+              : { ...snapshot, context },
+        effects,
+        ignored: false,
+      };
     }
     return { state, effects: NONE, ignored: true };
   };
@@ -133,12 +161,18 @@ function holds(guard: Guard, state: Snapshot, event: EventObject): boolean {
   return guard.check === undefined ? guard(given) : guard.check(state, given, guard);
 }
 
-/** Whether a machine is a tree of states whose transitions have at most one guard, and whose guards and actions have names. */
+/** Whether a machine is a tree of states whose transitions have at most one guard, and whose guards and actions have
+ *  names. */
 function isTree(config: unknown): boolean {
   if (typeof config === 'function') return false;
   if (typeof config !== 'object' || config === null) return true;
   return Object.entries(config).every(([key, part]) => {
-    if (['always', 'entry', 'exit', 'invoke', 'onDone', 'history', '*'].includes(key) || (key === 'type' && (part === 'parallel' || part === 'history')) || key.endsWith('.*')) return false;
+    if (
+      ['always', 'entry', 'exit', 'invoke', 'onDone', 'history', '*'].includes(key)
+      || (key === 'type' && (part === 'parallel' || part === 'history'))
+      || key.endsWith('.*')
+    )
+      return false;
     if (key === 'guard') return typeof part === 'string';
     return key === 'params' || key === 'meta' || key === 'context' || isTree(part);
   });
@@ -158,7 +192,12 @@ function shadowOf(machine: AnyStateMachine, ask: (guard: string) => boolean): An
 function unsettled(config: unknown): unknown {
   if (Array.isArray(config)) return config.map(unsettled);
   if (typeof config !== 'object' || config === null) return config;
-  return Object.fromEntries(Object.entries(config).map(([key, part]) => [key, key === 'params' && typeof part === 'function' ? new Unsettled(part as Params) : unsettled(part)]));
+  return Object.fromEntries(
+    Object.entries(config).map(([key, part]) => [
+      key,
+      key === 'params' && typeof part === 'function' ? new Unsettled(part as Params) : unsettled(part),
+    ]),
+  );
 }
 
 function deedOf({ type, params }: Ordered, actions: Readonly<Record<string, Action>>): Deed {

@@ -1,5 +1,6 @@
-/** One connection of a person, for a program that has no XMPP: her session, her presence and her route, joined by the wires. It outlives the
- *  sockets that it uses. Spec: DESIGN D1, D4, D6. Not here: sockets, people, what a message is (the program), the rules (the machines). @module */
+/** One connection of a person, for a program that has no XMPP: her session, her presence and her route, joined by the
+ *  wires. It outlives the sockets that it uses. Spec: DESIGN D1, D4, D6. Not here: sockets, people, what a message is
+ *  (the program), the rules (the machines). @module */
 import { createActor } from 'xstate';
 import type { ActorOptions, AnyActorLogic } from 'xstate';
 import { presenceMachine } from './presence.ts';
@@ -13,7 +14,8 @@ import type { Wire } from './wires.ts';
 export interface ConnectionCalls<Message, Status> {
   /** Write a message to the client's socket. */
   readonly say: (message: Message) => void;
-  /** Tell others the status of this connection; `undefined`: it has none any more. Nobody is told of a client that comes back in time. */
+  /** Tell others the status of this connection; `undefined`: it has none any more. Nobody is told of a client that
+   *  comes back in time. */
   readonly tellOthers: (status: Status | undefined) => void;
   /** These messages have not arrived, and won't over this connection: store them, or give them to another one. */
   readonly keep: (messages: readonly Message[]) => void;
@@ -27,7 +29,8 @@ export interface ConnectionOptions {
   readonly id?: string;
   /** Milliseconds for which a client that has lost its socket may come back. 0, unless given: it can't. */
   readonly resumptionTimeout?: number;
-  /** The client counts the messages that it gets, and you hand its count to `received`: each message is kept until then. */
+  /** The client counts the messages that it gets, and you hand its count to `received`: each message is kept until
+   *  then. */
   readonly acknowledged?: boolean;
   /** The clock of XState's actors; a test can give a simulated one. */
   readonly clock?: Required<ActorOptions<AnyActorLogic>>['clock'];
@@ -39,7 +42,8 @@ export interface ConnectionOptions {
 export interface Connection<Message, Status> {
   /** What others see; `undefined` while they see nothing. */
   readonly status: Status | undefined;
-  /** `open`: messages go to the client. `detached`: they wait for it to come back. `closed`: they are handed to `keep`. */
+  /** `open`: messages go to the client. `detached`: they wait for it to come back. `closed`: they are handed to
+   *  `keep`. */
   readonly route: 'open' | 'detached' | 'closed';
   /** Shows others a status, or another one. */
   show(status: Status): void;
@@ -72,7 +76,10 @@ export interface Connection<Message, Status> {
  *  juliet.resume();
  *  juliet.end();
  *  heard; // ['others: online', 'juliet: Wherefore art thou?', 'others: gone', 'closed'] */
-export function createConnection<Message, Status = true>(calls: ConnectionCalls<Message, Status>, options: ConnectionOptions = {}): Connection<Message, Status> {
+export function createConnection<Message, Status = true>(
+  calls: ConnectionCalls<Message, Status>,
+  options: ConnectionOptions = {},
+): Connection<Message, Status> {
   const { id = 'connection', resumptionTimeout = 0, acknowledged = false, ...watched } = options;
   let status: Status | undefined;
   let acked = 0;
@@ -88,31 +95,50 @@ export function createConnection<Message, Status = true>(calls: ConnectionCalls<
     const actor = to === 'stream' ? undefined : actors[to];
     if (actor?.getSnapshot().status === 'active') actor.send(event as never);
   };
-  const advance = (...events: readonly SessionEvent[]): void => events.forEach((event) => carry({ to: 'session', event }));
+  const advance = (...events: readonly SessionEvent[]): void =>
+    events.forEach((event) => carry({ to: 'session', event }));
   const routeNow = (): Connection<Message, Status>['route'] => {
     const { value } = actors.route.getSnapshot();
     return value === 'open' || value === 'detached' ? value : 'closed';
   };
   const wired = Object.fromEntries(Object.entries(wires.session).map(([effect, wire]) => [effect, () => carry(wire)]));
   const actors = {
-    presence: createActor(presenceMachine.provide({
-      actions: { broadcastAvailable: () => calls.tellOthers(status), broadcastUnavailable: () => calls.tellOthers(status = undefined) },
-    }), { ...watched, id: `${id}/presence` }).start(),
-    route: createActor(routeMachine.provide({ actions: {
-      deliverQueue: () => handOver((messages) => messages.forEach((message) => calls.say(message)), acknowledged),
-      redistributeQueue: () => handOver(calls.keep),
-      closeRoute() {
-        handOver(calls.keep);
-        calls.closed();
-      },
-    } }), { ...watched, id: `${id}/route` }).start(),
-    session: createActor(sessionMachine.provide({ actions: wired, delays: { resumptionTimeout } }), { ...watched, id: `${id}/session` }).start(),
+    presence: createActor(
+      presenceMachine.provide({
+        actions: {
+          broadcastAvailable: () => calls.tellOthers(status),
+          broadcastUnavailable: () => calls.tellOthers((status = undefined)),
+        },
+      }),
+      { ...watched, id: `${id}/presence` },
+    ).start(),
+    route: createActor(
+      routeMachine.provide({
+        actions: {
+          deliverQueue: () => handOver((messages) => messages.forEach((message) => calls.say(message)), acknowledged),
+          redistributeQueue: () => handOver(calls.keep),
+          closeRoute() {
+            handOver(calls.keep);
+            calls.closed();
+          },
+        },
+      }),
+      { ...watched, id: `${id}/route` },
+    ).start(),
+    session: createActor(sessionMachine.provide({ actions: wired, delays: { resumptionTimeout } }), {
+      ...watched,
+      id: `${id}/session`,
+    }).start(),
   };
   if (resumptionTimeout > 0) advance({ type: 'resumption.enabled' });
 
   return {
-    get status() { return status; },
-    get route() { return routeNow(); },
+    get status() {
+      return status;
+    },
+    get route() {
+      return routeNow();
+    },
     show(next) {
       if (routeNow() !== 'closed') status = next;
       carry({ to: 'presence', event: { type: 'presence.available' } });

@@ -1,5 +1,6 @@
-/** One event taken by XState itself, as a pure function: actions are collected, and nothing is spawned, sent or logged. XState's exported
- *  `transition()` is not used: it runs the initial transition again at each call. Not here: what the core calls (step.ts). @module */
+/** One event taken by XState itself, as a pure function: actions are collected, and nothing is spawned, sent or logged.
+ *  XState's exported `transition()` is not used: it runs the initial transition again at each call. Not here: what the
+ *  core calls (step.ts). @module */
 import { createEmptyActor } from 'xstate';
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 
@@ -31,7 +32,10 @@ const scope = {
 } as unknown as AnyActorScope;
 
 /** What actions and guards may ask for beside context and event. */
-export const surroundings: { readonly self: AnyActorScope['self']; readonly system: AnyActorScope['system'] } = { self: emptyActor, system: emptyActor.system };
+export const surroundings: { readonly self: AnyActorScope['self']; readonly system: AnyActorScope['system'] } = {
+  self: emptyActor,
+  system: emptyActor.system,
+};
 
 /** Renames XState's delayed raise and its cancellation, which `after` gives, to timer effects. */
 function named({ type, params }: { type: string; params: unknown }): Ordered {
@@ -39,7 +43,8 @@ function named({ type, params }: { type: string; params: unknown }): Ordered {
     const timer = (params as { event: EventObject }).event.type;
     return { type: 'startTimer', params: { timer, delay: timer.split('.')[2] } };
   }
-  if (type === 'xstate.cancel') return { type: 'cancelTimer', params: { timer: (params as { sendId: string }).sendId ?? params } };
+  if (type === 'xstate.cancel')
+    return { type: 'cancelTimer', params: { timer: (params as { sendId: string }).sendId ?? params } };
   return params === undefined ? { type } : { type, params };
 }
 
@@ -51,7 +56,11 @@ export function begin(machine: AnyStateMachine): { readonly state: Snapshot; rea
 }
 
 /** The next state and what is ordered; undefined when no transition is enabled. */
-export function interpret(machine: AnyStateMachine, state: Snapshot, event: EventObject): { readonly state: Snapshot; readonly effects: readonly Ordered[] } | undefined {
+export function interpret(
+  machine: AnyStateMachine,
+  state: Snapshot,
+  event: EventObject,
+): { readonly state: Snapshot; readonly effects: readonly Ordered[] } | undefined {
   if (machine.getTransitionData(state, event).length === 0) return undefined;
   collected = [];
   const next = machine.transition(state, event, scope);

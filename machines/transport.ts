@@ -103,7 +103,10 @@ export const transportMachine = setup({
           { target: 'halfClosed', meta: closing },
         ],
         // A peer at fault may still read its stream error; any other that hangs up with its stream open is dead.
-        'peer.hungUp': [{ ...giveUp, guard: 'isListening' }, { target: 'halfClosed', meta: closing }],
+        'peer.hungUp': [
+          { ...giveUp, guard: 'isListening' },
+          { target: 'halfClosed', meta: closing },
+        ],
         'peer.failed': onFault,
         'peer.silent': giveUp,
         'close.requested': { target: 'ending', meta: closing, actions: 'sendClosingTag' },
@@ -143,7 +146,7 @@ export const transportMachine = setup({
           },
         },
         closed: {
-          description: 'The socket has accepted the closing tag; the peer\'s own is awaited.',
+          description: "The socket has accepted the closing tag; the peer's own is awaited.",
           meta: closing,
           after: { closeTimeout: giveUp },
           on: {

@@ -9,7 +9,8 @@ export type StateView = Eligibility & Pick<PresenceView, 'isAvailable'>;
 
 /** All eight views, indexed by their flags as bits, so that {@link viewOf} allocates nothing. */
 const views: readonly StateView[] = Array.from({ length: 8 }, (_, bits) =>
-  Object.freeze({ isDraining: (bits & 4) !== 0, hasOptedOut: (bits & 2) !== 0, isAvailable: (bits & 1) !== 0 }));
+  Object.freeze({ isDraining: (bits & 4) !== 0, hasOptedOut: (bits & 2) !== 0, isAvailable: (bits & 1) !== 0 }),
+);
 
 /** The view of a resource.
  *  @param route the state of its route machine

@@ -1,5 +1,6 @@
-/** A theorem over running XState actors: whoever runs these machines, or others, by `createActor` hears when one step breaks it. Watching changes
- *  nothing, and no fault of a theorem reaches the actors. Not here: theorems over a whole core (src/monitors). @module */
+/** A theorem over running XState actors: whoever runs these machines, or others, by `createActor` hears when one step
+ *  breaks it. Watching changes nothing, and no fault of a theorem reaches the actors. Not here: theorems over a whole
+ *  core (src/monitors). @module */
 import type { ActorRefFrom, AnyActorRef, EventFrom, InspectionEvent, SnapshotFrom } from 'xstate';
 import type { farewellMachine } from './farewell.ts';
 import type { routeMachine } from './route.ts';
@@ -15,14 +16,15 @@ export type ActorStep<Actors extends WatchedActors> = {
     readonly event: EventFrom<Actors[Name]>;
     readonly before: SnapshotFrom<Actors[Name]>;
     readonly after: SnapshotFrom<Actors[Name]>;
-  }
+  };
 }[keyof Actors];
 
 /** What must hold of every step of some actors. */
 export interface ActorTheorem<Actors extends WatchedActors> {
   /** In a sentence. */
   readonly statement: string;
-  /** Whether a step is right. What has to be remembered from step to step, remember in a variable around it, and bound it. */
+  /** Whether a step is right. What has to be remembered from step to step, remember in a variable around it, and bound
+   *  it. */
   readonly holds: (step: ActorStep<Actors>, actors: Actors) => boolean;
 }
 
@@ -51,12 +53,22 @@ const MOST_AT_ONCE = 100;
  *  actors.route.send({ type: 'route.abandoned' });
  *  broken; // ['The route of a connected resource stays open, whatever presence it sends.']
  *  leave(); */
-export function watch<Actors extends WatchedActors>(actors: Actors, theorem: ActorTheorem<Actors>, onViolation: (violation: ActorViolation) => void): () => void {
-  const running = new Map<unknown, Running>(Object.entries(actors).map(([name, actor]) => [actor, { name, actor, last: actor.getSnapshot() as unknown, events: 0 }]));
+export function watch<Actors extends WatchedActors>(
+  actors: Actors,
+  theorem: ActorTheorem<Actors>,
+  onViolation: (violation: ActorViolation) => void,
+): () => void {
+  const running = new Map<unknown, Running>(
+    Object.entries(actors).map(([name, actor]) => [
+      actor,
+      { name, actor, last: actor.getSnapshot() as unknown, events: 0 },
+    ]),
+  );
   const steps: string[] = [];
   let unjudged: RawStep[] = [];
   let isOver = false;
-  const tell = (found: { readonly error?: unknown }): void => harmless(() => onViolation({ statement: theorem.statement, steps: [...steps], ...found }));
+  const tell = (found: { readonly error?: unknown }): void =>
+    harmless(() => onViolation({ statement: theorem.statement, steps: [...steps], ...found }));
   const judge = (step: RawStep): void => {
     steps.push(`${step.actor}: ${stateOf(step.before)} → ${stateOf(step.after)} (${step.event.type})`);
     if (steps.length > MOST_STEPS) steps.shift();
@@ -81,7 +93,9 @@ export function watch<Actors extends WatchedActors>(actors: Actors, theorem: Act
     unjudged = [];
     for (const step of all) if (!isOver) judge(step);
   };
-  const watches = [...new Set(Object.values(actors).map(({ system }) => system))].map((system) => system.inspect((event) => harmless(() => note(event))));
+  const watches = [...new Set(Object.values(actors).map(({ system }) => system))].map((system) =>
+    system.inspect((event) => harmless(() => note(event))),
+  );
   const leave = (): void => {
     isOver = true;
     for (const each of watches) each.unsubscribe();
@@ -105,7 +119,8 @@ interface RawStep {
 }
 
 /** Who has ended is done with no event any more. */
-const isBusy = ({ actor, events }: Running): boolean => events > 0 && (actor.getSnapshot() as { readonly status?: string }).status === 'active';
+const isBusy = ({ actor, events }: Running): boolean =>
+  events > 0 && (actor.getSnapshot() as { readonly status?: string }).status === 'active';
 
 function harmless(act: () => void): void {
   try {
@@ -117,7 +132,7 @@ function harmless(act: () => void): void {
 
 function stateOf(snapshot: unknown): string {
   const { value, status } = (snapshot ?? {}) as { readonly value?: unknown; readonly status?: string };
-  return typeof value === 'string' ? value : value === undefined ? status ?? '' : JSON.stringify(value);
+  return typeof value === 'string' ? value : value === undefined ? (status ?? '') : JSON.stringify(value);
 }
 
 /** For a session and its route (THEOREMS T2.a).
@@ -128,15 +143,25 @@ function stateOf(snapshot: unknown): string {
  *  watch({ session, route }, routeStaysOpen, ({ statement }) => broken.push(statement));
  *  route.send({ type: 'route.abandoned' });
  *  broken.length; // 1 */
-export const routeStaysOpen: ActorTheorem<{ readonly session: ActorRefFrom<typeof sessionMachine>; readonly route: ActorRefFrom<typeof routeMachine> }> = {
+export const routeStaysOpen: ActorTheorem<{
+  readonly session: ActorRefFrom<typeof sessionMachine>;
+  readonly route: ActorRefFrom<typeof routeMachine>;
+}> = {
   statement: 'The route of a connected resource stays open, whatever presence it sends.',
   holds: ({ actor, before, after }, { session }) =>
-    actor !== 'route' || before.value === after.value || !['draining', 'closed'].includes(String(after.value)) || session.getSnapshot().value === 'ended',
+    actor !== 'route'
+    || before.value === after.value
+    || !['draining', 'closed'].includes(String(after.value))
+    || session.getSnapshot().value === 'ended',
 };
 
 /** Events at which a route closes without what it is owed: the time is over, or nothing can be delivered any more.
  *  @internal */
-export const hasties: ReadonlySet<string> = new Set(['route.abandoned', 'route.displaced', 'xstate.after.drainTimeout.route.draining']);
+export const hasties: ReadonlySet<string> = new Set([
+  'route.abandoned',
+  'route.displaced',
+  'xstate.after.drainTimeout.route.draining',
+]);
 
 /** For a route and what one room owes to it (THEOREMS T2.c). Watch it once for each room.
  *  @example
@@ -148,7 +173,10 @@ export const hasties: ReadonlySet<string> = new Set(['route.abandoned', 'route.d
  *  // Nobody has told the route of what the room owes.
  *  route.send({ type: 'drain.begun' });
  *  broken.length; // 1 */
-export const routeWaitsForRoom: ActorTheorem<{ readonly farewell: ActorRefFrom<typeof farewellMachine>; readonly route: ActorRefFrom<typeof routeMachine> }> = {
+export const routeWaitsForRoom: ActorTheorem<{
+  readonly farewell: ActorRefFrom<typeof farewellMachine>;
+  readonly route: ActorRefFrom<typeof routeMachine>;
+}> = {
   statement: 'A route that drains closes only after the room has said goodbye, or when the time is over.',
   holds: ({ actor, event, after }, { farewell }) =>
     actor !== 'route' || after.value !== 'closed' || hasties.has(event.type) || farewell.getSnapshot().value === 'none',

@@ -1,6 +1,6 @@
-/** `npm run prove`: theorems that hold for any number of users, rooms, messages and steps, proved by induction over the machines' tables.
- *  `--theorem NAME` proves one, `--wrong NAME` tries it with a wrong server, `--traces DIR` is where a failing step is saved, `--json FILE`
- *  keeps a summary. @module */
+/** `npm run prove`: theorems that hold for any number of users, rooms, messages and steps, proved by induction over the
+ *  machines' tables. `--theorem NAME` proves one, `--wrong NAME` tries it with a wrong server, `--traces DIR` is where
+ *  a failing step is saved, `--json FILE` keeps a summary. @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -18,7 +18,14 @@ import type { ProvedTheorem } from './prove/theorems.ts';
 import { wrongServer } from './prove/wrong.ts';
 import type { WrongServer } from './prove/wrong.ts';
 
-const { values } = parseArgs({ options: { theorem: { type: 'string' }, wrong: { type: 'string' }, traces: { type: 'string', default: 'traces' }, json: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    theorem: { type: 'string' },
+    wrong: { type: 'string' },
+    traces: { type: 'string', default: 'traces' },
+    json: { type: 'string' },
+  },
+});
 
 const parts: Readonly<Record<Part, string>> = {
   initially: 'it holds when a resource is bound',
@@ -44,12 +51,14 @@ async function isProved(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer 
   for (const { words, formula } of invariants) console.log(`    ${words}\n      ${readable(formula)}`);
   console.log(`  Assumed:\n${[...assumptions, ...assumes].map((each) => `    ${each}`).join('\n')}`);
   const taken = clock();
-  const { failing, ways } = await prove(ask, theorem, wrong, (part) => console.log(`  holds   ${parts[part]}   (${taken()})`));
+  const { failing, ways } = await prove(ask, theorem, wrong, (part) =>
+    console.log(`  holds   ${parts[part]}   (${taken()})`),
+  );
   if (failing !== undefined) tell(theorem, failing, wrong);
   let isListProved = true;
   for (const lemma of lemmas) {
     const contradiction = contradictionOf(lemma);
-    const holds = contradiction === undefined && await holdsForLists(ask, lemma);
+    const holds = contradiction === undefined && (await holdsForLists(ask, lemma));
     isListProved &&= holds;
     console.log(`  ${holds ? 'holds ' : 'FAILED'}  ${lemma.words}   (${taken()})`);
     if (contradiction !== undefined) console.log(`    The code does otherwise for ${contradiction}.`);
@@ -68,7 +77,11 @@ function tell(theorem: ProvedTheorem, failing: Failing, wrong: WrongServer | und
   for (const { label: what, note } of trace.steps) console.log(`    ${what}\n      ${note}`);
   const run = wrong?.runTo(theorem.name);
   if (run === undefined) console.log('  The explorer knows no run that leads there.');
-  else console.log(`  A run from the start breaks ${run.header.theorem?.name}:\n${run.steps.map(({ step, label: what }) => `    ${String(step).padStart(2)}  ${what}`).join('\n')}`);
+  else
+    console.log(
+      `  A run from the start breaks ${run.header.theorem?.name}:\n`
+        + `${run.steps.map(({ step, label: what }) => `    ${String(step).padStart(2)}  ${what}`).join('\n')}`,
+    );
   const file = save(run ?? trace, theorem.name);
   console.log(`  trace: ${file}\n  open it: npm run waystate -- inspect ${file}`);
 }
@@ -82,19 +95,25 @@ function save(trace: Trace, name: string): string {
 
 async function run(): Promise<boolean> {
   const chosen = provedTheorems.filter(({ name }) => values.theorem === undefined || name === values.theorem);
-  if (chosen.length === 0) throw new RangeError(`there is no proof of "${values.theorem}"; there are proofs of ${provedTheorems.map(({ name }) => name).join(', ')}`);
+  if (chosen.length === 0)
+    throw new RangeError(
+      `there is no proof of "${values.theorem}"; `
+        + `there are proofs of ${provedTheorems.map(({ name }) => name).join(', ')}`,
+    );
   const wrong = values.wrong === undefined ? undefined : wrongServer(values.wrong);
   const ask = await startSolver();
   if (wrong !== undefined) console.log(`${wrong.name}: ${wrong.about}`);
   let failed = 0;
-  for (const theorem of chosen) if (!await isProved(ask, theorem, wrong)) failed += 1;
-  console.log(failed === 0 ? '\nProved for any number of users, rooms, messages and steps.' : `\n${failed} can't be proved`);
+  for (const theorem of chosen) if (!(await isProved(ask, theorem, wrong))) failed += 1;
+  console.log(
+    failed === 0 ? '\nProved for any number of users, rooms, messages and steps.' : `\n${failed} can't be proved`,
+  );
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
   return failed === 0;
 }
 
 try {
-  process.exitCode = await run() ? 0 : 1;
+  process.exitCode = (await run()) ? 0 : 1;
 } catch (error) {
   if (!(error instanceof NoSolverError || error instanceof RangeError)) throw error;
   console.error(error.message);

@@ -70,7 +70,8 @@ const RELEASED_EPOCH = 1_767_225_600_000;
 function releasedHeaderOf(seed: number, site: string): TraceHeader {
   const random = new Random(seed);
   const draws = Array.from({ length: 65 }, () => random.fraction());
-  const pick = (draw: number, ...values: number[]): number => values[Math.floor((draws[draw] ?? 0) * values.length)] ?? 0;
+  const pick = (draw: number, ...values: number[]): number =>
+    values[Math.floor((draws[draw] ?? 0) * values.length)] ?? 0;
   const domain = site || 'localhost';
   const hasRooms = (draws[58] ?? 1) < 0.65;
   const linkTimeout = Math.max(pick(56, 2_000, 30_000), 40 * (pick(12, 0, 1, 20, 200) + pick(13, 0, 5, 100, 1_000)));

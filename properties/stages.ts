@@ -88,7 +88,12 @@ interface Summary {
 export function checkCore(search: CoreSearch): Summary[] | 'failed' {
   const { seed, runs, path, core } = search;
   const chosen = allTheorems.filter(({ name }) => name === (search.only ?? name));
-  const options = { runs, seed, ...(path !== undefined && { path }), ...(core !== undefined && { makeCore: coreNamed(core) }) };
+  const options = {
+    runs,
+    seed,
+    ...(path !== undefined && { path }),
+    ...(core !== undefined && { makeCore: coreNamed(core) }),
+  };
   const tell = progress();
   const summary: Summary[] = [];
   if (chosen.length > 0) console.log(`\nThe core alone: ${runs} histories for each theorem\n\n           premises`);
@@ -125,18 +130,26 @@ export function checkCluster(seed: number, runs: number): boolean {
   const apart = { runs: Math.ceil(runs / 4), seed, makeCore: coreNamed('cluster') };
   const broken = allTheorems.find((theorem) => check(theorem, apart).failure !== undefined);
   if (broken !== undefined) {
-    console.log(`FAILED  ${broken.name}, with homes apart\n  again: npm run properties -- --core cluster --seed ${seed}`);
+    console.log(
+      `FAILED  ${broken.name}, with homes apart\n  again: npm run properties -- --core cluster --seed ${seed}`,
+    );
     return false;
   }
-  return Array.from({ length: runs }).every((_, index) => simulateCluster(seed + index, sayFailure).failure === undefined);
+  return Array.from({ length: runs }).every(
+    (_, index) => simulateCluster(seed + index, sayFailure).failure === undefined,
+  );
 }
 
 /** Prints the coverage. Where that is enforced, histories go on while something that can occur has not, up to three
  *  times as many, so that bad luck fails no run.
  *  @returns false at a gap that stays, and at a failure */
-export async function reportCoverage(explored: Explored, options: ReportOptions & { isEnforced: boolean }): Promise<boolean> {
+export async function reportCoverage(
+  explored: Explored,
+  options: ReportOptions & { isEnforced: boolean },
+): Promise<boolean> {
   const { counts, functions, runs } = explored;
-  const gaps = async (): Promise<string[]> => (options.isEnforced ? gapsOf(counts, await functions.take(), options) : []);
+  const gaps = async (): Promise<string[]> =>
+    options.isEnforced ? gapsOf(counts, await functions.take(), options) : [];
   for (let extra = 0; extra < 2 * runs && (await gaps()).length > 0; extra += 100) {
     if (!(await explored.more(100))) return false;
   }

@@ -1,5 +1,6 @@
-/** `node docs/tools/extensions.ts` writes what the server speaks: waystate.doap, for programs that compare servers (XEP-0453), and docs/reference/compliance.md, for people (XEP-0479). Both
- *  follow from the headers of the sources: who adds a XEP names it there behind `Spec:`, and runs this. @module */
+/** `node docs/tools/extensions.ts` writes what the server speaks: waystate.doap, for programs that compare servers
+ *  (XEP-0453), and docs/reference/compliance.md, for people (XEP-0479). Both follow from the headers of the sources:
+ *  who adds a XEP names it there behind `Spec:`, and runs this. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import packageFile from '../../package.json' with { type: 'json' };
@@ -36,7 +37,8 @@ export function doap(): string {
   return `${[
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<!-- Generated from the sources; run: node docs/tools/extensions.ts -->',
-    '<rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#" xmlns="http://usefulinc.com/ns/doap#" xmlns:xmpp="https://linkmauve.fr/ns/xmpp-doap#">',
+    '<rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#" '
+      + 'xmlns="http://usefulinc.com/ns/doap#" xmlns:xmpp="https://linkmauve.fr/ns/xmpp-doap#">',
     '  <Project>',
     '    <name>Waystate</name>',
     `    <shortdesc xml:lang="en">${escaped(packageFile.description)}</shortdesc>`,
@@ -68,21 +70,38 @@ function whereOf(provider: string, row: SuiteRow): string {
 /** docs/reference/compliance.md. */
 export function compliancePage(): string {
   const tables = [...Map.groupBy(suites, ({ suite }) => suite)].flatMap(([suite, rows]) => [
-    `## ${suite}`, '',
-    '| Feature | Supported | Specifications |', '|---|---|---|',
-    ...rows.map((row) => `| ${row.feature} | ${answerOf(row)} | ${row.providers.map((provider) => whereOf(provider, row)).join('; ')} |`), '',
+    `## ${suite}`,
+    '',
+    '| Feature | Supported | Specifications |',
+    '|---|---|---|',
+    ...rows.map(
+      (row) =>
+        `| ${row.feature} | ${answerOf(row)} | ${row.providers.map((provider) => whereOf(provider, row)).join('; ')} |`,
+    ),
+    '',
   ]);
   return `${[
-    '# Compliance suites', '',
-    '<!-- Generated from the headers of the sources; run: node docs/tools/extensions.ts -->', '',
-    'The XMPP Compliance Suites (XEP-0479) list what a modern server and a modern client need. The tables contain every row of the advanced level,',
-    'with the source file to begin with for each specification. *For clients* marks rows that ask nothing of a server.', '',
-    '`waystate.doap` lists all supported XEPs with their versions, for programs that compare servers (XEP-0453).', '',
+    '# Compliance suites',
+    '',
+    '<!-- Generated from the headers of the sources; run: node docs/tools/extensions.ts -->',
+    '',
+    'The XMPP Compliance Suites (XEP-0479) list what a modern server and a modern client need. '
+      + 'The tables contain every row of the advanced level,',
+    'with the source file to begin with for each specification. *For clients* marks rows that ask nothing of a server.',
+    '',
+    '`waystate.doap` lists all supported XEPs with their versions, for programs that compare servers (XEP-0453).',
+    '',
     ...tables,
-  ].join('\n').trimEnd()}\n`;
+  ]
+    .join('\n')
+    .trimEnd()}\n`;
 }
 
 /** The files as they ought to be, by their paths from the root. */
-export const files = (): ReadonlyMap<string, string> => new Map([['waystate.doap', doap()], ['docs/reference/compliance.md', compliancePage()]]);
+export const files = (): ReadonlyMap<string, string> =>
+  new Map([
+    ['waystate.doap', doap()],
+    ['docs/reference/compliance.md', compliancePage()],
+  ]);
 
 if (process.argv[1] === import.meta.filename) for (const [path, text] of files()) writeFileSync(join(root, path), text);

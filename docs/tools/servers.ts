@@ -1,5 +1,6 @@
-/** Writes docs/reference/servers.md: what `waystate verify` finds on Waystate, and on the Prosody and ejabberd that are installed here. Each server is
- *  started on loopback, and ended. `node docs/tools/servers.ts`; takes some minutes. @module */
+/** Writes docs/reference/servers.md: what `waystate verify` finds on Waystate, and on the Prosody and ejabberd that are
+ *  installed here. Each server is started on loopback, and ended. `node docs/tools/servers.ts`; takes some minutes.
+ *  @module */
 import { spawnSync } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -28,15 +29,38 @@ interface Checked {
 }
 
 /** The version of a package of Debian, without what Debian adds to it. */
-const versionOf = (name: string): string => spawnSync('dpkg-query', ['-W', '-f', '${Version}', name], { encoding: 'utf8' }).stdout.replace(/[-+].*/s, '');
+const versionOf = (name: string): string =>
+  spawnSync('dpkg-query', ['-W', '-f', '${Version}', name], { encoding: 'utf8' }).stdout.replace(/[-+].*/s, '');
 
-async function checked(name: string, { domain, c2s, stop }: { readonly domain: string; readonly c2s: { readonly host: string; readonly port: number }; stop(): Promise<void> }): Promise<Checked> {
+async function checked(
+  name: string,
+  {
+    domain,
+    c2s,
+    stop,
+  }: { readonly domain: string; readonly c2s: { readonly host: string; readonly port: number }; stop(): Promise<void> },
+): Promise<Checked> {
   let outcomes: Outcomes | undefined;
   try {
-    const { complaint } = await verifyServer(`${c2s.host}:${c2s.port}`, { domain, register: true, profile: 'strict', runs, seed, asServer: other, listen: `${loopback.spare}:5269`, s2s: `${c2s.host}:5269` }, {
-      print: (text) => console.log(`${name}: ${text}`), signals: new EventEmitter(),
-      check: async (access, wanted, putting, context) => (outcomes = await checkTheorems(access, wanted, { ...putting, profiles }, context)),
-    });
+    const { complaint } = await verifyServer(
+      `${c2s.host}:${c2s.port}`,
+      {
+        domain,
+        register: true,
+        profile: 'strict',
+        runs,
+        seed,
+        asServer: other,
+        listen: `${loopback.spare}:5269`,
+        s2s: `${c2s.host}:5269`,
+      },
+      {
+        print: (text) => console.log(`${name}: ${text}`),
+        signals: new EventEmitter(),
+        check: async (access, wanted, putting, context) =>
+          (outcomes = await checkTheorems(access, wanted, { ...putting, profiles }, context)),
+      },
+    );
     if (outcomes === undefined) throw new Error(`${name}: ${complaint ?? 'not checked'}`);
     return { name, outcomes };
   } finally {
@@ -46,54 +70,115 @@ async function checked(name: string, { domain, c2s, stop }: { readonly domain: s
 
 /** What came of the theorems of a profile, in its order. */
 const judgementsOf = (profile: ProfileName, { choices, judgements }: Outcomes): readonly Judgement[] =>
-  (choices === undefined ? [] : theoremsOf(profile, choices, true)).flatMap((theorem) => judgements.filter((judgement) => isSame(judgement.theorem, theorem)));
+  (choices === undefined ? [] : theoremsOf(profile, choices, true)).flatMap((theorem) =>
+    judgements.filter((judgement) => isSame(judgement.theorem, theorem)),
+  );
 
 const row = (cells: readonly string[]): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 
 function tableOf(profile: ProfileName, servers: readonly Checked[]): readonly string[] {
   const judgements = servers.map(({ outcomes }) => judgementsOf(profile, outcomes));
   return [
-    row(['Theorem', 'Sections', ...servers.map(({ name }) => name)]), `|${'---|'.repeat(servers.length + 2)}`,
-    ...(judgements[0] ?? []).map(({ theorem }, index) => row([theorem.name, theorem.spec.join(', '), ...judgements.map((each) => {
-      const judgement = each[index];
-      if (judgement === undefined) return '';
-      const verdict = verdictOf(judgement);
-      return verdict === 'fails' ? '**fails**' : verdict === 'holds' ? `holds (${judgement.seen})` : verdict;
-    })])), '',
+    row(['Theorem', 'Sections', ...servers.map(({ name }) => name)]),
+    `|${'---|'.repeat(servers.length + 2)}`,
+    ...(judgements[0] ?? []).map(({ theorem }, index) =>
+      row([
+        theorem.name,
+        theorem.spec.join(', '),
+        ...judgements.map((each) => {
+          const judgement = each[index];
+          if (judgement === undefined) return '';
+          const verdict = verdictOf(judgement);
+          return verdict === 'fails' ? '**fails**' : verdict === 'holds' ? `holds (${judgement.seen})` : verdict;
+        }),
+      ]),
+    ),
+    '',
   ];
 }
 
 /** The dialogues of all faults, each once. */
 function faultsOf({ name, outcomes }: Checked): readonly string[] {
-  const found = outcomes.judgements.flatMap(({ theorem, finding }) => (finding === undefined ? [] : [{ theorem, finding }]));
+  const found = outcomes.judgements.flatMap(({ theorem, finding }) =>
+    finding === undefined ? [] : [{ theorem, finding }],
+  );
   if (found.length === 0) return [];
-  const profilesOf = (theorem: Judgement['theorem']): string => profiles.filter((profile) => judgementsOf(profile, outcomes).some((judgement) => judgement.theorem === theorem)).map((profile) => `\`${profile}\``).join(', ');
-  return [`### ${name}`, '', ...found.flatMap(({ theorem, finding }) => [`${profilesOf(theorem)}: ${theorem.statement}`, '', '```text', finding.fault, dialogueIn(finding), '```', ''])];
+  const profilesOf = (theorem: Judgement['theorem']): string =>
+    profiles
+      .filter((profile) => judgementsOf(profile, outcomes).some((judgement) => judgement.theorem === theorem))
+      .map((profile) => `\`${profile}\``)
+      .join(', ');
+  return [
+    `### ${name}`,
+    '',
+    ...found.flatMap(({ theorem, finding }) => [
+      `${profilesOf(theorem)}: ${theorem.statement}`,
+      '',
+      '```text',
+      finding.fault,
+      dialogueIn(finding),
+      '```',
+      '',
+    ]),
+  ];
 }
 
 function pageOf(servers: readonly Checked[]): string {
   return [
-    '# Theorems by server', '',
-    '<!-- Generated by docs/tools/servers.ts; run: node docs/tools/servers.ts -->', '',
-    `\`waystate verify\` has played ${runs} random histories on each server, and as many between it and another server (\`--as-server\`), with`,
-    `the seed ${seed}. The number in brackets counts how often a theorem had something to judge. [Check your server](../guides/check-your-server.md)`,
-    'explains the command and the profiles. The servers ran with the configuration in `test/peers`, with storage for offline messages.', '',
-    '## Choices', '',
-    'RFC 6121 leaves these choices to the server. The profile `rfc6121` accepts each of them.', '',
+    '# Theorems by server',
+    '',
+    '<!-- Generated by docs/tools/servers.ts; run: node docs/tools/servers.ts -->',
+    '',
+    `\`waystate verify\` has played ${runs} random histories on each server, `
+      + `and as many between it and another server (\`--as-server\`), with`,
+    `the seed ${seed}. The number in brackets counts how often a theorem had something to judge. `
+      + '[Check your server](../guides/check-your-server.md)',
+    'explains the command and the profiles. '
+      + 'The servers ran with the configuration in `test/peers`, with storage for offline messages.',
+    '',
+    '## Choices',
+    '',
+    'RFC 6121 leaves these choices to the server. The profile `rfc6121` accepts each of them.',
+    '',
     ...servers.flatMap(({ name, outcomes }) => {
       const { choices } = outcomes;
       return choices === undefined ? [] : [`- **${name}** ${choicesInWords(choices).join('; ')}.`];
-    }), '',
-    '## Profile `rfc6121`', '', 'This profile judges a server by the "MUST" statements.', '', ...tableOf('rfc6121', servers),
-    '## Profile `strict`', '', 'This profile judges a server by the rules of Waystate: presence never decides whether a message is delivered, and a client', 'always hears its own unavailable presence, and the last word of its rooms, before its stream is closed.', '', ...tableOf('strict', servers),
-    '## Failures', '', 'Each dialogue is the shortest one that the command found.', '', ...servers.flatMap(faultsOf),
+    }),
+    '',
+    '## Profile `rfc6121`',
+    '',
+    'This profile judges a server by the "MUST" statements.',
+    '',
+    ...tableOf('rfc6121', servers),
+    '## Profile `strict`',
+    '',
+    'This profile judges a server by the rules of Waystate: '
+      + 'presence never decides whether a message is delivered, and a client',
+    'always hears its own unavailable presence, and the last word of its rooms, before its stream is closed.',
+    '',
+    ...tableOf('strict', servers),
+    '## Failures',
+    '',
+    'Each dialogue is the shortest one that the command found.',
+    '',
+    ...servers.flatMap(faultsOf),
   ].join('\n');
 }
 
-const options = { hosts: { ...hosts, [other]: loopback.spare }, auth: 'dialback' as const, authority: await createAuthority() };
+const options = {
+  hosts: { ...hosts, [other]: loopback.spare },
+  auth: 'dialback' as const,
+  authority: await createAuthority(),
+};
 const servers = [
-  await checked(`Waystate ${version}`, await startWaystate('waystate.test', { ...options, address: loopback.waystate })),
+  await checked(
+    `Waystate ${version}`,
+    await startWaystate('waystate.test', { ...options, address: loopback.waystate }),
+  ),
   await checked(`Prosody ${versionOf('prosody')}`, await startProsody({ ...options, address: loopback.prosody })),
-  await checked(`ejabberd ${versionOf('ejabberd')}`, await startEjabberd({ ...options, address: loopback.ejabberd, modules: ['mod_offline'] })),
+  await checked(
+    `ejabberd ${versionOf('ejabberd')}`,
+    await startEjabberd({ ...options, address: loopback.ejabberd, modules: ['mod_offline'] }),
+  ),
 ];
 writeFileSync(join(import.meta.dirname, '../reference/servers.md'), `${pageOf(servers).trimEnd()}\n`);

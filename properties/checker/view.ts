@@ -1,5 +1,5 @@
-/** What a delivery decision knows of one route of the composed system. Not here: the decision (machines/whether.ts, machines/which.ts).
- *  @module */
+/** What a delivery decision knows of one route of the composed system. Not here: the decision (machines/whether.ts,
+ *  machines/which.ts). @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { viewOf as viewOfStates } from '../../machines/view.ts';
 import type { Variant } from './generation.ts';
@@ -16,14 +16,19 @@ export interface View {
 }
 
 /** The states of presence in which the client has said that it is available, to whomever. */
-export const availableStates: readonly string[] = Object.keys(stepPresence.machine.states)
-  .filter((presence) => viewOfStates('open', presence).isAvailable);
+export const availableStates: readonly string[] = Object.keys(stepPresence.machine.states).filter(
+  (presence) => viewOfStates('open', presence).isAvailable,
+);
 
 /** The view of a resource; undefined when the decision doesn't see it.
  *  @param eligible what a wrong server takes for eligible
  *  @example
  *  viewOf({ isRouted: true, route: 'open', presence: 'connected' }, 0); // { isDraining: false, hasOptedOut: false, isAvailable: false, priority: 0 } */
-export function viewOf({ isRouted, route, presence }: Pick<Observed, 'isRouted' | 'route' | 'presence'>, priority: number, eligible?: Variant['eligible']): View | undefined {
+export function viewOf(
+  { isRouted, route, presence }: Pick<Observed, 'isRouted' | 'route' | 'presence'>,
+  priority: number,
+  eligible?: Variant['eligible'],
+): View | undefined {
   const { isDraining, hasOptedOut, isAvailable } = viewOfStates(route, presence);
   if (!isRouted || (eligible === 'available only' && !isAvailable)) return undefined;
   return { isDraining: isDraining && eligible !== 'draining too', hasOptedOut, isAvailable, priority };

@@ -1,5 +1,6 @@
-/** C9: two nodes that look like one core, for the theorems over random histories. Each account has a home of its own, and sockets go to the nodes in turn.
- *  Nothing fails, and frames and notes take no time. Spec: THEOREMS T11. @module */
+/** C9: two nodes that look like one core, for the theorems over random histories. Each account has a home of its own,
+ *  and sockets go to the nodes in turn. Nothing fails, and frames and notes take no time. Spec: THEOREMS T11.
+ *  @module */
 import { Node } from '../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import { defaultConfig } from '../../src/core/config.ts';
@@ -21,7 +22,10 @@ type Addressed = readonly [Name, Input | NodeOrder];
 
 const names = ['a', 'b'] as const;
 const nameAt = (turn: number): Name => (turn % 2 === 0 ? 'a' : 'b');
-const fewestShards = (shards: number): number => (new Set(NAMES.map((name) => shardOf(accountOf(name), shards))).size === NAMES.length ? shards : fewestShards(shards + 1));
+const fewestShards = (shards: number): number =>
+  new Set(NAMES.map((name) => shardOf(accountOf(name), shards))).size === NAMES.length
+    ? shards
+    : fewestShards(shards + 1);
 const shards = fewestShards(1);
 
 class Pair {
@@ -33,10 +37,20 @@ class Pair {
   readonly #waiting: Addressed[] = [];
 
   constructor(wanted: Wanted) {
-    const node = (): Node => new Node({ shards, coreOf: (home) => createCore({ ...defaultConfig, domain: DOMAIN, secret: 'what nobody outside this run knows', ...wanted, home }, standardFeatures) });
+    const node = (): Node =>
+      new Node({
+        shards,
+        coreOf: (home) =>
+          createCore(
+            { ...defaultConfig, domain: DOMAIN, secret: 'what nobody outside this run knows', ...wanted, home },
+            standardFeatures,
+          ),
+      });
     this.nodes = { a: node(), b: node() };
-    for (const name of names) this.#waiting.push([name, { type: 'node.joined', name }], [name, { type: 'nodes.met', names }]);
-    for (let shard = 0; shard < shards; shard += 1) this.#waiting.push([nameAt(shard), { type: 'shard.taken', shard, epoch: 1 }]);
+    for (const name of names)
+      this.#waiting.push([name, { type: 'node.joined', name }], [name, { type: 'nodes.met', names }]);
+    for (let shard = 0; shard < shards; shard += 1)
+      this.#waiting.push([nameAt(shard), { type: 'shard.taken', shard, epoch: 1 }]);
   }
 
   step(input: Input, at: number): readonly Effect[] {
@@ -44,7 +58,8 @@ class Pair {
     this.#waiting.push(this.#addressed(input));
     for (const [name, told] of this.#waiting) {
       for (const effect of this.nodes[name].step(told, at)) effects.push(...this.#outside(name, effect));
-      for (const { to, frame } of this.nodes[name].frames()) this.#waiting.push([to as Name, { type: 'frame.received', from: name, frame }]);
+      for (const { to, frame } of this.nodes[name].frames())
+        this.#waiting.push([to as Name, { type: 'frame.received', from: name, frame }]);
     }
     this.#waiting.length = 0;
     return effects;
@@ -68,8 +83,12 @@ class Pair {
     }
     if (!('request' in effect)) return [effect];
     const operation = operationOf(effect);
-    if (operation === undefined || !isForNotes(operation)) return [{ ...effect, request: this.#requests.push([name, effect.request]) - 1 }];
-    this.#waiting.push([name, { type: 'store.replied', request: effect.request, reply: this.#notes.perform(operation) as StoreReply }]);
+    if (operation === undefined || !isForNotes(operation))
+      return [{ ...effect, request: this.#requests.push([name, effect.request]) - 1 }];
+    this.#waiting.push([
+      name,
+      { type: 'store.replied', request: effect.request, reply: this.#notes.perform(operation) as StoreReply },
+    ]);
     return [];
   }
 }

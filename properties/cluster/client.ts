@@ -1,5 +1,5 @@
-/** A client that does what XEP-0198 asks: it comes back by any machine, resumes its session or binds a new one, and sends again what was not acknowledged. It
- *  enters its room again when it is put out. @module */
+/** A client that does what XEP-0198 asks: it comes back by any machine, resumes its session or binds a new one, and
+ *  sends again what was not acknowledged. It enters its room again when it is put out. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -46,7 +46,12 @@ export class Client {
   #jid = '';
 
   constructor(simulation: Simulation, person: Person, machineFor: (attempt: number) => Machine | undefined) {
-    [this.#simulation, this.person, this.account, this.#machineFor] = [simulation, person, accountOf(person.name), machineFor];
+    [this.#simulation, this.person, this.account, this.#machineFor] = [
+      simulation,
+      person,
+      accountOf(person.name),
+      machineFor,
+    ];
   }
 
   /** The client's occupant JID. */
@@ -60,14 +65,21 @@ export class Client {
       case 'writes to':
         this.messages.push({ id, to: deed.whom });
         return this.#send(`<message id="${id}" to="${accountOf(deed.whom)}" type="chat"><body>hi</body></message>`);
-      case 'changes the roster': return this.#send(`<iq id="${id}" type="set"><query xmlns="jabber:iq:roster"><item jid="${accountOf(id)}"/></query></iq>`);
-      case 'changes status': return this.#send(`<presence><status>${(this.status += 1)}</status></presence>`);
-      case 'reads nothing': return this.#connection?.incoming.hold(deed.ms);
-      case 'loses the connection': return this.lose();
+      case 'changes the roster':
+        return this.#send(
+          `<iq id="${id}" type="set"><query xmlns="jabber:iq:roster"><item jid="${accountOf(id)}"/></query></iq>`,
+        );
+      case 'changes status':
+        return this.#send(`<presence><status>${(this.status += 1)}</status></presence>`);
+      case 'reads nothing':
+        return this.#connection?.incoming.hold(deed.ms);
+      case 'loses the connection':
+        return this.lose();
       case 'logs in':
         this.#isWanted = true;
         return this.#connect();
-      case 'logs out': case 'starts anew':
+      case 'logs out':
+      case 'starts anew':
         // Without its session the client could not mark a stanza as sent again.
         if (!this.isReady || this.unacknowledged.length > 0) return;
         this.#say(`<a ${SM} h="${this.session?.received}"/>`);
@@ -124,7 +136,8 @@ export class Client {
   }
 
   #negotiate(): void {
-    if (!this.#isAuthenticated) this.#connection?.write('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN"/>');
+    if (!this.#isAuthenticated)
+      this.#connection?.write('<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN"/>');
     else if (this.session === undefined) this.#bind();
     else this.#say(`<resume ${SM} previd="${this.session.id}" h="${this.session.received}"/>`);
   }
@@ -134,12 +147,18 @@ export class Client {
     const resource = this.person.keepsResource === true ? 'phone' : `r${this.sessions}`;
     this.hasStraySession ||= this.#jid !== '' && this.#jid !== this.session?.jid;
     this.#jid = `${this.account}/${resource}`;
-    this.#connection?.write(`<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>${resource}</resource></bind></iq>`);
+    this.#connection?.write(
+      '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
+        + `<resource>${resource}</resource></bind></iq>`,
+    );
   }
 
   #begin(id: string): void {
     this.session = { jid: this.#jid, id, received: 0, acknowledged: 0, beliefs: new Map() };
-    this.unacknowledged = [`<presence><status>${this.status}</status></presence>`, ...this.unacknowledged.filter((xml) => xml.includes(' type='))];
+    this.unacknowledged = [
+      `<presence><status>${this.status}</status></presence>`,
+      ...this.unacknowledged.filter((xml) => xml.includes(' type=')),
+    ];
     if (this.person.isInRoom === true) this.#enter();
     this.#sendAgain();
   }
@@ -154,14 +173,16 @@ export class Client {
     if (type === 'subscribe') this.#send(`<presence to="${from}" type="subscribed"/>`);
     if (type !== 'unavailable' && type !== 'error') return;
     const gone = from === this.occupant ? ROOM : from;
-    for (const address of beliefs.keys()) if (address === gone || address.startsWith(`${gone}/`)) beliefs.delete(address);
+    for (const address of beliefs.keys())
+      if (address === gone || address.startsWith(`${gone}/`)) beliefs.delete(address);
     if (gone === ROOM) this.#simulation.after(retryMs, () => this.session?.beliefs === beliefs && this.#enter());
   }
 
   #forget(handled: number): void {
     for (const { session } = this; session !== undefined && session.acknowledged < handled; session.acknowledged += 1) {
       const element = parse(this.unacknowledged.shift() ?? '<message id="what was never sent"/>');
-      if (element.attrs.id !== undefined) this.#simulation.tell({ type: 'acknowledged', who: this.person.name, element });
+      if (element.attrs.id !== undefined)
+        this.#simulation.tell({ type: 'acknowledged', who: this.person.name, element });
     }
   }
 
@@ -175,7 +196,10 @@ export class Client {
     if (!this.isReady) return;
     this.#say(xml);
     // Without a request between them, messages go to the store together.
-    this.#simulation.after(requestMs, () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`));
+    this.#simulation.after(
+      requestMs,
+      () => this.isReady && this.unacknowledged.at(-1) === xml && this.#say(`<r ${SM}/>`),
+    );
   }
 
   #say(xml: string): void {

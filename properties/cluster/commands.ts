@@ -12,18 +12,30 @@ type Say = (text: string) => void;
 
 function reportOf({ failure, log }: Outcome): string {
   if (failure === undefined) return '';
-  const { theorem: { name, title, statement }, fault } = failure;
-  return `${name} ${title}\n  ${statement}\n  A home is called by its shard and its epoch.\n\n${log().join('\n')}\n\n  ${fault}`;
+  const {
+    theorem: { name, title, statement },
+    fault,
+  } = failure;
+  return (
+    `${name} ${title}\n  ${statement}\n`
+    + `  A home is called by its shard and its epoch.\n\n${log().join('\n')}\n\n  ${fault}`
+  );
 }
 
 export function simulateCluster(seed: number, say: Say, parts: Parts = {}): Outcome {
   const plan = randomPlan(seed);
   const outcome = play(plan, { parts });
   const faults = plan.script.filter(([, happening]) => !('who' in happening) && happening.does !== 'starts');
-  say(`seed ${seed}: ${Object.keys(plan.clocks).length} nodes, ${plan.shards} shards, ${plan.people.length} people, ${faults.length} faults, ${outcome.steps.length} steps`);
+  say(
+    `seed ${seed}: ${Object.keys(plan.clocks).length} nodes, ${plan.shards} shards, `
+      + `${plan.people.length} people, ${faults.length} faults, ${outcome.steps.length} steps`,
+  );
   if (outcome.failure === undefined) return outcome;
   const options = { parts, theorems: [outcome.failure.theorem] };
-  say(`\nFAILED  ${reportOf(play(smallest(plan, options), options))}\n  again: npm run simulate -- --cluster --seed ${seed} --once`);
+  say(
+    `\nFAILED  ${reportOf(play(smallest(plan, options), options))}\n`
+      + `  again: npm run simulate -- --cluster --seed ${seed} --once`,
+  );
   return outcome;
 }
 
@@ -41,6 +53,10 @@ export function exploreCluster(isFull: boolean, say: Say, fail: Say): void {
     const { name, refutedBy, plan } = control;
     const { failure } = refute(control);
     if (failure === undefined) fail(`one that ${name} is not refuted by ${refutedBy}`);
-    else say(`\n  one that ${name}\n    ${listOf(plan.script.map(([, happening]) => happening))}\n    refutes ${refutedBy}: ${failure.fault}`);
+    else
+      say(
+        `\n  one that ${name}\n    ${listOf(plan.script.map(([, happening]) => happening))}\n`
+          + `    refutes ${refutedBy}: ${failure.fault}`,
+      );
   }
 }

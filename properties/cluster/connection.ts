@@ -1,4 +1,5 @@
-/** A connection between a client and a machine. Each direction keeps its order, and what is under way when it breaks is lost. @module */
+/** A connection between a client and a machine. Each direction keeps its order, and what is under way when it breaks is
+ *  lost. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
@@ -8,7 +9,13 @@ import { DOMAIN } from './plan.ts';
 import { Lane } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 
-const channel: Channel = { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] };
+const channel: Channel = {
+  secure: true,
+  startTls: false,
+  tlsRequired: true,
+  mechanisms: ['PLAIN'],
+  channelBindings: [],
+};
 const header = { wellNamed: true, xmlns: 'jabber:client', to: DOMAIN, version: '1.0' };
 
 interface Caller {
@@ -28,7 +35,12 @@ export class Connection {
   #hasEnded = false;
 
   constructor(simulation: Simulation, machine: Machine, stream: StreamId, caller: Caller) {
-    [this.incoming, this.#outgoing, this.#machine, this.#stream] = [new Lane(simulation), new Lane(simulation), machine, stream];
+    [this.incoming, this.#outgoing, this.#machine, this.#stream] = [
+      new Lane(simulation),
+      new Lane(simulation),
+      machine,
+      stream,
+    ];
     const carry = (task: () => void): void => this.incoming.carry('socket', () => this.#isBroken || task());
     machine.sockets.set(stream, {
       account: caller.account,
@@ -57,7 +69,11 @@ export class Connection {
 
   break(): void {
     this.#isBroken = true;
-    this.#outgoing.carry('socket', () => this.#machine.sockets.has(this.#stream) && this.#machine.feed({ type: 'stream.lost', stream: this.#stream }));
+    this.#outgoing.carry(
+      'socket',
+      () =>
+        this.#machine.sockets.has(this.#stream) && this.#machine.feed({ type: 'stream.lost', stream: this.#stream }),
+    );
   }
 
   #send(input: Input): void {

@@ -1,5 +1,6 @@
-/** A model of the database of a cluster, and of what the members agree on through it: who has a lease, who has which shard in which epoch, and the fence.
- *  Spec: src/cluster/node/cluster.ts. Not here: how long the way to it takes (machine.ts). @module */
+/** A model of the database of a cluster, and of what the members agree on through it: who has a lease, who has which
+ *  shard in which epoch, and the fence. Spec: src/cluster/node/cluster.ts. Not here: how long the way to it takes
+ *  (machine.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import type { ArchivingRequest } from '../../src/core/store/archive-operations.ts';
@@ -55,7 +56,8 @@ export class Database {
   expire(incarnation: Incarnation): void {
     if (!this.incarnations.delete(incarnation)) return;
     this.simulation.remark(`${incarnation.name} is no member any more`);
-    for (const row of this.shards) if (row.owner === incarnation) Object.assign(row, { owner: undefined, deaths: row.deaths + 1 });
+    for (const row of this.shards)
+      if (row.owner === incarnation) Object.assign(row, { owner: undefined, deaths: row.deaths + 1 });
     this.#announce();
   }
 
@@ -66,7 +68,11 @@ export class Database {
 
   perform(request: Request): unknown {
     // SQLite and PostgreSQL count the time of an archive by its numbers, so it never goes back; notes rely on that.
-    if (request.op === 'archive.append') return this.contents.perform({ ...request, entries: request.entries.map((entry) => ({ ...entry, at: (this.#lastAt = Math.max(this.#lastAt, entry.at)) })) });
+    if (request.op === 'archive.append')
+      return this.contents.perform({
+        ...request,
+        entries: request.entries.map((entry) => ({ ...entry, at: (this.#lastAt = Math.max(this.#lastAt, entry.at)) })),
+      });
     return isForNotes(request) ? this.notes.perform(request) : this.contents.perform(request as ArchivingRequest);
   }
 

@@ -32,22 +32,39 @@ export type Event =
 
 export const nameOf = ({ shard, epoch }: HomeConfig): string => `home ${shard}.${epoch}`;
 
-const brief = (text: string): string => text.replaceAll('\\"', '"').replace(/ xmlns(:\w+)?="[^"]*"| xml:lang="en"/g, '').replaceAll(`@${DOMAIN}`, '').slice(0, 200);
+const brief = (text: string): string =>
+  text
+    .replaceAll('\\"', '"')
+    .replace(/ xmlns(:\w+)?="[^"]*"| xml:lang="en"/g, '')
+    .replaceAll(`@${DOMAIN}`, '')
+    .slice(0, 200);
 
-export const requestText = ({ number, request }: Asked): string => `request ${number} ${brief('stanza' in request ? unpack(request.stanza).toString() : JSON.stringify(request))}`;
+export const requestText = ({ number, request }: Asked): string =>
+  `request ${number} ${brief('stanza' in request ? unpack(request.stanza).toString() : JSON.stringify(request))}`;
 
 export function lineOf(event: Event): string | undefined {
   switch (event.type) {
-    case 'written': return undefined;
-    case 'happened': return `! ${wordsOf(event.happening)}`;
-    case 'remarked': return `! ${event.text}`;
-    case 'reported': return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
-    case 'committed': return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
-    case 'asked': return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${requestText(event.asked)}`;
-    case 'arrived': return `${nameOf(event.home)} takes request ${event.asked.number}`;
-    case 'answered': return `${nameOf(event.asked.by)} has the answer to request ${event.asked.number}`;
-    case 'said': return `${event.who} says ${brief(event.element.toString())}`;
-    case 'heard': return `${event.who} hears ${brief(event.element.toString())}`;
-    case 'acknowledged': return `${event.who} knows that ${event.element.attrs.id} is handled`;
+    case 'written':
+      return undefined;
+    case 'happened':
+      return `! ${wordsOf(event.happening)}`;
+    case 'remarked':
+      return `! ${event.text}`;
+    case 'reported':
+      return `! ${event.error instanceof Error ? event.error.stack : String(event.error)}`;
+    case 'committed':
+      return `${nameOf(event.home)} commits ${brief(JSON.stringify(event.request))}`;
+    case 'asked':
+      return `${nameOf(event.asked.by)} gives shard ${event.asked.shard} ${requestText(event.asked)}`;
+    case 'arrived':
+      return `${nameOf(event.home)} takes request ${event.asked.number}`;
+    case 'answered':
+      return `${nameOf(event.asked.by)} has the answer to request ${event.asked.number}`;
+    case 'said':
+      return `${event.who} says ${brief(event.element.toString())}`;
+    case 'heard':
+      return `${event.who} hears ${brief(event.element.toString())}`;
+    case 'acknowledged':
+      return `${event.who} knows that ${event.element.attrs.id} is handled`;
   }
 }

@@ -1,5 +1,5 @@
-/** A process on a machine, from its start to its death: a real `Node`, and a model of what is around it, the driver and the membership. Spec:
- *  src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
+/** A process on a machine, from its start to its death: a real `Node`, and a model of what is around it, the driver and
+ *  the membership. Spec: src/cluster/node/cluster.ts, src/cluster/node/member.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Node, NodeOrder } from '../../src/cluster/node/node.ts';
 import type { Effect } from '../../src/core/effect.ts';
@@ -53,7 +53,11 @@ export class Machine {
 
   constructor(name: string, clock: number, node: Node, around: Surroundings) {
     [this.#name, this.#clock, this.node, this.#around] = [name, clock, node, around];
-    [this.#loop, this.#requests, this.#replies] = [new Lane(around.simulation), new Lane(around.simulation), new Lane(around.simulation)];
+    [this.#loop, this.#requests, this.#replies] = [
+      new Lane(around.simulation),
+      new Lane(around.simulation),
+      new Lane(around.simulation),
+    ];
     this.#join();
   }
 
@@ -92,12 +96,16 @@ export class Machine {
     };
     const close = (): void => {
       this.#step({ type: 'shard.closing', shard });
-      this.#until(() => node.stateOf(shard) === 'closed', deadlines.close, () => {
-        const hasClosed = node.stateOf(shard) === 'closed';
-        this.#step({ type: 'shard.dropped', shard });
-        const isHeard = node.sentSoFar();
-        this.#until(isHeard, deadlines.parting, () => giveUp(hasClosed && isHeard()));
-      });
+      this.#until(
+        () => node.stateOf(shard) === 'closed',
+        deadlines.close,
+        () => {
+          const hasClosed = node.stateOf(shard) === 'closed';
+          this.#step({ type: 'shard.dropped', shard });
+          const isHeard = node.sentSoFar();
+          this.#until(isHeard, deadlines.parting, () => giveUp(hasClosed && isHeard()));
+        },
+      );
     };
     this.#run(() => {
       if (this.#moving.has(shard) || node.stateOf(shard) === 'closed') return;
@@ -119,19 +127,31 @@ export class Machine {
       return simulation.after(50, () => this.#run(() => this.incarnation === incarnation && this.stop()));
     }
     this.feed({ type: 'server.stopping' });
-    this.#until(() => this.sockets.size === 0, deadlines.drain, () => {
-      this.#requests.carry('database', () => database.expire(incarnation));
-      this.die();
-    });
+    this.#until(
+      () => this.sockets.size === 0,
+      deadlines.drain,
+      () => {
+        this.#requests.carry('database', () => database.expire(incarnation));
+        this.die();
+      },
+    );
   }
 
   #join(): void {
     const { database, network } = this.#around;
     const name = database.nameFor(this.#name);
     const tell = (order: NodeOrder): void => this.#run(() => this.incarnation === incarnation && this.#step(order));
-    const incarnation: Incarnation = { name, clock: this.#clock, isLeaving: false, tell: (order) => this.#replies.carry('database', () => tell(order)) };
+    const incarnation: Incarnation = {
+      name,
+      clock: this.#clock,
+      isLeaving: false,
+      tell: (order) => this.#replies.carry('database', () => tell(order)),
+    };
     this.incarnation = incarnation;
-    network.listeners.set(name, { machine: this.#name, receive: (from, frame) => tell({ type: 'frame.received', from, frame }) });
+    network.listeners.set(name, {
+      machine: this.#name,
+      receive: (from, frame) => tell({ type: 'frame.received', from, frame }),
+    });
     this.#requests.carry('database', () => {
       if (this.isDead || this.incarnation !== incarnation) return;
       incarnation.tell({ type: 'node.joined', name });
@@ -188,20 +208,31 @@ export class Machine {
   #perform(effect: Effect): void {
     const { simulation } = this.#around;
     switch (effect.type) {
-      case 'store': return this.#ask(effect);
-      case 'report': return simulation.tell({ type: 'reported', error: effect.error });
-      case 'cancelTimer': return void this.#timers.delete(effect.timer);
+      case 'store':
+        return this.#ask(effect);
+      case 'report':
+        return simulation.tell({ type: 'reported', error: effect.error });
+      case 'cancelTimer':
+        return void this.#timers.delete(effect.timer);
       case 'startTimer':
         this.#timers.set(effect.timer, effect);
-        return simulation.after(effect.delayMs, () => this.#run(() => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer })));
-      case 'send': return this.sockets.get(effect.stream)?.write(effect.xml);
-      case 'close': return this.sockets.get(effect.stream)?.close();
+        return simulation.after(effect.delayMs, () =>
+          this.#run(
+            () => this.#timers.get(effect.timer) === effect && this.#step({ type: 'timer.fired', timer: effect.timer }),
+          ),
+        );
+      case 'send':
+        return this.sockets.get(effect.stream)?.write(effect.xml);
+      case 'close':
+        return this.sockets.get(effect.stream)?.close();
       case 'disconnect':
         this.sockets.get(effect.stream)?.disconnect();
         return simulation.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
       case 'authenticate': {
         const account = this.sockets.get(effect.stream)?.account;
-        return account && simulation.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }));
+        return (
+          account && simulation.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }))
+        );
       }
     }
   }
@@ -210,13 +241,18 @@ export class Machine {
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>): void {
     const { incarnation } = this;
     const { simulation, database, tap } = this.#around;
-    if (incarnation === undefined || (after !== undefined && !this.sockets.has(after))) return simulation.after(0, () => this.feed({ type: 'store.failed', request }));
+    if (incarnation === undefined || (after !== undefined && !this.sockets.has(after)))
+      return simulation.after(0, () => this.feed({ type: 'store.failed', request }));
     this.#requests.carry('database', () => {
       simulation.steps += 1;
-      if (!database.admits(incarnation)) return this.#replies.carry('database', () => this.#run(() => this.incarnation === incarnation && this.#depose()));
+      if (!database.admits(incarnation))
+        return this.#replies.carry('database', () =>
+          this.#run(() => this.incarnation === incarnation && this.#depose()),
+        );
       const reply = database.perform(operation) as StoreReply;
       const home = tap.homeOf.get(operation);
-      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op)) simulation.tell({ type: 'committed', home, request: operation });
+      if (home !== undefined && /\.(write|append|remove|replace)$/.test(operation.op))
+        simulation.tell({ type: 'committed', home, request: operation });
       this.#replies.carry('database', () => this.feed({ type: 'store.replied', request, reply }));
     });
   }

@@ -23,7 +23,8 @@ export class Network {
     const simulation = this.#simulation;
     const way = this.#way(this.listeners.get(from)?.machine, this.listeners.get(to)?.machine);
     const arrive = (): void => void (simulation.now >= way.lostUntil && this.listeners.get(to)?.receive(from, frame));
-    for (let copies = simulation.copies(); copies > 0; copies -= 1) simulation.after(simulation.delayOf('frame'), () => way.lane.pass(arrive));
+    for (let copies = simulation.copies(); copies > 0; copies -= 1)
+      simulation.after(simulation.delayOf('frame'), () => way.lane.pass(arrive));
   }
 
   lose(from: string, to: string, ms: number): void {

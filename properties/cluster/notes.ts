@@ -9,7 +9,9 @@ export class Notes {
 
   perform(request: NoteRequest): readonly Note[] | null {
     if (request.op === 'note.list') return this.all.filter(({ shard }) => shard === request.shard);
-    const others = this.all.filter(({ shard, owner, key }) => shard !== request.shard || owner !== request.owner || key !== request.key);
+    const others = this.all.filter(
+      ({ shard, owner, key }) => shard !== request.shard || owner !== request.owner || key !== request.key,
+    );
     this.all = request.op === 'note.write' ? [request, ...others] : others;
     return null;
   }

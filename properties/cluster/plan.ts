@@ -20,14 +20,27 @@ export interface Person {
 export type ClientAction =
   | { readonly who: string; readonly does: 'writes to'; readonly whom: string }
   /** `starts anew`: it forgets its session, and leaves that open. */
-  | { readonly who: string; readonly does: 'logs in' | 'logs out' | 'starts anew' | 'changes the roster' | 'changes status' | 'loses the connection' }
+  | {
+      readonly who: string;
+      readonly does:
+        'logs in' | 'logs out' | 'starts anew' | 'changes the roster' | 'changes status' | 'loses the connection';
+    }
   | { readonly who: string; readonly does: 'reads nothing'; readonly ms: number };
 
 export type Fault =
   | { readonly machine: string; readonly does: 'dies' | 'starts' | 'stops in order' }
   /** `freezes`: its monotonic clock stands still, too, so it wakes up believing in its lease. */
-  | { readonly machine: string; readonly does: 'pauses' | 'freezes' | 'waits for the database' | 'is cut off'; readonly ms: number }
-  | { readonly machine: string; readonly does: 'loses its frames to' | 'has late frames to'; readonly to: string; readonly ms: number }
+  | {
+      readonly machine: string;
+      readonly does: 'pauses' | 'freezes' | 'waits for the database' | 'is cut off';
+      readonly ms: number;
+    }
+  | {
+      readonly machine: string;
+      readonly does: 'loses its frames to' | 'has late frames to';
+      readonly to: string;
+      readonly ms: number;
+    }
   | { readonly shard: number; readonly does: 'moves to'; readonly to: string }
   | { readonly does: 'the database fails over'; readonly ms: number };
 
@@ -59,8 +72,21 @@ export interface Plan {
 }
 
 export function wordsOf(happening: Happening): string {
-  const subject = 'who' in happening ? happening.who : 'machine' in happening ? `machine ${happening.machine}` : 'shard' in happening && `shard ${happening.shard}`;
-  return [subject, happening.does, 'whom' in happening && happening.whom, 'to' in happening && happening.to, 'ms' in happening && `for ${happening.ms} ms`].filter(Boolean).join(' ');
+  const subject =
+    'who' in happening
+      ? happening.who
+      : 'machine' in happening
+        ? `machine ${happening.machine}`
+        : 'shard' in happening && `shard ${happening.shard}`;
+  return [
+    subject,
+    happening.does,
+    'whom' in happening && happening.whom,
+    'to' in happening && happening.to,
+    'ms' in happening && `for ${happening.ms} ms`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 export const listOf = (happenings: readonly Happening[]): string => happenings.map(wordsOf).join(', ');

@@ -35,15 +35,20 @@ export interface Outcome {
   log(): readonly string[];
 }
 
-export function play(plan: Plan, { parts = {}, theorems = clusterTheorems, interruptions = [] }: PlayOptions = {}): Outcome {
+export function play(
+  plan: Plan,
+  { parts = {}, theorems = clusterTheorems, interruptions = [] }: PlayOptions = {},
+): Outcome {
   const world = new World(plan, parts);
   const { simulation } = world;
   const premises: Record<string, number> = {};
   let failure: Failure | undefined;
-  const watchers = theorems.map((theorem) => theorem.watch(world, (holds, fault) => {
-    premises[theorem.name] = (premises[theorem.name] ?? 0) + 1;
-    if (!holds) failure ??= { theorem, fault: fault() };
-  }));
+  const watchers = theorems.map((theorem) =>
+    theorem.watch(world, (holds, fault) => {
+      premises[theorem.name] = (premises[theorem.name] ?? 0) + 1;
+      if (!holds) failure ??= { theorem, fault: fault() };
+    }),
+  );
   simulation.onEvent = (event) => watchers.forEach((watcher) => watcher.see?.(event));
   for (const [ms, happening] of plan.script) simulation.after(ms, () => world.happen(happening));
 
@@ -69,6 +74,7 @@ export function play(plan: Plan, { parts = {}, theorems = clusterTheorems, inter
     steps.push([step, simulation.now]);
     for (const [behind, happening] of interruptions) if (behind === step) world.happen(happening);
   }
-  const log = (): readonly string[] => simulation.events.flatMap(([ms, event]) => lineOf(event)?.replace(/^/, `${String(ms).padStart(8)} ms  `) ?? []);
+  const log = (): readonly string[] =>
+    simulation.events.flatMap(([ms, event]) => lineOf(event)?.replace(/^/, `${String(ms).padStart(8)} ms  `) ?? []);
   return { failure, steps, premises, log };
 }

@@ -16,22 +16,37 @@ export function randomPlan(seed: number): Plan {
   const hasRoom = random.chance(0.5);
   const faultRate = random.pick([0.1, 0.3]);
   const isOn = faultsOf(random, machines, shards).map(() => random.chance(0.4));
-  const script: (readonly [number, Happening])[] = names.map((who) => [random.between(100, 500), { who, does: 'logs in' }]);
+  const script: (readonly [number, Happening])[] = names.map((who) => [
+    random.between(100, 500),
+    { who, does: 'logs in' },
+  ]);
   // Things happen in bursts: a fault is of interest while something is under way.
   for (let ms = 500; script.length < 60; ms += random.around(random.chance(0.2) ? 1_500 : 8)) {
     const faults = faultsOf(random, machines, shards).filter((_, kind) => isOn[kind]);
-    const happening = faults.length > 0 && random.chance(faultRate) ? random.pick(faults) : clientActionOf(random, names);
+    const happening =
+      faults.length > 0 && random.chance(faultRate) ? random.pick(faults) : clientActionOf(random, names);
     script.push([ms, happening]);
-    if (happening.does === 'moves to' && random.chance(0.5)) script.push([ms + random.around(100), { ...happening, shard: random.below(shards), to: random.pick(machines) }]);
-    if (happening.does === 'dies' || happening.does === 'stops in order') script.push([ms + random.around(3_000), { machine: happening.machine, does: 'starts' }]);
+    if (happening.does === 'moves to' && random.chance(0.5))
+      script.push([ms + random.around(100), { ...happening, shard: random.below(shards), to: random.pick(machines) }]);
+    if (happening.does === 'dies' || happening.does === 'stops in order')
+      script.push([ms + random.around(3_000), { machine: happening.machine, does: 'starts' }]);
   }
   const mean = (): number => random.pick([1, 3, 20]);
   return {
     clocks: Object.fromEntries(machines.map((name) => [name, random.between(-1, 1) * skew])),
     shards,
-    people: names.map((name) => ({ name, at: random.pick(machines), keepsResource: random.chance(0.4), isInRoom: hasRoom && random.chance(0.8) })),
+    people: names.map((name) => ({
+      name,
+      at: random.pick(machines),
+      keepsResource: random.chance(0.4),
+      isInRoom: hasRoom && random.chance(0.8),
+    })),
     script,
-    conditions: { seed, meanDelayMs: { frame: mean(), database: mean(), socket: mean() }, loss: random.pick([0, 0.01, 0.1]) },
+    conditions: {
+      seed,
+      meanDelayMs: { frame: mean(), database: mean(), socket: mean() },
+      loss: random.pick([0, 0.01, 0.1]),
+    },
     areStrangers: random.chance(0.3),
   };
 }
@@ -54,7 +69,9 @@ function clientActionOf(random: Random, names: readonly string[]): ClientAction 
     [12, { who, does: 'writes to', whom: random.pick(names.filter((other) => other !== who)) }],
     [3, { who, does: 'logs in' }],
     [1, { who, does: 'reads nothing', ms: random.around(1_000) }],
-    ...(['logs out', 'starts anew', 'changes the roster', 'changes status', 'loses the connection'] as const).map((does) => [1, { who, does }] as const),
+    ...(['logs out', 'starts anew', 'changes the roster', 'changes status', 'loses the connection'] as const).map(
+      (does) => [1, { who, does }] as const,
+    ),
   ]);
 }
 
@@ -62,13 +79,22 @@ function* smallerThan(plan: Plan): Generator<Plan> {
   const { conditions, ...calm } = plan;
   const { script, people } = plan;
   if (conditions !== undefined) yield calm;
-  if (people.some(({ isInRoom }) => isInRoom)) yield { ...plan, people: people.map((person) => ({ ...person, isInRoom: false })) };
-  for (const { name } of people) yield { ...plan, people: people.filter((other) => other.name !== name), script: script.filter(([, happening]) => !Object.values(happening).includes(name)) };
-  for (const length of [16, 4, 1]) for (let from = script.length - length; from >= 0; from -= length) yield { ...plan, script: script.toSpliced(from, length) };
+  if (people.some(({ isInRoom }) => isInRoom))
+    yield { ...plan, people: people.map((person) => ({ ...person, isInRoom: false })) };
+  for (const { name } of people)
+    yield {
+      ...plan,
+      people: people.filter((other) => other.name !== name),
+      script: script.filter(([, happening]) => !Object.values(happening).includes(name)),
+    };
+  for (const length of [16, 4, 1])
+    for (let from = script.length - length; from >= 0; from -= length)
+      yield { ...plan, script: script.toSpliced(from, length) };
 }
 
 /** Shrinks a failing plan to one from which nothing more can be removed. */
 export function smallest(plan: Plan, options: PlayOptions): Plan {
-  for (const smaller of smallerThan(plan)) if (play(smaller, options).failure !== undefined) return smallest(smaller, options);
+  for (const smaller of smallerThan(plan))
+    if (play(smaller, options).failure !== undefined) return smallest(smaller, options);
   return plan;
 }

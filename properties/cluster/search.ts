@@ -1,5 +1,5 @@
-/** The exhaustive check of a cluster. A core can't be copied, so each run is played from the beginning: one for each disturbance behind each step. Between
- *  disturbances the order of steps is fixed. @module */
+/** The exhaustive check of a cluster. A core can't be copied, so each run is played from the beginning: one for each
+ *  disturbance behind each step. Between disturbances the order of steps is fixed. @module */
 import { play } from './play.ts';
 import type { Interruption, Outcome } from './play.ts';
 import type { Plan } from './plan.ts';
@@ -19,7 +19,8 @@ export function search(plan: Plan, rounds: Rounds, parts: Parts = {}): Search {
     yield outcome;
     const [last = 0] = interruptions.at(-1) ?? [];
     for (const [step] of outcome.steps.filter(([step, ms]) => step >= last && ms >= preludeMs)) {
-      for (const happening of rounds[interruptions.length] ?? []) yield* outcomesFrom([...interruptions, [step, happening]]);
+      for (const happening of rounds[interruptions.length] ?? [])
+        yield* outcomesFrom([...interruptions, [step, happening]]);
     }
   }
   let runs = 0;

@@ -36,7 +36,11 @@ export class Simulation extends Agenda {
   /** How often a frame arrives. */
   copies(): number {
     const loss = this.#conditions?.loss ?? 0;
-    return this.#random.weighted([[loss, 0], [loss, 2], [1 - 2 * loss, 1]]);
+    return this.#random.weighted([
+      [loss, 0],
+      [loss, 2],
+      [1 - 2 * loss, 1],
+    ]);
   }
 }
 

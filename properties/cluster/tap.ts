@@ -16,13 +16,19 @@ type Operation = Request | HomeRequest | HomeNotice;
 export type Between = (told: Input | Order, step: (told: Input | Order) => readonly Effect[]) => readonly Effect[];
 
 export function wrapped(core: Core, between: Between): Core {
-  const step = (told: Input | Order, at: number): readonly Effect[] => between(told, (passed) => tell(core, passed, at));
+  const step = (told: Input | Order, at: number): readonly Effect[] =>
+    between(told, (passed) => tell(core, passed, at));
   return { ...core, step, order: step };
 }
 
-export const operationOf = (effect: Effect): Operation | undefined => (effect.type === 'store' ? effect.operation : undefined);
+export const operationOf = (effect: Effect): Operation | undefined =>
+  effect.type === 'store' ? effect.operation : undefined;
 
-export const asking = (request: number, operation: Operation): Effect => ({ type: 'store', request, operation: operation as StoreRequest });
+export const asking = (request: number, operation: Operation): Effect => ({
+  type: 'store',
+  request,
+  operation: operation as StoreRequest,
+});
 
 export class Tap {
   readonly requests: Asked[] = [];
@@ -36,7 +42,10 @@ export class Tap {
   around(core: Core, home: HomeConfig): Core {
     const open = new Map<number, Asked>();
     return wrapped(core, (told, step) => {
-      const arrived = told.type === 'errand.arrived' && 'tapped' in told.errand ? this.requests[Number(told.errand.tapped)] : undefined;
+      const arrived =
+        told.type === 'errand.arrived' && 'tapped' in told.errand
+          ? this.requests[Number(told.errand.tapped)]
+          : undefined;
       if (arrived !== undefined) this.#simulation.tell({ type: 'arrived', asked: arrived, home });
       const answered = told.type === 'store.replied' ? open.get(told.request) : undefined;
       if (answered !== undefined) {
@@ -44,7 +53,12 @@ export class Tap {
         this.#simulation.tell({ type: 'answered', asked: answered });
       }
       return step(told).map((effect) => {
-        if (effect.type === 'send' || effect.type === 'close') this.#simulation.tell({ type: 'written', stream: effect.stream.replace(/@.*/, ''), xml: 'xml' in effect ? effect.xml : undefined });
+        if (effect.type === 'send' || effect.type === 'close')
+          this.#simulation.tell({
+            type: 'written',
+            stream: effect.stream.replace(/@.*/, ''),
+            xml: 'xml' in effect ? effect.xml : undefined,
+          });
         if (effect.type !== 'store') return effect;
         this.homeOf.set(effect.operation, home);
         const operation = operationOf(effect);

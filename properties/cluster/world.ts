@@ -18,7 +18,13 @@ import { Simulation } from './simulation.ts';
 import { Tap, wrapped } from './tap.ts';
 import type { Between } from './tap.ts';
 
-const config: CoreConfig = { ...defaultConfig, domain: DOMAIN, archive: {}, rooms: { domain: `rooms.${DOMAIN}` }, secret: 'what nobody outside this run knows' };
+const config: CoreConfig = {
+  ...defaultConfig,
+  domain: DOMAIN,
+  archive: {},
+  rooms: { domain: `rooms.${DOMAIN}` },
+  secret: 'what nobody outside this run knows',
+};
 
 /** Substitutes for parts of the cluster. */
 export interface Parts {
@@ -48,11 +54,16 @@ export class World {
     this.#populate(accounts);
     for (const name of names) this.#start(name);
     for (const person of plan.people) {
-      this.clients.set(person.name, new Client(this.simulation, person, (attempt) => {
-        const machine = this.machines.get(names[(names.indexOf(person.at) + attempt) % names.length] ?? '');
-        return machine?.isDead === false && machine.incarnation?.isLeaving === false ? machine : undefined;
-      }));
-      if (plan.areStrangers === true) for (const other of plan.people) if (other !== person) this.clients.get(person.name)?.subscribe(accountOf(other.name));
+      this.clients.set(
+        person.name,
+        new Client(this.simulation, person, (attempt) => {
+          const machine = this.machines.get(names[(names.indexOf(person.at) + attempt) % names.length] ?? '');
+          return machine?.isDead === false && machine.incarnation?.isLeaving === false ? machine : undefined;
+        }),
+      );
+      if (plan.areStrangers === true)
+        for (const other of plan.people)
+          if (other !== person) this.clients.get(person.name)?.subscribe(accountOf(other.name));
     }
   }
 
@@ -60,7 +71,9 @@ export class World {
     this.simulation.tell({ type: 'happened', happening });
     if ('who' in happening) this.clients.get(happening.who)?.do(happening);
     else if ('machine' in happening) this.#injectFault(happening);
-    else if ('shard' in happening) for (const machine of this.machines.values()) machine.move(happening.shard, this.machines.get(happening.to)?.incarnation);
+    else if ('shard' in happening)
+      for (const machine of this.machines.values())
+        machine.move(happening.shard, this.machines.get(happening.to)?.incarnation);
     else {
       for (const machine of this.machines.values()) machine.waitForDatabase(happening.ms);
       this.database.failOver();
@@ -72,12 +85,19 @@ export class World {
     const machine = this.machines.get(name);
     if (machine?.isDead !== false) return void (fault.does === 'starts' && this.#start(name));
     switch (fault.does) {
-      case 'dies': return machine.die();
-      case 'stops in order': return machine.stop();
-      case 'pauses': case 'freezes': return machine.pause(fault.ms, fault.does === 'freezes');
-      case 'loses its frames to': return this.network.lose(name, fault.to, fault.ms);
-      case 'has late frames to': return this.network.delay(name, fault.to, fault.ms);
-      case 'waits for the database': return machine.waitForDatabase(fault.ms);
+      case 'dies':
+        return machine.die();
+      case 'stops in order':
+        return machine.stop();
+      case 'pauses':
+      case 'freezes':
+        return machine.pause(fault.ms, fault.does === 'freezes');
+      case 'loses its frames to':
+        return this.network.lose(name, fault.to, fault.ms);
+      case 'has late frames to':
+        return this.network.delay(name, fault.to, fault.ms);
+      case 'waits for the database':
+        return machine.waitForDatabase(fault.ms);
       case 'is cut off':
         for (const other of this.machines.keys()) {
           this.network.lose(name, other, fault.ms);
@@ -93,15 +113,28 @@ export class World {
       const core = createCore({ ...config, home }, standardFeatures);
       return this.tap.around(between === undefined ? core : wrapped(core, between()), home);
     };
-    this.machines.set(name, new Machine(name, this.plan.clocks[name] ?? 0, new Kind({ shards: this.plan.shards, coreOf }), this));
+    this.machines.set(
+      name,
+      new Machine(name, this.plan.clocks[name] ?? 0, new Kind({ shards: this.plan.shards, coreOf }), this),
+    );
   }
 
   #populate(accounts: readonly BareJid[]): void {
     for (const account of this.plan.areStrangers === true ? [] : accounts) {
-      for (const jid of accounts) if (jid !== account) this.database.perform({ op: 'roster.write', account, record: { jid, groups: [], subscription: 'both', approved: false, listed: true } });
+      for (const jid of accounts)
+        if (jid !== account)
+          this.database.perform({
+            op: 'roster.write',
+            account,
+            record: { jid, groups: [], subscription: 'both', approved: false, listed: true },
+          });
     }
     const [room, creator] = [ROOM as BareJid, accountOf('capulet')];
     const options = { 'muc#roomconfig_persistentroom': ['1'] };
-    this.database.perform({ op: 'room.write', record: { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' }] }, listing: { room, creator, name: '', isPublic: true } });
+    this.database.perform({
+      op: 'room.write',
+      record: { room, creator, options, affiliations: [{ jid: creator, affiliation: 'owner' }] },
+      listing: { room, creator, name: '', isPublic: true },
+    });
   }
 }

@@ -1,4 +1,5 @@
-/** Parts of a cluster with one fault each, made from the real ones from outside. Not here: what refutes them (controls.ts). @module */
+/** Parts of a cluster with one fault each, made from the real ones from outside. Not here: what refutes them
+ *  (controls.ts). @module */
 import { Node } from '../../src/cluster/node/node.ts';
 import type { ArchivePage } from '../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
@@ -13,11 +14,14 @@ import type { Between } from './tap.ts';
 
 type Arrival = Extract<Order, { type: 'errand.arrived' }>;
 
-const isShardRequest = (told: Input | Order, type: ShardRequest['type']): told is Arrival => told.type === 'errand.arrived' && told.errand.type === type;
-const isSentAgain = (told: Input | Order): told is Arrival => isShardRequest(told, 'stanza.route') && 'doubtedSince' in told.errand;
+const isShardRequest = (told: Input | Order, type: ShardRequest['type']): told is Arrival =>
+  told.type === 'errand.arrived' && told.errand.type === type;
+const isSentAgain = (told: Input | Order): told is Arrival =>
+  isShardRequest(told, 'stanza.route') && 'doubtedSince' in told.errand;
 const answerTo = ({ id }: Arrival): Effect => asking(0, { op: 'home.answer', errand: id, reply: null });
 
-export const answersAtOnce = (): Between => (told, step) => (isShardRequest(told, 'stanza.route') ? [answerTo(told), ...step(told)] : step(told));
+export const answersAtOnce = (): Between => (told, step) =>
+  isShardRequest(told, 'stanza.route') ? [answerTo(told), ...step(told)] : step(told);
 
 export const getsNothingAgain = (): Between => (told, step) => (isSentAgain(told) ? [] : step(told));
 
@@ -26,7 +30,8 @@ export const dropsForStaleRoutes = (): Between => (told, step) => (isSentAgain(t
 export function servesBeforeItSettles(): Between {
   let opening: Arrival | undefined;
   return (told, step) => {
-    if (!isShardRequest(told, 'home.open')) return step(told.type === 'timer.fired' && told.timer === 'settle' ? opening ?? told : told);
+    if (!isShardRequest(told, 'home.open'))
+      return step(told.type === 'timer.fired' && told.timer === 'settle' ? (opening ?? told) : told);
     opening = told;
     return [answerTo(told), { type: 'startTimer', timer: 'settle', delayMs: 20 }];
   };
@@ -34,12 +39,13 @@ export function servesBeforeItSettles(): Between {
 
 export function notesByName(): Between {
   const names = new Map<string, string>();
-  return (told, step) => step(told).map((effect) => {
-    const operation = operationOf(effect);
-    if (effect.type !== 'store' || (operation?.op !== 'note.write' && operation?.op !== 'note.remove')) return effect;
-    if (operation.op === 'note.write' && operation.text.includes('"shown"')) names.set(operation.key, operation.text);
-    return asking(effect.request, { ...operation, key: names.get(operation.key) ?? operation.key });
-  });
+  return (told, step) =>
+    step(told).map((effect) => {
+      const operation = operationOf(effect);
+      if (effect.type !== 'store' || (operation?.op !== 'note.write' && operation?.op !== 'note.remove')) return effect;
+      if (operation.op === 'note.write' && operation.text.includes('"shown"')) names.set(operation.key, operation.text);
+      return asking(effect.request, { ...operation, key: names.get(operation.key) ?? operation.key });
+    });
 }
 
 export class BlindToEpochs extends Node {
@@ -48,7 +54,16 @@ export class BlindToEpochs extends Node {
   override step(...[told, at]: Parameters<Node['step']>): readonly Effect[] {
     if (told.type === 'shard.taken') this.#epochs.set(String(told.shard), told.epoch);
     if (told.type !== 'frame.received') return super.step(told, at);
-    return super.step({ ...told, frame: told.frame.replace(/\["home",(\d+),\d+/g, (_, shard: string) => `["home",${shard},${this.#epochs.get(shard) ?? 0}`) }, at);
+    return super.step(
+      {
+        ...told,
+        frame: told.frame.replace(
+          /\["home",(\d+),\d+/g,
+          (_, shard: string) => `["home",${shard},${this.#epochs.get(shard) ?? 0}`,
+        ),
+      },
+      at,
+    );
   }
 }
 
@@ -97,12 +112,17 @@ export class LaggingStandby extends Database {
   override failOver(): void {
     super.failOver();
     this.contents = contentsOf(this.accounts);
-    for (const request of this.#log.slice(0, this.#log.findLastIndex(({ op }) => op === 'archive.append'))) super.perform(request);
+    for (const request of this.#log.slice(
+      0,
+      this.#log.findLastIndex(({ op }) => op === 'archive.append'),
+    ))
+      super.perform(request);
   }
 }
 
 export class EpochsByClock extends Database {
-  protected override epochAfter = (_: number, { clock }: Incarnation): number => 3_600_000 + this.simulation.now + clock;
+  protected override epochAfter = (_: number, { clock }: Incarnation): number =>
+    3_600_000 + this.simulation.now + clock;
 }
 
 export class NamesComeAgain extends Database {

@@ -1,5 +1,6 @@
-/** Runs a piece of code in every way that it can go: whenever it asks what is true, it is told each answer in turn, and what it was told
- *  is kept as the condition of that way. So the code itself, which knows nothing of formulas, gives one. @module */
+/** Runs a piece of code in every way that it can go: whenever it asks what is true, it is told each answer in turn, and
+ *  what it was told is kept as the condition of that way. So the code itself, which knows nothing of formulas, gives
+ *  one. @module */
 import { Formula } from './formula.ts';
 import type { Value } from './formula.ts';
 import type { Known } from './partly.ts';
@@ -38,19 +39,38 @@ export class Choices {
 
   /** In which of some sets the value of a variable is, as it was before the step.
    *  @returns what is left of that set, without the values that it can't have, and the number of the set */
-  among(variable: string, sets: readonly (readonly string[])[]): { readonly values: readonly string[]; readonly set: number } {
-    const left = sets.map((values, set) => ({ set, values: values.filter((value) => this.#canBe(this.#known.set(variable, [value]), variable)) })).filter(({ values }) => values.length > 0);
+  among(
+    variable: string,
+    sets: readonly (readonly string[])[],
+  ): { readonly values: readonly string[]; readonly set: number } {
+    const left = sets
+      .map((values, set) => ({
+        set,
+        values: values.filter((value) => this.#canBe(this.#known.set(variable, [value]), variable)),
+      }))
+      .filter(({ values }) => values.length > 0);
     const found = left[left.length > 1 ? this.#answer(left.length) : 0];
     if (found === undefined) throw NO_WAY;
     const { values } = found;
-    if (left.length > 1) this.assume(new Formula(values.length === 1 ? `(= ${variable} ${values[0]})` : `(or ${values.map((value) => `(= ${variable} ${value})`).join(' ')})`));
+    if (left.length > 1)
+      this.assume(
+        new Formula(
+          values.length === 1
+            ? `(= ${variable} ${values[0]})`
+            : `(or ${values.map((value) => `(= ${variable} ${value})`).join(' ')})`,
+        ),
+      );
     this.#known.set(variable, values);
     return found;
   }
 
   /** Runs the code once for each way.
    *  @example
-   *  [...choices.everyWay(() => (choices.which([new Formula('(> owed 0)'), new Formula('(<= owed 0)')]) === 0 ? 'wait' : 'close'))]; // both, each with its condition */
+   *  [
+   *    ...choices.everyWay(() =>
+   *      choices.which([new Formula('(> owed 0)'), new Formula('(<= owed 0)')]) === 0 ? 'wait' : 'close',
+   *    ),
+   *  ]; // both, each with its condition */
   *everyWay<T>(run: () => T): Generator<{ readonly conditions: readonly string[]; readonly result: T }> {
     this.#answers = [];
     do {

@@ -1,5 +1,6 @@
-/** The step at which a proof fails, as a trace that the inspector opens and nobody can replay. It begins in a state that the invariant allows, to which no run need
- *  lead. Not here: a run from the start (wrong.ts), what a trace is (src/core/traces/trace.ts). @module */
+/** The step at which a proof fails, as a trace that the inspector opens and nobody can replay. It begins in a state
+ *  that the invariant allows, to which no run need lead. Not here: a run from the start (wrong.ts), what a trace is
+ *  (src/core/traces/trace.ts). @module */
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
 import type { Failing, Proof, Values } from './induction.ts';
@@ -12,25 +13,66 @@ export function failingTrace({ name, statement }: Proof['theorem'], failing: Fai
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
   const why = broken.length === 0 ? `The invariant doesn't imply ${name}.` : `Not so afterwards: ${broken.join(' ')}`;
-  const begin: TraceStep = { step: 1, label: part === 'initially' ? 'a resource is bound' : 'a resource is in a state that the invariant allows', note: noteOf(first), transitions: [], shown: [], begun: machinesIn(first).map(([machine, state]) => ({ machine, of: 'a resource', state })) };
-  const steps: readonly TraceStep[] = label === undefined ? [{ ...begin, note: `${why} ${noteOf(first)}`, broken: [name] }] : [begin, {
-    step: 2, label, note: `${why} ${noteOf(after)}`, shown: [], broken: [name],
-    transitions: machinesIn(after).flatMap(([machine, to], index) => {
-      const [, from] = machinesIn(before)[index] ?? [];
-      return JSON.stringify(from) === JSON.stringify(to) ? [] : [{ machine, of: 'a resource', event: { type: label }, from, to, effects: [], ignored: false }];
-    }),
-  }];
-  return { header: { waystate: 'trace', version: TRACE_VERSION, kind: 'watched', title: `The step at which the proof of ${name} fails`, theorem: { name, statement }, ...(fault !== undefined && { fault }), replay: {} }, steps };
+  const begin: TraceStep = {
+    step: 1,
+    label: part === 'initially' ? 'a resource is bound' : 'a resource is in a state that the invariant allows',
+    note: noteOf(first),
+    transitions: [],
+    shown: [],
+    begun: machinesIn(first).map(([machine, state]) => ({ machine, of: 'a resource', state })),
+  };
+  const steps: readonly TraceStep[] =
+    label === undefined
+      ? [{ ...begin, note: `${why} ${noteOf(first)}`, broken: [name] }]
+      : [
+          begin,
+          {
+            step: 2,
+            label,
+            note: `${why} ${noteOf(after)}`,
+            shown: [],
+            broken: [name],
+            transitions: machinesIn(after).flatMap(([machine, to], index) => {
+              const [, from] = machinesIn(before)[index] ?? [];
+              return JSON.stringify(from) === JSON.stringify(to)
+                ? []
+                : [{ machine, of: 'a resource', event: { type: label }, from, to, effects: [], ignored: false }];
+            }),
+          },
+        ];
+  return {
+    header: {
+      waystate: 'trace',
+      version: TRACE_VERSION,
+      kind: 'watched',
+      title: `The step at which the proof of ${name} fails`,
+      theorem: { name, statement },
+      ...(fault !== undefined && { fault }),
+      replay: {},
+    },
+    steps,
+  };
 }
 
 const isMachine = ([name, value]: readonly [string, string]): boolean => value.startsWith(`${name}.`);
 
 /** The states of the machines, as XState has them. */
 function machinesIn(values: Values): readonly (readonly [string, unknown])[] {
-  return Object.entries(values).filter(isMachine).map(([name, value]) => [name, value.split('.').slice(1).reduceRight<unknown>((inner, state) => (inner === undefined ? state : { [state]: inner }), undefined)]);
+  return Object.entries(values)
+    .filter(isMachine)
+    .map(([name, value]) => [
+      name,
+      value
+        .split('.')
+        .slice(1)
+        .reduceRight<unknown>((inner, state) => (inner === undefined ? state : { [state]: inner }), undefined),
+    ]);
 }
 
 /** Everything else that is known. */
 function noteOf(values: Values): string {
-  return `Known: ${Object.entries(values).filter((entry) => !isMachine(entry)).map(([name, value]) => `${name} is ${value.replace(/^\(- (\d+)\)$/, '-$1')}`).join(', ')}.`;
+  return `Known: ${Object.entries(values)
+    .filter((entry) => !isMachine(entry))
+    .map(([name, value]) => `${name} is ${value.replace(/^\(- (\d+)\)$/, '-$1')}`)
+    .join(', ')}.`;
 }

@@ -1,5 +1,6 @@
-/** A machine's table whose states needn't be known: it stands where the explorer has a table of numbers (checker/machine-table.ts), and answers
- *  with formulas. It is made from the machine's definition (src/export/table.ts). Not here: how machines work together. @module */
+/** A machine's table whose states needn't be known: it stands where the explorer has a table of numbers
+ *  (checker/machine-table.ts), and answers with formulas. It is made from the machine's definition
+ *  (src/export/table.ts). Not here: how machines work together. @module */
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Stepper, TimerEvent } from '../../machines/step.ts';
@@ -18,7 +19,8 @@ interface Place {
   readonly context: Readonly<Record<string, Value>>;
 }
 
-/** A machine whose states are formulas. Its name is that of the variable for its state; `name.key` are those of its context. */
+/** A machine whose states are formulas. Its name is that of the variable for its state; `name.key` are those of its
+ *  context. */
 export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   readonly name: string;
   readonly #table: Table;
@@ -30,26 +32,36 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     this.#table = tableOf(entry);
     this.name = entry.name;
     this.#choices = choices;
-    this.#places = [{ possible: [this.#table.initial], context: this.#table.context as Readonly<Record<string, Value>> }];
+    this.#places = [
+      { possible: [this.#table.initial], context: this.#table.context as Readonly<Record<string, Value>> },
+    ];
   }
 
   /** The names of its states, and the sort of each variable of its context. */
   get sorts(): { readonly states: readonly string[]; readonly context: Readonly<Record<string, 'Int' | 'Bool'>> } {
     return {
       states: Object.keys(this.#table.states),
-      context: Object.fromEntries(Object.entries(this.#table.context).map(([key, value]) => [key, typeof value === 'number' ? 'Int' : 'Bool'])),
+      context: Object.fromEntries(
+        Object.entries(this.#table.context).map(([key, value]) => [key, typeof value === 'number' ? 'Int' : 'Bool']),
+      ),
     };
   }
 
   /** Any state at all. */
   any(): number {
     const { states, context } = this.sorts;
-    return this.#add({ possible: states, context: Object.fromEntries(Object.keys(context).map((key) => [key, new Formula(`${this.name}.${key}`)])) });
+    return this.#add({
+      possible: states,
+      context: Object.fromEntries(Object.keys(context).map((key) => [key, new Formula(`${this.name}.${key}`)])),
+    });
   }
 
   /** A state, as the values of the machine's variables. */
   read(number: number): Readonly<Record<string, string>> {
-    const { possible: [only, ...others], context } = this.#place(number);
+    const {
+      possible: [only, ...others],
+      context,
+    } = this.#place(number);
     return {
       [this.name]: others.length > 0 ? this.name : `${this.name}.${only}`,
       ...Object.fromEntries(Object.entries(context).map(([key, value]) => [`${this.name}.${key}`, textOf(value)])),
@@ -59,12 +71,20 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
   /** Whether a state is one of these. */
   isAmong(number: number, states: readonly string[]): boolean {
     const { possible } = this.#place(number);
-    return this.#narrowed(number, [possible.filter((state) => states.includes(state)), possible.filter((state) => !states.includes(state))]) === 0;
+    return (
+      this.#narrowed(number, [
+        possible.filter((state) => states.includes(state)),
+        possible.filter((state) => !states.includes(state)),
+      ]) === 0
+    );
   }
 
   override state(number: number): SnapshotFrom<M> {
     const place = this.#place(number);
-    this.#narrowed(number, place.possible.map((state) => [state]));
+    this.#narrowed(
+      number,
+      place.possible.map((state) => [state]),
+    );
     return { value: place.possible[0], context: place.context } as unknown as SnapshotFrom<M>;
   }
 
@@ -72,7 +92,13 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
     const place = this.#place(number);
     const branchesIn = (state: string): readonly Branch[] => this.#table.cells[state]?.[event.type] ?? [];
     // States in which the event does the same are one way; those that it leaves as they are may differ.
-    this.#narrowed(number, [...Map.groupBy(place.possible, (state) => JSON.stringify(branchesIn(state).map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next })))).values()]);
+    this.#narrowed(number, [
+      ...Map.groupBy(place.possible, (state) =>
+        JSON.stringify(
+          branchesIn(state).map((branch) => ({ ...branch, next: branch.next === state ? '' : branch.next })),
+        ),
+      ).values(),
+    ]);
     const [state = ''] = place.possible;
     for (const { guard, do: deeds, next } of branchesIn(state)) {
       const given = { event: event as Readonly<Record<string, unknown>>, context: place.context, state };
@@ -82,25 +108,51 @@ export class FormulaTable<M extends AnyStateMachine> extends MachineTable<M> {
       let { context } = place;
       const effects: object[] = [];
       for (const deed of deeds) {
-        if ('update' in deed) context = { ...context, ...Object.fromEntries(Object.entries(this.#table.updates[deed.update] ?? {}).map(([key, value]) => [key, whole(formulaOf(value, { ...given, context }))])) };
+        if ('update' in deed)
+          context = {
+            ...context,
+            ...Object.fromEntries(
+              Object.entries(this.#table.updates[deed.update] ?? {}).map(([key, value]) => [
+                key,
+                whole(formulaOf(value, { ...given, context })),
+              ]),
+            ),
+          };
         else effects.push(effectOf(deed));
       }
-      return { next: context === place.context && next === state ? number : this.#add({ possible: next === state ? place.possible : [next], context }), effects: effects as Cell<M>['effects'], ignored: false };
+      return {
+        next:
+          context === place.context && next === state
+            ? number
+            : this.#add({ possible: next === state ? place.possible : [next], context }),
+        effects: effects as Cell<M>['effects'],
+        ignored: false,
+      };
     }
     return { next: number, effects: [], ignored: true };
   }
 
-  /** The state after the same event has come any number of times, and at least once; undefined where it does more than count down.
+  /** The state after the same event has come any number of times, and at least once; undefined where it does more than
+   *  count down.
    *  @param times how many times */
   repeated(number: number, event: EventFrom<M> | TimerEvent, times: Formula): number | undefined {
     const { next, effects } = this.step(number, event);
     const [{ possible, context }, after] = [this.#place(number), this.#place(next)];
     if (next === number) return number;
     if (effects.length > 0 || after.possible !== possible) return undefined;
-    const downBy = (key: string, by: Formula | number): Value => formulaOf({ max: [0, { '-': [{ var: `context.${key}` }, { var: 'event.by' }] }] }, { event: { by }, context, state: '' });
-    const changed = Object.keys(context).filter((key) => textOf(context[key] ?? null) !== textOf(after.context[key] ?? null));
+    const downBy = (key: string, by: Formula | number): Value =>
+      formulaOf(
+        { max: [0, { '-': [{ var: `context.${key}` }, { var: 'event.by' }] }] },
+        { event: { by }, context, state: '' },
+      );
+    const changed = Object.keys(context).filter(
+      (key) => textOf(context[key] ?? null) !== textOf(after.context[key] ?? null),
+    );
     if (changed.some((key) => textOf(downBy(key, 1)) !== textOf(after.context[key] ?? null))) return undefined;
-    return this.#add({ possible, context: { ...context, ...Object.fromEntries(changed.map((key) => [key, downBy(key, times)])) } });
+    return this.#add({
+      possible,
+      context: { ...context, ...Object.fromEntries(changed.map((key) => [key, downBy(key, times)])) },
+    });
   }
 
   /** Forgets the states of the last way. */
@@ -142,7 +194,8 @@ export function isIn(machine: string, states: readonly string[]): string {
 }
 
 /** An object is kept as whether it is there. */
-const whole = (value: unknown): Value => (typeof value === 'object' && value !== null && !(value instanceof Formula) ? true : value as Value);
+const whole = (value: unknown): Value =>
+  typeof value === 'object' && value !== null && !(value instanceof Formula) ? true : (value as Value);
 
 /** Parameters that depend on the state are left out: nobody who wires machines together looks at them. */
 function effectOf({ effect, params }: Extract<Deed, { effect: string }>): object {

@@ -1,5 +1,6 @@
-/** The expressions of the machines (src/export/expression.ts) as formulas over numbers without bounds, written in SMT-LIB. What is known
- *  already is worked out, so a formula holds only what is open. Not here: which machine says what (src/export/portable.ts). @module */
+/** The expressions of the machines (src/export/expression.ts) as formulas over numbers without bounds, written in
+ *  SMT-LIB. What is known already is worked out, so a formula holds only what is open. Not here: which machine says
+ *  what (src/export/portable.ts). @module */
 import { evaluate } from '../../src/export/expression.ts';
 import type { Expression } from '../../src/export/expression.ts';
 
@@ -36,7 +37,8 @@ export function textOf(value: Value): string {
 }
 
 export const not = (value: Value): Value => (isOpen(value) ? new Formula(`(not ${value.text})`) : !value);
-export const plus = (value: Value, more: number): Value => formulaOf({ '+': [{ var: 'context.value' }, more] }, { event: {}, context: { value }, state: '' });
+export const plus = (value: Value, more: number): Value =>
+  formulaOf({ '+': [{ var: 'context.value' }, more] }, { event: {}, context: { value }, state: '' });
 export const choice = (condition: Value, yes: Value, no: Value): Value => {
   if (!isOpen(condition)) return condition === true ? yes : no;
   return textOf(yes) === textOf(no) ? yes : new Formula(`(ite ${condition.text} ${textOf(yes)} ${textOf(no)})`);
@@ -44,27 +46,51 @@ export const choice = (condition: Value, yes: Value, no: Value): Value => {
 
 /** Writes an expression as a formula.
  *  @example
- *  textOf(formulaOf({ '>': [{ var: 'context.owed' }, 0] }, { event: {}, context: { owed: new Formula('route.owed') }, state: 'open' })); // '(> route.owed 0)' */
+ *  textOf(
+ *    formulaOf(
+ *      { '>': [{ var: 'context.owed' }, 0] },
+ *      { event: {}, context: { owed: new Formula('route.owed') }, state: 'open' },
+ *    ),
+ *  ); // '(> route.owed 0)' */
 export function formulaOf(expression: Expression, given: Given): Value {
   if (typeof expression !== 'object' || expression === null || Array.isArray(expression)) return expression as Value;
   const [[name, operands] = ['', null]] = Object.entries(expression) as [string, Expression | readonly Expression[]][];
-  if (name === 'var') return String(operands).split('.').reduce<unknown>((value, key) => (value as Record<string, unknown> | null)?.[key] ?? null, given) as Value;
-  const parts = (Array.isArray(operands) ? operands as readonly Expression[] : [operands as Expression]).map((part) => formulaOf(part, given));
-  if (!parts.some(isOpen)) return evaluate({ [name]: parts } as unknown as Expression, { event: {}, context: {}, state: '' }) as Value;
+  if (name === 'var')
+    return String(operands)
+      .split('.')
+      .reduce<unknown>((value, key) => (value as Record<string, unknown> | null)?.[key] ?? null, given) as Value;
+  const parts = (Array.isArray(operands) ? (operands as readonly Expression[]) : [operands as Expression]).map((part) =>
+    formulaOf(part, given),
+  );
+  if (!parts.some(isOpen))
+    return evaluate({ [name]: parts } as unknown as Expression, { event: {}, context: {}, state: '' }) as Value;
   return written(name, parts);
 }
 
 function written(name: string, parts: readonly Value[]): Value {
   const [first = null, second = null, third = null] = parts;
   switch (name) {
-    case 'and': return all(parts);
-    case 'or': return not(all(parts.map(not)));
-    case '!': return not(first);
-    case 'if': return choice(first, second, third);
-    case 'max': return new Formula(`(ite (>= ${textOf(first)} ${textOf(second)}) ${textOf(first)} ${textOf(second)})`);
-    case '===': case '!==': case '<': case '>': case '<=': case '>=': case '+': case '-':
+    case 'and':
+      return all(parts);
+    case 'or':
+      return not(all(parts.map(not)));
+    case '!':
+      return not(first);
+    case 'if':
+      return choice(first, second, third);
+    case 'max':
+      return new Formula(`(ite (>= ${textOf(first)} ${textOf(second)}) ${textOf(first)} ${textOf(second)})`);
+    case '===':
+    case '!==':
+    case '<':
+    case '>':
+    case '<=':
+    case '>=':
+    case '+':
+    case '-':
       return new Formula(`(${names[name] ?? name} ${textOf(first)} ${textOf(second)})`);
-    default: throw new Error(`there is no formula for ${name}`);
+    default:
+      throw new Error(`there is no formula for ${name}`);
   }
 }
 
@@ -73,5 +99,9 @@ export function all(parts: readonly Value[]): Value {
   const open = parts.filter(isOpen);
   if (parts.some((part) => !isOpen(part) && (part === false || part === null || part === 0))) return false;
   const [first] = open;
-  return first === undefined ? true : open.length === 1 ? first : new Formula(`(and ${open.map(({ text }) => text).join(' ')})`);
+  return first === undefined
+    ? true
+    : open.length === 1
+      ? first
+      : new Formula(`(and ${open.map(({ text }) => text).join(' ')})`);
 }

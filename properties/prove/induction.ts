@@ -1,6 +1,6 @@
-/** A proof by induction: an invariant holds at first, every step preserves it, and the theorem follows from it. The solver looks for a state
- *  and a step for which that is not so; when there is none, the theorem holds for any number of steps. Not here: what can happen
- *  (resource.ts), what must hold (theorems.ts). @module */
+/** A proof by induction: an invariant holds at first, every step preserves it, and the theorem follows from it. The
+ *  solver looks for a state and a step for which that is not so; when there is none, the theorem holds for any number
+ *  of steps. Not here: what can happen (resource.ts), what must hold (theorems.ts). @module */
 import type { Substitutes } from '../checker/check.ts';
 import type { Output, Variant } from '../checker/generation.ts';
 import { AnyResource } from './resource.ts';
@@ -48,9 +48,16 @@ export interface Proved {
  *  @throws Error when the solver doesn't know
  *  @example
  *  const { failing } = await prove(await startSolver(), provedTheorems[0]); // undefined: it is proved */
-export async function prove(ask: Solver, theorem: ProvedTheorem, { variant = {}, substitutes }: Proved = {}, done?: (part: Part) => void): Promise<Proof> {
-  const rooms = theorem.isAboutRooms ? ['remote', 'local'] as const : ['none'] as const;
-  const inductions = rooms.map((room) => new Induction(ask, theorem, new AnyResource(conjunction(theorem), room, variant, substitutes), variant));
+export async function prove(
+  ask: Solver,
+  theorem: ProvedTheorem,
+  { variant = {}, substitutes }: Proved = {},
+  done?: (part: Part) => void,
+): Promise<Proof> {
+  const rooms = theorem.isAboutRooms ? (['remote', 'local'] as const) : (['none'] as const);
+  const inductions = rooms.map(
+    (room) => new Induction(ask, theorem, new AnyResource(conjunction(theorem), room, variant, substitutes), variant),
+  );
   for (const part of ['initially', 'preserved', 'implied'] as const) {
     for (const induction of inductions) {
       const failing = await induction[part]();
@@ -61,24 +68,40 @@ export async function prove(ask: Solver, theorem: ProvedTheorem, { variant = {},
   return { theorem, ways: waysOf(inductions) };
 }
 
-/** What can't happen in any state that the invariant allows. That should be nothing: of what never happens, everything holds.
+/** What can't happen in any state that the invariant allows. That should be nothing: of what never happens, everything
+ *  holds.
  *  @example
  *  await impossible(await startSolver(), provedTheorems[0]); // [] */
 export async function impossible(ask: Solver, theorem: ProvedTheorem): Promise<readonly string[]> {
-  return new Induction(ask, theorem, new AnyResource(conjunction(theorem), theorem.isAboutRooms ? 'remote' : 'none'), {}).impossible();
+  return new Induction(
+    ask,
+    theorem,
+    new AnyResource(conjunction(theorem), theorem.isAboutRooms ? 'remote' : 'none'),
+    {},
+  ).impossible();
 }
 
 const waysOf = (inductions: readonly Induction[]): number => inductions.reduce((sum, { ways }) => sum + ways, 0);
 
 /** What a theorem can ask of the output, by the name that it has in a formula. */
-const said: Readonly<Record<string, Output['what']>> = { 'said.goodbye': 'goodbye', 'said.unavailable': 'self unavailable', 'said.processed': 'processed' };
+const said: Readonly<Record<string, Output['what']>> = {
+  'said.goodbye': 'goodbye',
+  'said.unavailable': 'self unavailable',
+  'said.processed': 'processed',
+};
 const causes = ['stanza', 'lost', 'replaced', 'deadline', 'goodbye'] as const;
 /** What an event brings along, whatever it is. */
-const brought = { 'event.priority': 'Int', 'event.probe': 'Bool', 'event.acknowledges': 'Bool', 'event.goodbyes': 'Int' } as const;
+const brought = {
+  'event.priority': 'Int',
+  'event.probe': 'Bool',
+  'event.acknowledges': 'Bool',
+  'event.goodbyes': 'Int',
+} as const;
 /** So many ways go into one question. With more, the solver takes longer for each. */
 const AT_ONCE = 100;
 
-const conjunction = ({ invariants }: ProvedTheorem): string => `(and ${invariants.map(({ formula }) => formula).join(' ')})`;
+const conjunction = ({ invariants }: ProvedTheorem): string =>
+  `(and ${invariants.map(({ formula }) => formula).join(' ')})`;
 
 /** The proof for one resource and one kind of room. */
 class Induction {
@@ -98,13 +121,20 @@ class Induction {
     this.#theorem = theorem;
     this.#resource = resource;
     this.#invariant = conjunction(theorem);
-    this.#conjuncts = conjunctsOf(termOf(this.#invariant)).map(textOfTerm).map((formula) => ({ formula, names: namesIn(formula) }));
+    this.#conjuncts = conjunctsOf(termOf(this.#invariant))
+      .map(textOfTerm)
+      .map((formula) => ({ formula, names: namesIn(formula) }));
     this.#eligible = eligible;
     const used = namesIn(`${this.#invariant} ${theorem.always?.(eligible)} ${theorem.step}`);
     this.#relevant = Object.keys(resource.variables).filter((name) => used.has(name) || used.has(`next.${name}`));
     this.#declarations = [
-      ...Object.entries(resource.states).map(([machine, states]) => `(declare-datatype ${machine}.states (${states.map((state) => `(${machine}.${state})`).join(' ')}))`),
-      ...Object.entries({ ...resource.variables, ...brought, way: 'Int' }).map(([name, sort]) => `(declare-const ${name} ${sort})`),
+      ...Object.entries(resource.states).map(
+        ([machine, states]) =>
+          `(declare-datatype ${machine}.states (${states.map((state) => `(${machine}.${state})`).join(' ')}))`,
+      ),
+      ...Object.entries({ ...resource.variables, ...brought, way: 'Int' }).map(
+        ([name, sort]) => `(declare-const ${name} ${sort})`,
+      ),
     ].join('\n');
   }
 
@@ -117,23 +147,38 @@ class Induction {
   async initially(): Promise<Failing | undefined> {
     const first = this.#resource.first();
     const values = await this.#ask(`${this.#declarations}\n(assert (not ${withValues(first, this.#invariant)}))`);
-    return values === undefined ? undefined : { part: 'initially', before: {}, after: this.#relevantOf(first), broken: await this.#brokenBy({}, first) };
+    return values === undefined
+      ? undefined
+      : { part: 'initially', before: {}, after: this.#relevantOf(first), broken: await this.#brokenBy({}, first) };
   }
 
   /** Where the invariant holds, it does after every step. */
   preserved(): Promise<Failing | undefined> {
-    return this.#steps('preserved', ({ isFollowed, next }) => (isFollowed ? `(and true ${this.#touchedBy(next).map((formula) => withValues(next, formula)).join(' ')})` : 'false'));
+    return this.#steps('preserved', ({ isFollowed, next }) =>
+      isFollowed
+        ? `(and true ${this.#touchedBy(next)
+            .map((formula) => withValues(next, formula))
+            .join(' ')})`
+        : 'false',
+    );
   }
 
   /** The parts of the invariant that a step can change. */
   #touchedBy(next: Values): readonly string[] {
-    return this.#conjuncts.filter(({ names }) => Object.keys(next).some((name) => names.has(name))).map(({ formula }) => formula);
+    return this.#conjuncts
+      .filter(({ names }) => Object.keys(next).some((name) => names.has(name)))
+      .map(({ formula }) => formula);
   }
 
   /** Where the invariant holds, the theorem does. */
   async implied(): Promise<Failing | undefined> {
     const { always, step } = this.#theorem;
-    const values = always === undefined ? undefined : await this.#ask(`${this.#declarations}\n(assert ${this.#invariant})\n(assert (not ${always(this.#eligible)}))`);
+    const values =
+      always === undefined
+        ? undefined
+        : await this.#ask(
+            `${this.#declarations}\n(assert ${this.#invariant})\n(assert (not ${always(this.#eligible)}))`,
+          );
     if (values !== undefined) return { part: 'implied', before: {}, after: this.#relevantOf(values), broken: [] };
     return step === undefined ? undefined : this.#steps('implied', (way) => withValues(this.#stepOf(way), step));
   }
@@ -142,7 +187,10 @@ class Induction {
   async impossible(): Promise<readonly string[]> {
     const never: string[] = [];
     for (const [label, ways] of Map.groupBy(this.#resource.ways(), (way) => way.label)) {
-      const values = await this.#ask(`${this.#declarations}\n(assert ${this.#invariant})\n(assert (or ${ways.map(({ conditions }) => `(and true ${conditions.join(' ')})`).join('\n')}))`);
+      const values = await this.#ask(
+        `${this.#declarations}\n(assert ${this.#invariant})\n`
+          + `(assert (or ${ways.map(({ conditions }) => `(and true ${conditions.join(' ')})`).join('\n')}))`,
+      );
       if (values === undefined) never.push(label);
     }
     return never;
@@ -153,25 +201,42 @@ class Induction {
     this.#ways ??= this.#distinct([...this.#resource.ways()]);
     for (let from = 0; from < this.#ways.length; from += AT_ONCE) {
       const some = this.#ways.slice(from, from + AT_ONCE);
-      const wrong = some.map((way, index) => `(and (= way ${index}) ${way.conditions.join(' ')} (not ${formulaOf(way)}))`);
-      const values = await this.#ask(`${this.#declarations}\n(assert ${this.#invariant})\n(assert (or ${wrong.join('\n')}))`);
+      const wrong = some.map(
+        (way, index) => `(and (= way ${index}) ${way.conditions.join(' ')} (not ${formulaOf(way)}))`,
+      );
+      const values = await this.#ask(
+        `${this.#declarations}\n(assert ${this.#invariant})\n(assert (or ${wrong.join('\n')}))`,
+      );
       const way = some[Number(values?.['way'])];
       if (values === undefined || way === undefined) continue;
       const before = this.#relevantOf(values);
-      return { part, label: way.label, before, after: { ...before, ...await this.#worked(values, way.next) }, broken: part === 'preserved' ? await this.#brokenBy(values, way.next) : [] };
+      return {
+        part,
+        label: way.label,
+        before,
+        after: { ...before, ...(await this.#worked(values, way.next)) },
+        broken: part === 'preserved' ? await this.#brokenBy(values, way.next) : [],
+      };
     }
     return undefined;
   }
 
   #relevantOf(values: Values): Values {
-    return Object.fromEntries(this.#relevant.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]]])));
+    return Object.fromEntries(
+      this.#relevant.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]]])),
+    );
   }
 
   /** Which invariants don't hold after a step from a certain state. */
   async #brokenBy(values: Values, next: Values): Promise<readonly string[]> {
     const broken: string[] = [];
     for (const { words, formula } of this.#theorem.invariants) {
-      if (await this.#ask(`${this.#declarations}\n${this.#exactly(values)}\n(assert (not ${withValues(next, formula)}))`) !== undefined) broken.push(words);
+      if (
+        (await this.#ask(
+          `${this.#declarations}\n${this.#exactly(values)}\n(assert (not ${withValues(next, formula)}))`,
+        )) !== undefined
+      )
+        broken.push(words);
     }
     return broken;
   }
@@ -180,28 +245,49 @@ class Induction {
   async #worked(values: Values, next: Values): Promise<Values> {
     const variables = Object.entries(next).filter(([name]) => this.#relevant.includes(name));
     const sorts = this.#resource.variables;
-    const asked = variables.map(([name, formula]) => `(declare-const next.${name} ${sorts[name]})(assert (= next.${name} ${formula}))`);
-    const worked = await this.#ask(`${this.#declarations}\n${this.#exactly(values)}\n${asked.join('\n')}`) ?? {};
+    const asked = variables.map(
+      ([name, formula]) => `(declare-const next.${name} ${sorts[name]})(assert (= next.${name} ${formula}))`,
+    );
+    const worked = (await this.#ask(`${this.#declarations}\n${this.#exactly(values)}\n${asked.join('\n')}`)) ?? {};
     return Object.fromEntries(variables.map(([name, formula]) => [name, worked[`next.${name}`] ?? formula]));
   }
 
   #exactly(values: Values): string {
-    return Object.entries(values).map(([name, value]) => `(assert (= ${name} ${value}))`).join('');
+    return Object.entries(values)
+      .map(([name, value]) => `(assert (= ${name} ${value}))`)
+      .join('');
   }
 
-  /** The ways as far as they differ in what the proof is about. A condition on anything else is left out: what holds without it holds with it. */
+  /** The ways as far as they differ in what the proof is about. A condition on anything else is left out: what holds
+   *  without it holds with it. */
   #distinct(ways: readonly Way[]): readonly Way[] {
     const names = new Set(this.#relevant);
     // What is only true or false doesn't become part of a value.
     const numbers = new Set(Object.entries(brought).flatMap(([name, sort]) => (sort === 'Int' ? [name] : [])));
-    const isRelevant = (condition: string): boolean => [...namesIn(condition)].some((name) => names.has(name) || numbers.has(name));
-    const relevant = ways.map((way): Way => ({ ...way, conditions: way.conditions.filter(isRelevant), next: Object.fromEntries(Object.entries(way.next).filter(([name]) => names.has(name))) }));
-    return [...new Map(relevant.map((way) => [JSON.stringify([way.cause, way.conditions, way.next, way.isFollowed, this.#saidIn(way)]), way])).values()];
+    const isRelevant = (condition: string): boolean =>
+      [...namesIn(condition)].some((name) => names.has(name) || numbers.has(name));
+    const relevant = ways.map((way): Way => ({
+      ...way,
+      conditions: way.conditions.filter(isRelevant),
+      next: Object.fromEntries(Object.entries(way.next).filter(([name]) => names.has(name))),
+    }));
+    return [
+      ...new Map(
+        relevant.map((way) => [
+          JSON.stringify([way.cause, way.conditions, way.next, way.isFollowed, this.#saidIn(way)]),
+          way,
+        ]),
+      ).values(),
+    ];
   }
 
   /** What the theorem asks of the output. */
   #saidIn({ outputs }: Way): Values {
-    return Object.fromEntries(Object.entries(said).filter(([name]) => this.#theorem.step?.includes(name) === true).map(([name, wanted]) => [name, String(outputs.some(({ what }) => what === wanted))]));
+    return Object.fromEntries(
+      Object.entries(said)
+        .filter(([name]) => this.#theorem.step?.includes(name) === true)
+        .map(([name, wanted]) => [name, String(outputs.some(({ what }) => what === wanted))]),
+    );
   }
 
   /** What a theorem can say of a step. */
@@ -220,5 +306,7 @@ const namesIn = (formula: string): ReadonlySet<string> => new Set(formula.match(
 function withValues(values: Values, formula: string): string {
   const names = namesIn(formula);
   const used = Object.entries(values).filter(([name]) => names.has(name));
-  return used.length === 0 ? formula : `(let (${used.map(([name, value]) => `(${name} ${value})`).join(' ')}) ${formula})`;
+  return used.length === 0
+    ? formula
+    : `(let (${used.map(([name, value]) => `(${name} ${value})`).join(' ')}) ${formula})`;
 }

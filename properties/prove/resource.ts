@@ -1,6 +1,7 @@
-/** One resource of which nothing is known, and everything that can happen to it: its client, the rooms that it is in, other rooms in any
- *  number, failures, and whoever takes its name. The machines are joined by the code that joins them for the explorer
- *  (checker/generation.ts). What it comes to is given as formulas. Not here: what must hold of it (theorems.ts). @module */
+/** One resource of which nothing is known, and everything that can happen to it: its client, the rooms that it is in,
+ *  other rooms in any number, failures, and whoever takes its name. The machines are joined by the code that joins them
+ *  for the explorer (checker/generation.ts). What it comes to is given as formulas. Not here: what must hold of it
+ *  (theorems.ts). @module */
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { wires } from '../../machines/wires.ts';
@@ -41,13 +42,23 @@ export interface Way {
   readonly isFollowed: boolean;
 }
 
-/** What is remembered beside the machines' states: whether the route is in the routing table and its timer runs; what other rooms owe;
- *  and, of one room, as anybody would count who reads along: the visits that this session and former ones have begun and not heard the end
- *  of, whether the room has been told last that the resource is there, and whether the room has it among its occupants. */
-const remembered = { routed: 'Bool', timer: 'Bool', others: 'Int', visits: 'Int', formerly: 'Int', there: 'Bool', inside: 'Bool' } as const;
+/** What is remembered beside the machines' states: whether the route is in the routing table and its timer runs; what
+ *  other rooms owe; and, of one room, as anybody would count who reads along: the visits that this session and former
+ *  ones have begun and not heard the end of, whether the room has been told last that the resource is there, and
+ *  whether the room has it among its occupants. */
+const remembered = {
+  routed: 'Bool',
+  timer: 'Bool',
+  others: 'Int',
+  visits: 'Int',
+  formerly: 'Int',
+  there: 'Bool',
+  inside: 'Bool',
+} as const;
 type Remembered = keyof typeof remembered;
 
-const anything = (): Record<Remembered, Value> => Object.fromEntries(Object.keys(remembered).map((name) => [name, new Formula(name)])) as Record<Remembered, Value>;
+const anything = (): Record<Remembered, Value> =>
+  Object.fromEntries(Object.keys(remembered).map((name) => [name, new Formula(name)])) as Record<Remembered, Value>;
 
 const entryOf = (name: string, substitutes?: Substitutes): CatalogueEntry => {
   const entry = catalogue.find((each) => each.name === name);
@@ -68,14 +79,23 @@ export class AnyResource extends Generations {
   #isFollowed = true;
 
   /** @param invariant what is known of the resource before anything happens
-   *  @param room the one that is looked at: one of this server answers at once; without it, every room is one of the others */
+   *  @param room the one that is looked at: one of this server answers at once; without it, every room is one of the
+   *  others */
   constructor(invariant: string, room: Room, variant: Variant = {}, substitutes?: Substitutes) {
     const choices = new Choices(partly(invariant));
     const table = (name: string): FormulaTable<never> => new FormulaTable<never>(entryOf(name, substitutes), choices);
-    const tables = { stream: table('stream'), session: table('session'), presence: table('presence'), directed: table('directed-presence'), farewell: table('farewell'), route: table('route') };
+    const tables = {
+      stream: table('stream'),
+      session: table('session'),
+      presence: table('presence'),
+      directed: table('directed-presence'),
+      farewell: table('farewell'),
+      route: table('route'),
+    };
     super({ remote: room === 'remote' ? 1 : 0, local: room === 'local' ? 1 : 0 }, variant, tables as unknown as Tables);
     this.#choices = choices;
-    this.#isPresenceRead = variant.onUnavailable !== undefined || variant.processes !== undefined || variant.directed !== undefined;
+    this.#isPresenceRead =
+      variant.onUnavailable !== undefined || variant.processes !== undefined || variant.directed !== undefined;
     this.#room = room;
     this.#tables = Object.values(tables);
     this.#known = this.#tables.map(({ known }) => known);
@@ -84,7 +104,16 @@ export class AnyResource extends Generations {
 
   /** Every variable with its sort; the states of a machine are a sort of their own. */
   get variables(): Readonly<Record<string, string>> {
-    return { ...Object.assign({}, ...this.#tables.map(({ name, sorts: { context } }) => ({ [name]: `${name}.states`, ...Object.fromEntries(Object.entries(context).map(([key, sort]) => [`${name}.${key}`, sort])) }))) as object, ...remembered };
+    return {
+      ...(Object.assign(
+        {},
+        ...this.#tables.map(({ name, sorts: { context } }) => ({
+          [name]: `${name}.states`,
+          ...Object.fromEntries(Object.entries(context).map(([key, sort]) => [`${name}.${key}`, sort])),
+        })),
+      ) as object),
+      ...remembered,
+    };
   }
 
   /** By machine, the names of its states. */
@@ -94,12 +123,14 @@ export class AnyResource extends Generations {
 
   /** The values of all variables once a resource is bound for the first time. */
   first(): Readonly<Record<string, string>> {
-    const [way] = [...this.#choices.everyWay(() => {
-      this.#start();
-      this.#become(this.bind());
-      Object.assign(this.#memory, { others: 0, visits: 0, formerly: 0, there: false, inside: false });
-      return this.#now();
-    })];
+    const [way] = [
+      ...this.#choices.everyWay(() => {
+        this.#start();
+        this.#become(this.bind());
+        Object.assign(this.#memory, { others: 0, visits: 0, formerly: 0, there: false, inside: false });
+        return this.#now();
+      }),
+    ];
     return way?.result ?? {};
   }
 
@@ -111,7 +142,15 @@ export class AnyResource extends Generations {
         happen();
         this.#count();
         return { next: this.#now(), outputs: this.outputs, isFollowed: this.#isFollowed };
-      })) yield { label, cause, conditions, next: Object.fromEntries(Object.entries(result.next).filter(([name, value]) => name !== value)), outputs: result.outputs, isFollowed: result.isFollowed };
+      }))
+        yield {
+          label,
+          cause,
+          conditions,
+          next: Object.fromEntries(Object.entries(result.next).filter(([name, value]) => name !== value)),
+          outputs: result.outputs,
+          isFollowed: result.isFollowed,
+        };
     }
   }
 
@@ -121,15 +160,32 @@ export class AnyResource extends Generations {
 
   /** What happens whether or not a room is looked at. */
   #ofAny(): readonly Happening[] {
-    const stream = (label: string, event: Parameters<AnyResource['stream']>[0], cause: Cause = 'other'): Happening => ({ label, cause, happen: () => this.stream(event) });
-    const session = (label: string, event: Parameters<AnyResource['session']>[0], states: readonly string[], cause: Cause = 'other'): Happening => ({ label, cause, happen: () => {
-      this.#require('session', this.at.session, states);
-      this.session(event);
-    } });
+    const stream = (label: string, event: Parameters<AnyResource['stream']>[0], cause: Cause = 'other'): Happening => ({
+      label,
+      cause,
+      happen: () => this.stream(event),
+    });
+    const session = (
+      label: string,
+      event: Parameters<AnyResource['session']>[0],
+      states: readonly string[],
+      cause: Cause = 'other',
+    ): Happening => ({
+      label,
+      cause,
+      happen: () => {
+        this.#require('session', this.at.session, states);
+        this.session(event);
+      },
+    });
     const priority = new Formula('event.priority') as unknown as number;
     const probe = new Formula('event.probe') as unknown as boolean;
     return [
-      this.#stanza('available presence with any priority', () => this.presence({ type: 'presence.available', priority }), true),
+      this.#stanza(
+        'available presence with any priority',
+        () => this.presence({ type: 'presence.available', priority }),
+        true,
+      ),
       this.#stanza('unavailable presence', () => this.presence(events.unavailable), true),
       this.#stanza('a request to be invisible', () => this.presence({ type: 'presence.invisible', probe })),
       this.#stanza('a request to be visible', () => this.presence({ type: 'presence.visible' })),
@@ -137,40 +193,69 @@ export class AnyResource extends Generations {
       this.#stanza('anything else', () => {}),
       stream('the client closes its stream', events.streamEnded),
       stream('the connection is lost', events.streamLost, 'lost'),
-      { label: 'the client does not read', cause: 'lost', happen: () => {
-        this.#require('stream', this.at.stream, ['bound']);
-        this.stream({ type: 'reader.stuck' });
-      } },
+      {
+        label: 'the client does not read',
+        cause: 'lost',
+        happen: () => {
+          this.#require('stream', this.at.stream, ['bound']);
+          this.stream({ type: 'reader.stuck' });
+        },
+      },
       stream('the server ends the stream', events.streamFailed),
       stream('the server stops, and the client will come back', { type: 'stream.suspended' }),
       { label: 'another client takes the place of this one', cause: 'replaced', happen: () => this.#replace() },
       stream('the time to close is over', { type: 'xstate.after.closeTimeout.stream.closing' }),
-      session('another stream asks for the session', { type: 'session.claimed' }, ['resumable', 'detached', 'returning']),
+      session('another stream asks for the session', { type: 'session.claimed' }, [
+        'resumable',
+        'detached',
+        'returning',
+      ]),
       session('the stream that asked for the session is lost', { type: 'stream.lost' }, ['returning']),
       session('nobody will come for the session', { type: 'session.abandoned' }, ['detached', 'returning'], 'lost'),
-      { label: 'another stream gets the session', cause: 'other', happen: () => {
-        this.#require('session', this.at.session, ['returning']);
-        this.at.stream = this.bind().stream;
-        this.session({ type: 'session.resumed' });
-      } },
-      { label: 'the drain times out', cause: 'deadline', happen: () => {
-        this.#choices.assume(this.#memory.timer);
-        this.expire();
-      } },
+      {
+        label: 'another stream gets the session',
+        cause: 'other',
+        happen: () => {
+          this.#require('session', this.at.session, ['returning']);
+          this.at.stream = this.bind().stream;
+          this.session({ type: 'session.resumed' });
+        },
+      },
+      {
+        label: 'the drain times out',
+        cause: 'deadline',
+        happen: () => {
+          this.#choices.assume(this.#memory.timer);
+          this.expire();
+        },
+      },
       { label: 'more routes drain than may', cause: 'deadline', happen: () => this.route({ type: 'route.displaced' }) },
-      { label: 'another room comes to owe a goodbye', cause: 'other', happen: () => {
-        // By a join, or because it shows the resource in: also while the stream is lost.
-        this.#require('session', this.at.session, ['connected', 'resumable', 'detached', 'returning']);
-        this.#other(1);
-      } },
+      {
+        label: 'another room comes to owe a goodbye',
+        cause: 'other',
+        happen: () => {
+          // By a join, or because it shows the resource in: also while the stream is lost.
+          this.#require('session', this.at.session, ['connected', 'resumable', 'detached', 'returning']);
+          this.#other(1);
+        },
+      },
       { label: 'another room says goodbye', cause: 'other', happen: () => this.#other(-1) },
-      { label: 'the full JID is bound anew', cause: 'replaced', happen: () => {
-        this.#replace();
-        this.#count();
-        const { visits, formerly } = this.#memory;
-        this.#become(this.bind(this.at));
-        Object.assign(this.#memory, { others: 0, visits: 0, formerly: new Formula(`(+ ${textOf(formerly)} ${textOf(visits)})`), there: false });
-      } },
+      {
+        label: 'the full JID is bound anew',
+        cause: 'replaced',
+        happen: () => {
+          this.#replace();
+          this.#count();
+          const { visits, formerly } = this.#memory;
+          this.#become(this.bind(this.at));
+          Object.assign(this.#memory, {
+            others: 0,
+            visits: 0,
+            formerly: new Formula(`(+ ${textOf(formerly)} ${textOf(visits)})`),
+            there: false,
+          });
+        },
+      },
     ];
   }
 
@@ -179,17 +264,34 @@ export class AnyResource extends Generations {
     return [
       this.#stanza('available presence to the room', () => this.directed(0, events.told)),
       this.#stanza('unavailable presence to the room', () => this.directed(0, events.untold)),
-      { label: 'the room shows the resource in', cause: 'other', happen: () => this.#answer(false, true, () => this.hear(0, false)) },
-      { label: 'the room does not let the resource in', cause: 'goodbye', happen: () => this.#answer(false, false, () => {
-        this.#end();
-        this.farewell(0, { type: 'room.refused' });
-      }) },
-      { label: 'the room says goodbye', cause: 'goodbye', happen: () => this.#answer(true, false, () => this.hear(0, true)) },
+      {
+        label: 'the room shows the resource in',
+        cause: 'other',
+        happen: () => this.#answer(false, true, () => this.hear(0, false)),
+      },
+      {
+        label: 'the room does not let the resource in',
+        cause: 'goodbye',
+        happen: () =>
+          this.#answer(false, false, () => {
+            this.#end();
+            this.farewell(0, { type: 'room.refused' });
+          }),
+      },
+      {
+        label: 'the room says goodbye',
+        cause: 'goodbye',
+        happen: () => this.#answer(true, false, () => this.hear(0, true)),
+      },
     ];
   }
 
   #stanza(label: string, act: () => void, isPresence = false): Happening {
-    return { label: `the client sends ${label}`, cause: 'stanza', happen: () => void (this.processes(isPresence) && act()) };
+    return {
+      label: `the client sends ${label}`,
+      cause: 'stanza',
+      happen: () => void (this.processes(isPresence) && act()),
+    };
   }
 
   /** Only some wrong servers act upon it. */
@@ -197,10 +299,15 @@ export class AnyResource extends Generations {
     return this.#isPresenceRead && this.#tableOf('presence').isAmong(this.at.presence, availableStates);
   }
 
-  /** A client that acknowledges and won't come back: what it has not received needs another fate first (src/core/sessions/end.ts). */
+  /** A client that acknowledges and won't come back: what it has not received needs another fate first
+   *  (src/core/sessions/end.ts). */
   override session(event: Parameters<Generations['session']>[0]): void {
-    const mayBeAbandoned = event.type === 'resource.replaced' || (event.type === 'stream.lost' && this.#tableOf('session').isAmong(this.at.session, ['connected']));
-    const isAbandoned = mayBeAbandoned && this.#choices.which([new Formula('event.acknowledges'), new Formula('(not event.acknowledges)')]) === 0;
+    const mayBeAbandoned =
+      event.type === 'resource.replaced'
+      || (event.type === 'stream.lost' && this.#tableOf('session').isAmong(this.at.session, ['connected']));
+    const isAbandoned =
+      mayBeAbandoned
+      && this.#choices.which([new Formula('event.acknowledges'), new Formula('(not event.acknowledges)')]) === 0;
     super.session(isAbandoned ? { type: 'session.abandoned' } : event);
   }
 
@@ -223,34 +330,44 @@ export class AnyResource extends Generations {
     const { visits, formerly, there } = this.#memory;
     const isFormer = new Formula(`(> ${textOf(formerly)} 0)`);
     const left = choice(isFormer, visits, plus(visits, -1));
-    Object.assign(this.#memory, { formerly: choice(isFormer, plus(formerly, -1), formerly), visits: left, there: all([there, new Formula(`(> ${textOf(left)} 0)`)]) });
+    Object.assign(this.#memory, {
+      formerly: choice(isFormer, plus(formerly, -1), formerly),
+      visits: left,
+      there: all([there, new Formula(`(> ${textOf(left)} 0)`)]),
+    });
   }
 
   /** Takes down what the room has been told since the last time. */
   #count(): void {
     for (const { what } of this.outputs.slice(this.#counted)) {
       const { visits, there } = this.#memory;
-      if (what === 'told available') Object.assign(this.#memory, { visits: choice(there, visits, plus(visits, 1)), there: true });
+      if (what === 'told available')
+        Object.assign(this.#memory, { visits: choice(there, visits, plus(visits, 1)), there: true });
       else if (what === 'told unavailable') this.#memory.there = false;
     }
     this.#counted = this.outputs.length;
   }
 
-  /** Another client gets the place: a session that has no stream at the moment ends by itself (src/core/sessions/binding.ts). */
+  /** Another client gets the place: a session that has no stream at the moment ends by itself
+   *  (src/core/sessions/binding.ts). */
   #replace(): void {
-    if (this.#tableOf('session').isAmong(this.at.session, ['detached', 'returning'])) this.session({ type: 'session.abandoned' });
+    if (this.#tableOf('session').isAmong(this.at.session, ['detached', 'returning']))
+      this.session({ type: 'session.abandoned' });
     else this.stream(events.replaced);
   }
 
   /** The room answers: a request to enter with a welcome or a refusal, and an occupant with a goodbye. */
   #answer(isInside: boolean, willBe: boolean, act: () => void): void {
     const { inside, visits, formerly } = this.#memory;
-    this.#choices.assume(isInside ? inside : all([not(inside), new Formula(`(> (+ ${textOf(visits)} ${textOf(formerly)}) 0)`)]));
+    this.#choices.assume(
+      isInside ? inside : all([not(inside), new Formula(`(> (+ ${textOf(visits)} ${textOf(formerly)}) 0)`)]),
+    );
     this.#memory.inside = willBe;
     act();
   }
 
-  /** Another room comes to owe a goodbye, or says it. That it orders exactly this is what the proof shows of the room that it looks at. */
+  /** Another room comes to owe a goodbye, or says it. That it orders exactly this is what the proof shows of the room
+   *  that it looks at. */
   #other(more: 1 | -1): void {
     const { others } = this.#memory;
     if (more === -1) this.#choices.assume(new Formula(`(> ${textOf(others)} 0)`));
@@ -262,7 +379,13 @@ export class AnyResource extends Generations {
   #othersAtOnce(): void {
     const { others } = this.#memory;
     const goodbyes = new Formula('event.goodbyes');
-    if (this.#choices.which([new Formula(`(= ${goodbyes.text} 0)`), new Formula(`(and (> ${goodbyes.text} 0) (<= ${goodbyes.text} ${textOf(others)}))`)]) === 0) return;
+    if (
+      this.#choices.which([
+        new Formula(`(= ${goodbyes.text} 0)`),
+        new Formula(`(and (> ${goodbyes.text} 0) (<= ${goodbyes.text} ${textOf(others)}))`),
+      ]) === 0
+    )
+      return;
     this.#memory.others = new Formula(`(- ${textOf(others)} ${goodbyes.text})`);
     if (!(this.at.isRouted as boolean)) return;
     const route = this.#tableOf('route').repeated(this.at.route, wires.farewell.settleAnswer.event as never, goodbyes);
@@ -276,9 +399,14 @@ export class AnyResource extends Generations {
     this.#memory = anything();
     this.#counted = 0;
     this.#isFollowed = true;
-    const [stream = 0, session = 0, presence = 0, directed = 0, farewell = 0, route = 0] = this.#tables.map((table) => table.any());
+    const [stream = 0, session = 0, presence = 0, directed = 0, farewell = 0, route = 0] = this.#tables.map((table) =>
+      table.any(),
+    );
     this.outputs = [];
-    this.at = Object.defineProperties({ stream, session, presence, route, ...this.#rooms(directed, farewell) }, { isRouted: this.#bit('routed'), timer: this.#bit('timer') }) as unknown as AnyResource['at'];
+    this.at = Object.defineProperties(
+      { stream, session, presence, route, ...this.#rooms(directed, farewell) },
+      { isRouted: this.#bit('routed'), timer: this.#bit('timer') },
+    ) as unknown as AnyResource['at'];
   }
 
   #rooms(directed: number, farewell: number): Pick<AnyResource['at'], 'directed' | 'farewell' | 'occupies'> {
@@ -289,12 +417,16 @@ export class AnyResource extends Generations {
   /** Something that is true or false, found out when it is asked for. */
   #bit(name: Remembered): PropertyDescriptor {
     return {
-      enumerable: true, configurable: true,
+      enumerable: true,
+      configurable: true,
       get: () => {
         const value = this.#memory[name];
         if (!(value instanceof Formula)) return value;
         // It is the one from before the step, unless something was worked out since.
-        return (this.#memory[name] = value.text === name ? this.#choices.among(name, [['true'], ['false']]).set === 0 : this.#choices.which([value, not(value)]) === 0);
+        return (this.#memory[name] =
+          value.text === name
+            ? this.#choices.among(name, [['true'], ['false']]).set === 0
+            : this.#choices.which([value, not(value)]) === 0);
       },
       set: (value: boolean) => {
         this.#memory[name] = value;
@@ -308,9 +440,20 @@ export class AnyResource extends Generations {
 
   /** The values of all variables. */
   #now(): Readonly<Record<string, string>> {
-    const { stream, session, presence, directed: [directed], farewell: [farewell], route } = this.at;
+    const {
+      stream,
+      session,
+      presence,
+      directed: [directed],
+      farewell: [farewell],
+      route,
+    } = this.at;
     const numbers = [stream, session, presence, directed, farewell, route];
-    return Object.assign({}, ...this.#tables.map((table, index) => (numbers[index] === undefined ? {} : table.read(numbers[index]))), Object.fromEntries(Object.entries(this.#memory).map(([name, value]) => [name, textOf(value)]))) as Record<string, string>;
+    return Object.assign(
+      {},
+      ...this.#tables.map((table, index) => (numbers[index] === undefined ? {} : table.read(numbers[index]))),
+      Object.fromEntries(Object.entries(this.#memory).map(([name, value]) => [name, textOf(value)])),
+    ) as Record<string, string>;
   }
 
   #require(machine: string, number: number, states: readonly string[]): void {

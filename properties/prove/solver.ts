@@ -1,5 +1,5 @@
-/** The solver Z3, in WebAssembly: a question in SMT-LIB (https://smt-lib.org) and its answer. Not here: what is asked (induction.ts).
- *  @module */
+/** The solver Z3, in WebAssembly: a question in SMT-LIB (https://smt-lib.org) and its answer. Not here: what is asked
+ *  (induction.ts). @module */
 
 /** Asks whether there are values for which formulas hold.
  *  @param question declarations and assertions
@@ -19,9 +19,11 @@ export class NoSolverError extends Error {
  *  const ask = await startSolver();
  *  await ask('(declare-const rooms Int) (assert (> rooms (+ rooms 1)))'); // undefined: there is no such number */
 export async function startSolver(load = (): Promise<unknown> => import('z3-solver')): Promise<Solver> {
-  const z3 = await load().catch((error: unknown) => {
-    throw (error as { code?: string }).code === 'ERR_MODULE_NOT_FOUND' ? new NoSolverError('z3-solver is not installed: it is a development dependency. Run npm ci in the repository.') : error;
-  }) as typeof import('z3-solver');
+  const z3 = (await load().catch((error: unknown) => {
+    throw (error as { code?: string }).code === 'ERR_MODULE_NOT_FOUND'
+      ? new NoSolverError('z3-solver is not installed: it is a development dependency. Run npm ci in the repository.')
+      : error;
+  })) as typeof import('z3-solver');
   const { Z3 } = await z3.init();
   return async (question) => {
     // One context for each question, so that none knows the names of another.
@@ -33,8 +35,11 @@ export async function startSolver(load = (): Promise<unknown> => import('z3-solv
     try {
       Z3.solver_from_string(context, solver, question);
       const answer = await Z3.solver_check(context, solver);
-      if (answer === z3.Z3_lbool.Z3_L_UNDEF) throw new Error(`the solver doesn't know: ${Z3.solver_get_reason_unknown(context, solver)}`);
-      return answer === z3.Z3_lbool.Z3_L_FALSE ? undefined : valuesIn(Z3.model_to_string(context, Z3.solver_get_model(context, solver)));
+      if (answer === z3.Z3_lbool.Z3_L_UNDEF)
+        throw new Error(`the solver doesn't know: ${Z3.solver_get_reason_unknown(context, solver)}`);
+      return answer === z3.Z3_lbool.Z3_L_FALSE
+        ? undefined
+        : valuesIn(Z3.model_to_string(context, Z3.solver_get_model(context, solver)));
     } finally {
       Z3.solver_dec_ref(context, solver);
       Z3.del_context(context);
@@ -44,8 +49,10 @@ export async function startSolver(load = (): Promise<unknown> => import('z3-solv
 
 /** The model as Z3 writes it: a variable, an arrow and its value on each line. */
 function valuesIn(model: string): Readonly<Record<string, string>> {
-  return Object.fromEntries(model.split('\n').flatMap((line) => {
-    const [name, value] = line.split(' -> ');
-    return name === undefined || value === undefined ? [] : [[name, value]];
-  }));
+  return Object.fromEntries(
+    model.split('\n').flatMap((line) => {
+      const [name, value] = line.split(' -> ');
+      return name === undefined || value === undefined ? [] : [[name, value]];
+    }),
+  );
 }

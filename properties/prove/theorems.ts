@@ -1,6 +1,6 @@
-/** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB over the variables of
- *  one resource (resource.ts). A machine's state has its name, `next.…` is a value after a step, `by.…` what has caused the step, and `said.…`
- *  what comes out of it. Not here: the proof (induction.ts). @module */
+/** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB
+ *  over the variables of one resource (resource.ts). A machine's state has its name, `next.…` is a value after a step,
+ *  `by.…` what has caused the step, and `said.…` what comes out of it. Not here: the proof (induction.ts). @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
 import type { MessageType } from '../../machines/vocabulary.ts';
@@ -52,20 +52,62 @@ const isDraining = both('routed', isIn('route', ['draining']));
 const closes = both('routed', not('next.routed'));
 
 const sessions: readonly Invariant[] = [
-  { words: 'A connected resource has an open route. If its stream is lost and may be resumed, the route keeps what arrives.',
-    formula: both(implies(isIn('session', ['connected', 'resumable']), both('routed', isIn('route', ['open']))), implies(isIn('session', ['detached', 'returning']), both('routed', isIn('route', ['detached'])))) },
-  { words: 'A resource is connected exactly while its stream carries stanzas. A stream drains only after its session has ended.',
-    formula: both(isIn('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']), `(= ${isIn('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`, implies(isIn('stream', ['draining', 'suspended']), hasEnded)) },
+  {
+    words:
+      'A connected resource has an open route. If its stream is lost and may be resumed, the route keeps what arrives.',
+    formula: both(
+      implies(isIn('session', ['connected', 'resumable']), both('routed', isIn('route', ['open']))),
+      implies(isIn('session', ['detached', 'returning']), both('routed', isIn('route', ['detached']))),
+    ),
+  },
+  {
+    words:
+      'A resource is connected exactly while its stream carries stanzas. '
+      + 'A stream drains only after its session has ended.',
+    formula: both(
+      isIn('stream', ['bound', 'draining', 'suspended', 'closing', 'closed']),
+      `(= ${isIn('stream', ['bound'])} ${isIn('session', ['connected', 'resumable'])})`,
+      implies(isIn('stream', ['draining', 'suspended']), hasEnded),
+    ),
+  },
 ];
-const ending: Invariant = { words: 'The route of a session that has ended has left the routing table, or it drains.', formula: implies(both(hasEnded, 'routed'), isIn('route', ['draining'])) };
-const draining: Invariant = { words: 'While a route drains, so does its stream.', formula: implies(isDraining, isIn('stream', ['draining', 'suspended'])) };
-const timers: Invariant = { words: 'The timer of a drain runs exactly while the route drains.', formula: `(= timer ${isDraining})` };
-const priorities: Invariant = { words: 'Only a client that has sent a negative priority has opted out of messages.', formula: implies(isIn('presence', negativeStates), '(< presence.priority 0)') };
+const ending: Invariant = {
+  words: 'The route of a session that has ended has left the routing table, or it drains.',
+  formula: implies(both(hasEnded, 'routed'), isIn('route', ['draining'])),
+};
+const draining: Invariant = {
+  words: 'While a route drains, so does its stream.',
+  formula: implies(isDraining, isIn('stream', ['draining', 'suspended'])),
+};
+const timers: Invariant = {
+  words: 'The timer of a drain runs exactly while the route drains.',
+  formula: `(= timer ${isDraining})`,
+};
+const priorities: Invariant = {
+  words: 'Only a client that has sent a negative priority has opted out of messages.',
+  formula: implies(isIn('presence', negativeStates), '(< presence.priority 0)'),
+};
 const farewells: readonly Invariant[] = [
-  { words: 'The server counts the visits to a room as they are: those of this session, those of former sessions, and whether the room has the resource in.',
-    formula: both('(= farewell.visits visits)', '(= farewell.former formerly)', '(>= visits 0)', '(>= formerly 0)', '(= farewell.requests 0)',
-      `(= ${isIn('farewell', ['none'])} (= (+ visits formerly) 0))`, `(= ${isIn('farewell', ['present'])} inside)`, implies('there', '(> visits 0)'), implies(not(isIn('farewell', ['none'])), '(= farewell.isLeaving (not there))')) },
-  { words: 'The route counts the rooms that owe this session a goodbye: this room, if it does, and the others.', formula: both('(>= others 0)', implies('routed', '(= route.owed (+ (ite (> farewell.visits 0) 1 0) others))')) },
+  {
+    words:
+      'The server counts the visits to a room as they are: '
+      + 'those of this session, those of former sessions, and whether the room has the resource in.',
+    formula: both(
+      '(= farewell.visits visits)',
+      '(= farewell.former formerly)',
+      '(>= visits 0)',
+      '(>= formerly 0)',
+      '(= farewell.requests 0)',
+      `(= ${isIn('farewell', ['none'])} (= (+ visits formerly) 0))`,
+      `(= ${isIn('farewell', ['present'])} inside)`,
+      implies('there', '(> visits 0)'),
+      implies(not(isIn('farewell', ['none'])), '(= farewell.isLeaving (not there))'),
+    ),
+  },
+  {
+    words: 'The route counts the rooms that owe this session a goodbye: this room, if it does, and the others.',
+    formula: both('(>= others 0)', implies('routed', '(= route.owed (+ (ite (> farewell.visits 0) 1 0) others))')),
+  },
   { words: 'A route drains only while a goodbye is owed to it.', formula: implies(isDraining, '(> route.owed 0)') },
 ];
 
@@ -73,8 +115,9 @@ const farewells: readonly Invariant[] = [
  *  pair of route and presence states, so a fault in either changes the formula.
  *  @param to the address of the message: the bare JID of the user, or the full JID of the resource */
 function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['eligible']): string {
-  const states = Object.keys(stepRoute.machine.states)
-    .flatMap((route) => Object.keys(stepPresence.machine.states).map((presence) => ({ route, presence })));
+  const states = Object.keys(stepRoute.machine.states).flatMap((route) =>
+    Object.keys(stepPresence.machine.states).map((presence) => ({ route, presence })),
+  );
   const reached = states.filter(({ route, presence }) => {
     const view = viewOf({ isRouted: true, route, presence }, negativeStates.includes(presence) ? -1 : 0, eligible);
     return view !== undefined && decided(type, [view], to === 'bare' ? to : view).chosen.includes(view);
@@ -86,46 +129,97 @@ function isReached(type: MessageType, to: 'bare' | 'full', eligible: Variant['el
 /** T1.a: until its session ends, a resource gets messages to its full JID, and those to the bare JID unless its
  *  priority is negative. The right-hand sides name states, not the view, so that they can't share a fault with it. */
 function reachability(eligible?: Variant['eligible']): string {
-  return both(...deliveredTypes.flatMap((type) => [
-    `(= ${isReached(type, 'full', eligible)} ${not(hasEnded)})`,
-    `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(isIn('presence', negativeStates)))})`,
-  ]));
+  return both(
+    ...deliveredTypes.flatMap((type) => [
+      `(= ${isReached(type, 'full', eligible)} ${not(hasEnded)})`,
+      `(= ${isReached(type, 'bare', eligible)} ${both(not(hasEnded), not(isIn('presence', negativeStates)))})`,
+    ]),
+  );
 }
 
 /** The theorems, in the order of their numbers. */
 export const provedTheorems: readonly ProvedTheorem[] = [
   {
-    name: 'T1.a', statement: 'A message to a user reaches a connected resource, whatever presence it has sent. A negative priority is the only way to opt out.',
-    invariants: [...sessions, ending, priorities], lemmas: [someEligible, someChosen],
+    name: 'T1.a',
+    statement:
+      'A message to a user reaches a connected resource, whatever presence it has sent. '
+      + 'A negative priority is the only way to opt out.',
+    invariants: [...sessions, ending, priorities],
+    lemmas: [someEligible, someChosen],
     always: reachability,
     assumes: ['The delivery decision goes through its routes as the lemmas say.'],
   },
   {
-    name: 'T1.d', statement: 'The server processes what a connected resource sends, whatever presence it has sent.', invariants: sessions,
-    step: implies(both('by.stanza', isIn('session', ['connected', 'resumable'])), 'said.processed'), assumes: [],
+    name: 'T1.d',
+    statement: 'The server processes what a connected resource sends, whatever presence it has sent.',
+    invariants: sessions,
+    step: implies(both('by.stanza', isIn('session', ['connected', 'resumable'])), 'said.processed'),
+    assumes: [],
   },
   {
-    name: 'T2.a', statement: 'Presence never closes a route.', invariants: sessions,
-    step: both(implies(closes, '(= next.session session.ended)'), implies('by.stanza', '(= next.routed routed)')), assumes: [],
+    name: 'T2.a',
+    statement: 'Presence never closes a route.',
+    invariants: sessions,
+    step: both(implies(closes, '(= next.session session.ended)'), implies('by.stanza', '(= next.routed routed)')),
+    assumes: [],
   },
   {
-    name: 'T2.b', statement: 'A resource that becomes unavailable is told so before its route closes, unless its connection is lost.', invariants: sessions,
-    step: implies(both(isIn('stream', ['bound']), isIn('presence', ['available', 'availableNegative']), '(distinct next.presence presence.available presence.availableNegative)', not('by.lost')), 'said.unavailable'), assumes: [],
+    name: 'T2.b',
+    statement: 'A resource that becomes unavailable is told so before its route closes, unless its connection is lost.',
+    invariants: sessions,
+    step: implies(
+      both(
+        isIn('stream', ['bound']),
+        isIn('presence', ['available', 'availableNegative']),
+        '(distinct next.presence presence.available presence.availableNegative)',
+        not('by.lost'),
+      ),
+      'said.unavailable',
+    ),
+    assumes: [],
   },
   {
-    name: 'T2.c', statement: 'A route waits for the goodbye of every room that owes one, or for its deadline, when the server says goodbye for the rooms. Only a lost connection or a new session with the same full JID ends the wait earlier.',
-    invariants: [...sessions, ending, ...farewells], isAboutRooms: true,
-    step: implies(both(closes, not('by.lost'), not('by.replaced')), either('(= next.visits 0)', both('by.deadline', 'said.goodbye'))),
-    assumes: ['A room answers in order. It lets a resource in or refuses it before it says goodbye, and says goodbye once.', 'A client joins a room as XEP-0045 §7.2 says, and doesn\'t ask again before the room has answered.'],
+    name: 'T2.c',
+    statement:
+      'A route waits for the goodbye of every room that owes one, '
+      + 'or for its deadline, when the server says goodbye for the rooms. '
+      + 'Only a lost connection or a new session with the same full JID ends the wait earlier.',
+    invariants: [...sessions, ending, ...farewells],
+    isAboutRooms: true,
+    step: implies(
+      both(closes, not('by.lost'), not('by.replaced')),
+      either('(= next.visits 0)', both('by.deadline', 'said.goodbye')),
+    ),
+    assumes: [
+      'A room answers in order. It lets a resource in or refuses it before it says goodbye, and says goodbye once.',
+      "A client joins a room as XEP-0045 §7.2 says, and doesn't ask again before the room has answered.",
+    ],
   },
   {
-    name: 'T2.e', statement: 'No route drains for ever: the timer of a drain runs, and closes the route.', invariants: [...sessions, ending, draining, timers],
-    always: () => implies(isDraining, 'timer'), step: implies(both('by.deadline', 'timer'), not('next.routed')), assumes: ['A timer that runs goes off.'],
+    name: 'T2.e',
+    statement: 'No route drains for ever: the timer of a drain runs, and closes the route.',
+    invariants: [...sessions, ending, draining, timers],
+    always: () => implies(isDraining, 'timer'),
+    step: implies(both('by.deadline', 'timer'), not('next.routed')),
+    assumes: ['A timer that runs goes off.'],
   },
   {
-    name: 'T8', statement: 'A lost connection ends the session, unless the client may resume it. Nothing is left of a session that has ended: its route and its timer are gone at once, or after a drain with a deadline.',
-    invariants: [...sessions, ending, draining, timers], always: () => implies(hasEnded, either(both(not('routed'), not('timer')), both(isDraining, 'timer'))),
-    step: both(implies(both('by.deadline', 'timer'), both(not('next.timer'), not('next.routed'))), implies('by.lost', both('(distinct next.session session.connected session.resumable)', implies('(= next.session session.ended)', not('next.routed'))))),
+    name: 'T8',
+    statement:
+      'A lost connection ends the session, unless the client may resume it. Nothing is left of a session '
+      + 'that has ended: its route and its timer are gone at once, or after a drain with a deadline.',
+    invariants: [...sessions, ending, draining, timers],
+    always: () => implies(hasEnded, either(both(not('routed'), not('timer')), both(isDraining, 'timer'))),
+    step: both(
+      implies(both('by.deadline', 'timer'), both(not('next.timer'), not('next.routed'))),
+      implies(
+        'by.lost',
+        both(
+          '(distinct next.session session.connected session.resumable)',
+          implies('(= next.session session.ended)', not('next.routed')),
+        ),
+      ),
+    ),
     assumes: ['A timer that runs goes off.'],
   },
 ];

@@ -1,5 +1,6 @@
-/** Wrong servers on which a proof must fail: the negative controls of the explorer, which join the machines wrongly, and the mutants of
- *  single machines; and the run from the start in which one breaks a theorem, where the explorer finds it. @module */
+/** Wrong servers on which a proof must fail: the negative controls of the explorer, which join the machines wrongly,
+ *  and the mutants of single machines; and the run from the start in which one breaks a theorem, where the explorer
+ *  finds it. @module */
 import { catalogue } from '../../machines/catalogue.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
 import { Composed } from '../checker/composed.ts';
@@ -31,22 +32,44 @@ export function wrongServer(name: string): WrongServer {
   const control = negativeControls.find((each) => each.name === name);
   if (control !== undefined) {
     const { about, variant, scope, refutes } = control;
-    return { name, about, variant, runTo: (theorem) => firstOf([...statementsOf(theorem), refutes], (broken) => {
-      const way = explore(new Composed(scope, variant), { until: broken, limit: LIMIT }).broken.get(broken);
-      return way && traceOf(composedCheck, '', way, { variant: name, broken });
-    }) };
+    return {
+      name,
+      about,
+      variant,
+      runTo: (theorem) =>
+        firstOf([...statementsOf(theorem), refutes], (broken) => {
+          const way = explore(new Composed(scope, variant), { until: broken, limit: LIMIT }).broken.get(broken);
+          return way && traceOf(composedCheck, '', way, { variant: name, broken });
+        }),
+    };
   }
   const entry = catalogue.find((each) => name.startsWith(`${each.name}: `));
-  if (entry === undefined) throw new RangeError(`there is no wrong server "${name}"; there are ${negativeControls.map((each) => each.name).join(', ')}, and the mutants that npm run mutants makes`);
+  if (entry === undefined)
+    throw new RangeError(
+      `there is no wrong server "${name}"; there are ${negativeControls.map((each) => each.name).join(', ')}, `
+        + 'and the mutants that npm run mutants makes',
+    );
   const substitutes = { [entry.name]: mutantNamed(entry, name) };
-  return { name, about: `A wrong machine: ${name}.`, substitutes, runTo: (theorem) => firstOf(statementsOf(theorem), (broken) => firstOf(composedScopes.filter(({ run }) => run === 'test'), (scope) => {
-    const way = explore(scope.system(substitutes), { until: broken, limit: LIMIT }).broken.get(broken);
-    return way && traceOf(composedCheck, scope.name, way, { mutant: name, broken });
-  })) };
+  return {
+    name,
+    about: `A wrong machine: ${name}.`,
+    substitutes,
+    runTo: (theorem) =>
+      firstOf(statementsOf(theorem), (broken) =>
+        firstOf(
+          composedScopes.filter(({ run }) => run === 'test'),
+          (scope) => {
+            const way = explore(scope.system(substitutes), { until: broken, limit: LIMIT }).broken.get(broken);
+            return way && traceOf(composedCheck, scope.name, way, { mutant: name, broken });
+          },
+        ),
+      ),
+  };
 }
 
 /** The explorer's statements that a theorem is made of, such as `T8` and `T8 eof`. */
-const statementsOf = (theorem: string): readonly string[] => Object.keys(statements).filter((statement) => statement === theorem || statement.startsWith(`${theorem} `));
+const statementsOf = (theorem: string): readonly string[] =>
+  Object.keys(statements).filter((statement) => statement === theorem || statement.startsWith(`${theorem} `));
 
 function firstOf<T, R>(all: readonly T[], find: (each: T) => R | undefined): R | undefined {
   for (const each of all) {

@@ -1,5 +1,6 @@
-/** What a server is judged by. RFC 6121 leaves it several choices: `rfc6121` finds out what the server does and holds it to that, beside every "MUST"; `strict`
- *  is the reading of this project, in which presence never decides whether a message is delivered. Not here: how histories are played. @module */
+/** What a server is judged by. RFC 6121 leaves it several choices: `rfc6121` finds out what the server does and holds
+ *  it to that, beside every "MUST"; `strict` is the reading of this project, in which presence never decides whether a
+ *  message is delivered. Not here: how histories are played. @module */
 import fc from 'fast-check';
 import { NAMES, amongFriends, histories } from '../arbitrary/history.ts';
 import type { Act, Actor, Deed, History } from '../arbitrary/history.ts';
@@ -28,13 +29,27 @@ const connects = { do: 'roster' } as const;
 /** What romeo does before he gets a message. */
 const before: Readonly<Record<'silent' | 'unavailable' | 'absent', History>> = {
   silent: [{ by: romeo, deed: connects }],
-  unavailable: [{ by: romeo, deed: connects }, { by: romeo, deed: { do: 'available', priority: 0 } }, { by: romeo, deed: { do: 'unavailable' } }],
+  unavailable: [
+    { by: romeo, deed: connects },
+    { by: romeo, deed: { do: 'available', priority: 0 } },
+    { by: romeo, deed: { do: 'unavailable' } },
+  ],
   absent: [],
 };
 
 /** The histories that show what a server chooses: in each, one message goes to an account. */
-export const questions: readonly { readonly choice: ChoiceName; readonly history: History }[] = (['silent', 'unavailable', 'absent'] as const).flatMap((how) => (['chat', 'normal'] as const)
-  .map((type) => ({ choice: `${type} to ${how}` as const, history: [...before[how], { by: juliet, deed: connects }, { by: juliet, deed: { do: 'message', to: 'romeo@localhost', type } }] })));
+export const questions: readonly { readonly choice: ChoiceName; readonly history: History }[] = (
+  ['silent', 'unavailable', 'absent'] as const
+).flatMap((how) =>
+  (['chat', 'normal'] as const).map((type) => ({
+    choice: `${type} to ${how}` as const,
+    history: [
+      ...before[how],
+      { by: juliet, deed: connects },
+      { by: juliet, deed: { do: 'message', to: 'romeo@localhost', type } },
+    ],
+  })),
+);
 
 /** What became of a message, by its number. */
 export function outcomeOf(run: Run, id: number): Outcome {
@@ -42,38 +57,73 @@ export function outcomeOf(run: Run, id: number): Outcome {
   return fate === undefined || fate === 'dropped' || fate === 'routed' ? 'lost' : fate;
 }
 
-const places = { silent: 'whose connected clients have sent no presence', unavailable: 'whose connected clients have become unavailable', absent: 'without a connected client' };
-const deeds: Readonly<Record<Outcome, string>> = { delivered: 'delivers', stored: 'stores', bounced: 'returns', lost: 'drops' };
+const places = {
+  silent: 'whose connected clients have sent no presence',
+  unavailable: 'whose connected clients have become unavailable',
+  absent: 'without a connected client',
+};
+const deeds: Readonly<Record<Outcome, string>> = {
+  delivered: 'delivers',
+  stored: 'stores',
+  bounced: 'returns',
+  lost: 'drops',
+};
 
 /** The choices, each as what the server does. */
 export function choicesInWords(choices: Choices): readonly string[] {
   return (['silent', 'unavailable', 'absent'] as const).flatMap((how) => {
     const [chat, normal] = [choices[`chat to ${how}`], choices[`normal to ${how}`]];
     const told = (outcome: Outcome, what: string): string => `${deeds[outcome]} ${what} to an account ${places[how]}`;
-    return chat === normal ? [told(chat, 'a message')] : [told(chat, 'a chat message'), told(normal, 'a normal message')];
+    return chat === normal
+      ? [told(chat, 'a message')]
+      : [told(chat, 'a chat message'), told(normal, 'a normal message')];
   });
 }
 
 /** People who write to each other and come and go, so that much is stored. */
-const letters: fc.Arbitrary<History> = fc.array(fc.record<Act>({
-  by: fc.record({ name: fc.constantFrom(...NAMES), resource: fc.constant('a') }),
-  deed: fc.oneof(
-    { weight: 8, arbitrary: fc.record({ do: fc.constant('message' as const), to: fc.constantFrom(...NAMES.map((name) => `${name}@localhost`)), type: fc.constantFrom('chat' as const, 'normal' as const) }) },
-    { weight: 3, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }, { do: 'available', priority: 0 }) },
-  ),
-}), { minLength: 1, maxLength: 16, size: 'max' });
+const letters: fc.Arbitrary<History> = fc.array(
+  fc.record<Act>({
+    by: fc.record({ name: fc.constantFrom(...NAMES), resource: fc.constant('a') }),
+    deed: fc.oneof(
+      {
+        weight: 8,
+        arbitrary: fc.record({
+          do: fc.constant('message' as const),
+          to: fc.constantFrom(...NAMES.map((name) => `${name}@localhost`)),
+          type: fc.constantFrom('chat' as const, 'normal' as const),
+        }),
+      },
+      { weight: 3, arbitrary: fc.constantFrom<Deed>({ do: 'close' }, { do: 'cut' }, { do: 'available', priority: 0 }) },
+    ),
+  }),
+  { minLength: 1, maxLength: 16, size: 'max' },
+);
 
-const given = fc.oneof(histories({ steps: 20, slow: false }), histories({ steps: 20, slow: false, negative: false }), amongFriends(histories({ steps: 12, slow: false, negative: false })), letters);
+const given = fc.oneof(
+  histories({ steps: 20, slow: false }),
+  histories({ steps: 20, slow: false, negative: false }),
+  amongFriends(histories({ steps: 12, slow: false, negative: false })),
+  letters,
+);
 const bounds = '3 users, 2 resources each, 20 acts';
 const hasWords = ({ type }: Addressed): boolean => type === 'chat' || type === 'normal';
 const wordsOf = ({ id, type, by, to }: Addressed): string => `message ${id} (${type} from ${by} to ${to})`;
 
 /** A theorem about messages, each by itself. */
-function ofMessages(theorem: Pick<Theorem, 'name' | 'statement' | 'formula' | 'spec' | 'premise'>, speaksOf: (message: Addressed) => boolean, faultOf: (message: Addressed, outcome: Outcome) => string | undefined): ServerTheorem {
+function ofMessages(
+  theorem: Pick<Theorem, 'name' | 'statement' | 'formula' | 'spec' | 'premise'>,
+  speaksOf: (message: Addressed) => boolean,
+  faultOf: (message: Addressed, outcome: Outcome) => string | undefined,
+): ServerTheorem {
   const spoken = (run: Run, history: History): readonly Addressed[] => courseOf(run, history).messages.filter(speaksOf);
   return {
-    ...theorem, given, bounds,
-    fault: (run, history) => spoken(run, history).map((message) => faultOf(message, outcomeOf(run, message.id))).find((fault) => fault !== undefined),
+    ...theorem,
+    given,
+    bounds,
+    fault: (run, history) =>
+      spoken(run, history)
+        .map((message) => faultOf(message, outcomeOf(run, message.id)))
+        .find((fault) => fault !== undefined),
     witness: (run, history) => spoken(run, history).length,
   };
 }
@@ -81,75 +131,155 @@ function ofMessages(theorem: Pick<Theorem, 'name' | 'statement' | 'formula' | 's
 /** What a server is asked all the time, whatever is tested. Its fault is that a history comes to no end. */
 export const answers: ServerTheorem = {
   name: 'the server serves its clients',
-  statement: 'Clients can log in at any time, a request to the server is answered, and a result reaches the client that it is for.',
-  formula: '□ (ask(r) ⇒ ◇ answer(r))', spec: ['RFC 6120 §8.2.3', 'RFC 6121 §8.5.3.1'], bounds, given,
+  statement:
+    'Clients can log in at any time, a request to the server is answered, '
+    + 'and a result reaches the client that it is for.',
+  formula: '□ (ask(r) ⇒ ◇ answer(r))',
+  spec: ['RFC 6120 §8.2.3', 'RFC 6121 §8.5.3.1'],
+  bounds,
+  given,
   fault: () => undefined,
   premise: 'A client logs in.',
   witness: ({ sessions }) => sessions.length,
 };
 
 /** T2.a, at once. */
-const atOnce = ofMessages({
-  name: 'a message to a connected resource is delivered at once',
-  statement: 'A message to the full JID of a connected resource is delivered to it before whatever its sender sends it next, and is not stored or returned.',
-  formula: '□ (in(m to r) ∧ connected(r) ⇒ live(m))', spec: ['RFC 6121 §8.5.3.1', 'RFC 6120 §10.1'],
-  premise: 'Two clients are connected, and one sends a message to the full JID of the other.',
-}, ({ isMatched }) => isMatched, (message, outcome) => (outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is connected`));
+const atOnce = ofMessages(
+  {
+    name: 'a message to a connected resource is delivered at once',
+    statement:
+      'A message to the full JID of a connected resource is delivered to it '
+      + 'before whatever its sender sends it next, and is not stored or returned.',
+    formula: '□ (in(m to r) ∧ connected(r) ⇒ live(m))',
+    spec: ['RFC 6121 §8.5.3.1', 'RFC 6120 §10.1'],
+    premise: 'Two clients are connected, and one sends a message to the full JID of the other.',
+  },
+  ({ isMatched }) => isMatched,
+  (message, outcome) =>
+    outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is connected`,
+);
 
-const availableReached = ofMessages({
-  name: 'an available account gets its messages at once',
-  statement: 'A message to the bare JID of an account with an available resource is delivered.',
-  formula: '□ (in(m to u) ∧ ∃ r ∈ u : available(r) ⇒ live(m))', spec: ['RFC 6121 §8.5.2.1.1'],
-  premise: 'A client has sent presence, and somebody sends a message to its bare JID.',
-}, (message) => !message.isDirect && message.situation === 'available' && (hasWords(message) || message.type === 'headline'), (message, outcome) => (outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is available`));
+const availableReached = ofMessages(
+  {
+    name: 'an available account gets its messages at once',
+    statement: 'A message to the bare JID of an account with an available resource is delivered.',
+    formula: '□ (in(m to u) ∧ ∃ r ∈ u : available(r) ⇒ live(m))',
+    spec: ['RFC 6121 §8.5.2.1.1'],
+    premise: 'A client has sent presence, and somebody sends a message to its bare JID.',
+  },
+  (message) =>
+    !message.isDirect && message.situation === 'available' && (hasWords(message) || message.type === 'headline'),
+  (message, outcome) =>
+    outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although ${message.to} is available`,
+);
 
 /** T1, where most servers differ. */
-const connectedReached = ofMessages({
-  name: 'presence does not decide whether an account gets its messages',
-  statement: 'A message to the bare JID of an account with a connected resource is delivered, whatever presence its resources have sent, or none.',
-  formula: '□ (in(m to u) ∧ ∃ r ∈ u : connected(r) ⇒ live(m))', spec: ['RFC 6121 §1.3', 'RFC 6121 §8.5.2.1', 'DESIGN D2'],
-  premise: 'A client is connected and not available, and somebody sends a message to its bare JID.',
-}, (message) => !message.isDirect && isConnectedOnly(message.situation) && hasWords(message), (message, outcome) => (outcome === 'delivered' ? undefined : `${wordsOf(message)} is ${outcome} although connected: ${message.to} has a connected resource`));
+const connectedReached = ofMessages(
+  {
+    name: 'presence does not decide whether an account gets its messages',
+    statement:
+      'A message to the bare JID of an account with a connected resource is delivered, '
+      + 'whatever presence its resources have sent, or none.',
+    formula: '□ (in(m to u) ∧ ∃ r ∈ u : connected(r) ⇒ live(m))',
+    spec: ['RFC 6121 §1.3', 'RFC 6121 §8.5.2.1', 'DESIGN D2'],
+    premise: 'A client is connected and not available, and somebody sends a message to its bare JID.',
+  },
+  (message) => !message.isDirect && isConnectedOnly(message.situation) && hasWords(message),
+  (message, outcome) =>
+    outcome === 'delivered'
+      ? undefined
+      : `${wordsOf(message)} is ${outcome} although connected: ${message.to} has a connected resource`,
+);
 
 const isConnectedOnly = (situation: Situation): boolean => situation === 'silent' || situation === 'unavailable';
 
-const sameChoice = (choices: Choices): ServerTheorem => ofMessages({
-  name: 'a message has the fate that the server has chosen',
-  statement: 'Where RFC 6121 leaves a choice for a message to a bare JID, the server does the same each time.',
-  formula: '□ (in(m to u) ∧ ¬ ∃ r ∈ u : available(r) ⇒ fate(m) = choice(u))', spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.2.1'],
-  premise: 'Somebody sends a message to the bare JID of an account that is not available.',
-}, (message) => !message.isDirect && hasWords(message) && (isConnectedOnly(message.situation) || message.situation === 'absent'), (message, outcome) => {
-  const chosen = choices[`${message.type} to ${message.situation}` as ChoiceName];
-  return outcome === chosen ? undefined : `${wordsOf(message)} is ${outcome}; otherwise a ${message.type} message to an account ${places[message.situation as keyof typeof places]} is ${chosen}`;
-});
+const sameChoice = (choices: Choices): ServerTheorem =>
+  ofMessages(
+    {
+      name: 'a message has the fate that the server has chosen',
+      statement: 'Where RFC 6121 leaves a choice for a message to a bare JID, the server does the same each time.',
+      formula: '□ (in(m to u) ∧ ¬ ∃ r ∈ u : available(r) ⇒ fate(m) = choice(u))',
+      spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.2.1'],
+      premise: 'Somebody sends a message to the bare JID of an account that is not available.',
+    },
+    (message) =>
+      !message.isDirect && hasWords(message) && (isConnectedOnly(message.situation) || message.situation === 'absent'),
+    (message, outcome) => {
+      const chosen = choices[`${message.type} to ${message.situation}` as ChoiceName];
+      return outcome === chosen
+        ? undefined
+        : `${wordsOf(message)} is ${outcome}; otherwise a ${message.type} message to `
+            + `an account ${places[message.situation as keyof typeof places]} is ${chosen}`;
+    },
+  );
 
 /** T3, with what a server may pass over in silence (RFC 6121 §8.5.3.2.1). */
 const oneFateOrSilence: ServerTheorem = {
-  ...oneFate, given, bounds,
-  statement: 'A message is delivered, stored or returned; one of these, and once. Only what is not a chat message may vanish, if its full JID is not connected.',
+  ...oneFate,
+  given,
+  bounds,
+  statement:
+    'A message is delivered, stored or returned; one of these, and once. '
+    + 'Only what is not a chat message may vanish, if its full JID is not connected.',
   spec: ['RFC 6121 §8.5.2', 'RFC 6121 §8.5.3.2.1'],
   fault: (run, history) => {
-    const silent = courseOf(run, history).messages.filter(({ id, type, isDirect, isMatched }) => isDirect && !isMatched && type !== 'chat' && !run.fates.some((each) => each.id === String(id)));
-    return oneFate.fault({ ...run, fates: [...run.fates, ...silent.map(({ id, type }) => ({ id: String(id), type, fate: 'dropped' as const }))] }, history, []);
+    const silent = courseOf(run, history).messages.filter(
+      ({ id, type, isDirect, isMatched }) =>
+        isDirect && !isMatched && type !== 'chat' && !run.fates.some((each) => each.id === String(id)),
+    );
+    return oneFate.fault(
+      {
+        ...run,
+        fates: [...run.fates, ...silent.map(({ id, type }) => ({ id: String(id), type, fate: 'dropped' as const }))],
+      },
+      history,
+      [],
+    );
   },
 };
 
-const isPatient = (history: History): boolean => history.every(({ deed }) => deed.do !== 'available' || deed.priority >= 0);
+const isPatient = (history: History): boolean =>
+  history.every(({ deed }) => deed.do !== 'available' || deed.priority >= 0);
 
-/** T4, where a server may keep a message for later although the next one is delivered: each by itself, what is delivered and what is stored. */
+/** T4, where a server may keep a message for later although the next one is delivered: each by itself, what is
+ *  delivered and what is stored. */
 const inOrderEach: ServerTheorem = {
-  ...inOrder, given, bounds, speaksOf: isPatient,
-  statement: 'What one stream sends to one account comes out of each of its streams in that order: what is delivered at once, and what is stored.',
-  fault: (run, history) => (['delivered', 'stored'] as const).map((outcome) => inOrder.fault({
-    ...run, sessions: run.sessions.map((session) => ({ ...session, heard: session.heard.filter((item) => item === 'closed' || outcomeOf(run, Number(item.attrs.id)) === outcome) })),
-  }, history, [])).find((fault) => fault !== undefined),
+  ...inOrder,
+  given,
+  bounds,
+  speaksOf: isPatient,
+  statement:
+    'What one stream sends to one account comes out of each of its streams in that order: '
+    + 'what is delivered at once, and what is stored.',
+  fault: (run, history) =>
+    (['delivered', 'stored'] as const)
+      .map((outcome) =>
+        inOrder.fault(
+          {
+            ...run,
+            sessions: run.sessions.map((session) => ({
+              ...session,
+              heard: session.heard.filter(
+                (item) => item === 'closed' || outcomeOf(run, Number(item.attrs.id)) === outcome,
+              ),
+            })),
+          },
+          history,
+          [],
+        ),
+      )
+      .find((fault) => fault !== undefined),
 };
 
 /** Nobody speaks in the name of another. */
 const trueSender: ServerTheorem = {
-  name: 'a message comes from the one who sent it', given, bounds,
-  statement: 'The server says of each message from which full JID it was sent, and leaves the bare JID that it was sent to.',
-  formula: '□ (out(e, m) ⇒ from(m) = sender(m) ∧ (bare(addressee(m)) ⇒ to(m) = addressee(m)))', spec: ['RFC 6120 §8.1.2.1', 'RFC 6121 §8.5.2.1.1'],
+  name: 'a message comes from the one who sent it',
+  given,
+  bounds,
+  statement:
+    'The server says of each message from which full JID it was sent, and leaves the bare JID that it was sent to.',
+  formula: '□ (out(e, m) ⇒ from(m) = sender(m) ∧ (bare(addressee(m)) ⇒ to(m) = addressee(m)))',
+  spec: ['RFC 6120 §8.1.2.1', 'RFC 6121 §8.5.2.1.1'],
   fault: ({ sessions, messages }) => {
     for (const { jid, heard } of sessions) {
       for (const item of heard) {
@@ -159,7 +289,8 @@ const trueSender: ServerTheorem = {
         if (sent === undefined) return `${jid} hears message ${id}, which nobody has sent`;
         if (from !== sent.by) return `${jid} hears message ${id} from ${from ?? 'nobody'}; it was sent by ${sent.by}`;
         // To whom a message is that was for a resource which has gone, nobody says.
-        if (!sent.to.includes('/') && to !== undefined && to !== sent.to) return `${jid} hears message ${id} to ${to}; it was sent to ${sent.to}`;
+        if (!sent.to.includes('/') && to !== undefined && to !== sent.to)
+          return `${jid} hears message ${id} to ${to}; it was sent to ${sent.to}`;
       }
     }
     return undefined;
@@ -170,31 +301,63 @@ const trueSender: ServerTheorem = {
 
 /** T2.b, as far as RFC 6121 says "MUST": whoever says that it is unavailable hears it. */
 const echo: ServerTheorem = {
-  ...goodbyeFirst, given, bounds,
+  ...goodbyeFirst,
+  given,
+  bounds,
   name: 'a client that becomes unavailable hears its own goodbye',
-  statement: 'A resource that was available and sends unavailable presence hears that presence, and nothing comes after the closing tag.',
+  statement:
+    'A resource that was available and sends unavailable presence hears that presence, '
+    + 'and nothing comes after the closing tag.',
   spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
   fault: (run, history) => {
     const { withdrawn } = courseOf(run, history);
-    return goodbyeFirst.fault({ ...run, sessions: run.sessions.map((session) => (withdrawn.includes(session) ? session : { ...session, heard: session.heard.filter((item) => item === 'closed' || item.name !== 'presence') })) }, history, []);
+    return goodbyeFirst.fault(
+      {
+        ...run,
+        sessions: run.sessions.map((session) =>
+          withdrawn.includes(session)
+            ? session
+            : { ...session, heard: session.heard.filter((item) => item === 'closed' || item.name !== 'presence') },
+        ),
+      },
+      history,
+      [],
+    );
   },
   premise: 'A client sends available presence, then unavailable presence, and closes its stream.',
   witness: (run, history) => courseOf(run, history).withdrawn.filter(({ heard }) => heard.at(-1) === 'closed').length,
 };
 
 /** Whether two profiles have a theorem in common. */
-export const isSame = (one: ServerTheorem, other: ServerTheorem): boolean => one.name === other.name && one.statement === other.statement;
+export const isSame = (one: ServerTheorem, other: ServerTheorem): boolean =>
+  one.name === other.name && one.statement === other.statement;
 
 /** What is put to a server.
  *  @param choices what it does where it may choose
  *  @param elsewhere whether there is another server, too */
 export function theoremsOf(profile: ProfileName, choices: Choices, elsewhere = false): readonly ServerTheorem[] {
-  const ofBoth: readonly ServerTheorem[] = [atOnce, availableReached, trueSender, { ...noGhosts, given, bounds }, { ...noLeak, given, bounds }];
-  const strict: readonly ServerTheorem[] = [connectedReached, ...ofBoth, { ...inOrder, given, bounds, speaksOf: isPatient }, { ...oneFate, given, bounds }, { ...goodbyeFirst, given, bounds }];
-  const theorems = profile === 'strict' ? strict : [...ofBoth, sameChoice(choices), inOrderEach, oneFateOrSilence, echo];
+  const ofBoth: readonly ServerTheorem[] = [
+    atOnce,
+    availableReached,
+    trueSender,
+    { ...noGhosts, given, bounds },
+    { ...noLeak, given, bounds },
+  ];
+  const strict: readonly ServerTheorem[] = [
+    connectedReached,
+    ...ofBoth,
+    { ...inOrder, given, bounds, speaksOf: isPatient },
+    { ...oneFate, given, bounds },
+    { ...goodbyeFirst, given, bounds },
+  ];
+  const theorems =
+    profile === 'strict' ? strict : [...ofBoth, sameChoice(choices), inOrderEach, oneFateOrSilence, echo];
   return [
     answers,
-    ...theorems.map((theorem) => ({ ...theorem, speaksOf: (history: History) => !isElsewhere(history) && theorem.speaksOf?.(history) !== false })),
+    ...theorems.map((theorem) => ({
+      ...theorem,
+      speaksOf: (history: History) => !isElsewhere(history) && theorem.speaksOf?.(history) !== false,
+    })),
     ...(elsewhere ? theoremsElsewhere(profile, { oneFate: oneFateOrSilence, inOrder: inOrderEach }) : []),
   ];
 }
@@ -203,5 +366,15 @@ export function theoremsOf(profile: ProfileName, choices: Choices, elsewhere = f
  *  @param elsewhere whether there is another server: then as many again go there
  *  @example
  *  historiesFor({ runs: 3, seed: 1 }).length; // 3 */
-export const historiesFor = ({ runs, seed, elsewhere = false }: { readonly runs: number; readonly seed: number; readonly elsewhere?: boolean }): readonly History[] =>
-  [...fc.sample(given, { numRuns: runs, seed }), ...(elsewhere ? historiesElsewhere({ runs, seed }) : [])];
+export const historiesFor = ({
+  runs,
+  seed,
+  elsewhere = false,
+}: {
+  readonly runs: number;
+  readonly seed: number;
+  readonly elsewhere?: boolean;
+}): readonly History[] => [
+  ...fc.sample(given, { numRuns: runs, seed }),
+  ...(elsewhere ? historiesElsewhere({ runs, seed }) : []),
+];

@@ -1,4 +1,5 @@
-/** A theorem as it is put to a server, and the name of what a server is judged by. Not here: the theorems (profile.ts, elsewhere.ts). @module */
+/** A theorem as it is put to a server, and the name of what a server is judged by. Not here: the theorems (profile.ts,
+ *  elsewhere.ts). @module */
 import type { History } from '../arbitrary/history.ts';
 import type { Theorem } from '../theorem.ts';
 

@@ -1,5 +1,5 @@
-/** Where a message finds its recipient: what the rules of RFC 6121 §8.5 ask for. It is told by what clients have done, not by what a server says.
- *  Not here: what must become of the message then (profile.ts). @module */
+/** Where a message finds its recipient: what the rules of RFC 6121 §8.5 ask for. It is told by what clients have done,
+ *  not by what a server says. Not here: what must become of the message then (profile.ts). @module */
 import { jidOf } from '../arbitrary/history.ts';
 import type { History } from '../arbitrary/history.ts';
 import type { Run, Session } from '../world/run.ts';
@@ -60,8 +60,18 @@ export function courseOf(run: Run, history: History): Course {
     if (own === undefined) connected.set(jid, { jid, session: waiting.shift(), priority: undefined, hasLeft: false });
     else if (deed.do === 'close' || deed.do === 'cut') leave(jid);
     else if (deed.do === 'available') Object.assign(own, { priority: deed.priority, hasLeft: false });
-    else if (deed.do === 'unavailable') Object.assign(own, { priority: undefined, hasLeft: own.hasLeft || own.priority !== undefined });
-    else if (deed.do === 'message') messages.push({ id: messages.length + 1, by: jid, to: deed.to, type: deed.type, isDirect: deed.to.includes('/'), isMatched: connected.has(deed.to), situation: situationOf([...connected.values()], deed.to) });
+    else if (deed.do === 'unavailable')
+      Object.assign(own, { priority: undefined, hasLeft: own.hasLeft || own.priority !== undefined });
+    else if (deed.do === 'message')
+      messages.push({
+        id: messages.length + 1,
+        by: jid,
+        to: deed.to,
+        type: deed.type,
+        isDirect: deed.to.includes('/'),
+        isMatched: connected.has(deed.to),
+        situation: situationOf([...connected.values()], deed.to),
+      });
   }
   for (const jid of connected.keys()) leave(jid);
   return { messages, withdrawn };

@@ -1,4 +1,5 @@
-/** A server behind a WebSocket, as it is checked: an adapter that is ready for every server of RFC 7395. Not here: what is checked (check.ts). @module */
+/** A server behind a WebSocket, as it is checked: an adapter that is ready for every server of RFC 7395. Not here: what
+ *  is checked (check.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NAMES } from '../arbitrary/history.ts';
@@ -13,7 +14,11 @@ export interface WebSocketServerOptions {
   readonly quietMs?: number;
 }
 
-const ns = { framing: 'urn:ietf:params:xml:ns:xmpp-framing', sasl: 'urn:ietf:params:xml:ns:xmpp-sasl', bind: 'urn:ietf:params:xml:ns:xmpp-bind' };
+const ns = {
+  framing: 'urn:ietf:params:xml:ns:xmpp-framing',
+  sasl: 'urn:ietf:params:xml:ns:xmpp-sasl',
+  bind: 'urn:ietf:params:xml:ns:xmpp-bind',
+};
 /** What the server may take to answer. */
 const patienceMs = 10_000;
 const quietParts = 5;
@@ -21,17 +26,25 @@ const open = `<open xmlns="${ns.framing}" to="localhost" version="1.0"/>`;
 const close = `<close xmlns="${ns.framing}"/>`;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Makes an adapter for {@link checkServer}: for each history it logs in anew, after it has emptied the rosters of the three accounts and has taken what was
- *  stored for them.
- *  @param url where the server takes streams over WebSocket (RFC 7395); it serves `localhost`, and has the accounts `juliet`, `romeo` and `nurse`
+/** Makes an adapter for {@link checkServer}: for each history it logs in anew, after it has emptied the rosters of the
+ *  three accounts and has taken what was stored for them.
+ *  @param url where the server takes streams over WebSocket (RFC 7395); it serves `localhost`, and has the accounts
+ *  `juliet`, `romeo` and `nurse`
  *  @returns throws (rejects) when the server can't be reached, refuses a log-in, or does not answer in ten seconds
  *  @public
  *  @example
  *  const server = await startTestServer({ accounts: { juliet: 'secret', romeo: 'secret', nurse: 'secret' } });
- *  const { failure } = await checkServer(serverTheorems[0]!, webSocketServer(server.webSocketUrl, { password: 'secret' }), { runs: 1, seed: 1, acts: 5 });
+ *  const { failure } = await checkServer(
+ *    serverTheorems[0]!,
+ *    webSocketServer(server.webSocketUrl, { password: 'secret' }),
+ *    { runs: 1, seed: 1, acts: 5 },
+ *  );
  *  failure; // undefined
  *  await server.stop(); */
-export function webSocketServer(url: string, { password, quietMs = 50 }: WebSocketServerOptions): () => Promise<TestedServer> {
+export function webSocketServer(
+  url: string,
+  { password, quietMs = 50 }: WebSocketServerOptions,
+): () => Promise<TestedServer> {
   return async () => {
     const lines: Line[] = [];
     const connect = async (jid: string, hear: (xml: string) => void): Promise<Line> => {
@@ -55,11 +68,23 @@ export function webSocketServer(url: string, { password, quietMs = 50 }: WebSock
 
 /** Leaves an account with nobody in its roster and nothing in store. */
 async function empty(line: Line, quiet: () => Promise<void>): Promise<void> {
-  const roster = await line.ask('<iq xmlns="jabber:client" type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>', ({ attrs }) => attrs.id === 'roster');
+  const roster = await line.ask(
+    '<iq xmlns="jabber:client" type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>',
+    ({ attrs }) => attrs.id === 'roster',
+  );
   const contacts = roster.getChild('query')?.getChildren('item') ?? [];
-  for (const { attrs: { jid } } of contacts) line.send(`<iq type="set" id="remove"><query xmlns="jabber:iq:roster"><item jid="${jid}" subscription="remove"/></query></iq>`);
+  for (const {
+    attrs: { jid },
+  } of contacts)
+    line.send(
+      '<iq type="set" id="remove"><query xmlns="jabber:iq:roster">'
+        + `<item jid="${jid}" subscription="remove"/></query></iq>`,
+    );
   line.hear = (xml) => {
-    const { name, attrs: { type, from } } = parse(xml.startsWith('</') ? '<closed/>' : xml);
+    const {
+      name,
+      attrs: { type, from },
+    } = parse(xml.startsWith('</') ? '<closed/>' : xml);
     if (name === 'presence' && type === 'subscribe') line.send(`<presence to="${from}" type="unsubscribed"/>`);
   };
   line.send('<presence/>');
@@ -112,13 +137,22 @@ class Line implements TestedClient {
     const [, name = '', resource = ''] = /^(.*)@localhost\/(.*)$/.exec(jid) ?? [];
     const hasFeatures = (element: Element): boolean => element.getName() === 'features';
     await this.ask(open, hasFeatures);
-    await this.ask(`<auth xmlns="${ns.sasl}" mechanism="PLAIN">${btoa(`\0${name}\0${password}`)}</auth>`, ({ name: answer }) => answer === 'success');
+    await this.ask(
+      `<auth xmlns="${ns.sasl}" mechanism="PLAIN">${btoa(`\0${name}\0${password}`)}</auth>`,
+      ({ name: answer }) => answer === 'success',
+    );
     await this.ask(open, hasFeatures);
-    await this.ask(`<iq xmlns="jabber:client" type="set" id="bind"><bind xmlns="${ns.bind}"><resource>${resource}</resource></bind></iq>`, ({ attrs }) => attrs.id === 'bind');
+    await this.ask(
+      '<iq xmlns="jabber:client" type="set" id="bind">'
+        + `<bind xmlns="${ns.bind}"><resource>${resource}</resource></bind></iq>`,
+      ({ attrs }) => attrs.id === 'bind',
+    );
   }
 
   send(xml: string): void {
-    this.#socket.send(xml.startsWith('</') ? close : xml.replace(/^<(\w+)(?![^>]* xmlns=)/, '<$1 xmlns="jabber:client"'));
+    this.#socket.send(
+      xml.startsWith('</') ? close : xml.replace(/^<(\w+)(?![^>]* xmlns=)/, '<$1 xmlns="jabber:client"'),
+    );
   }
 
   cut(): void {

@@ -53,7 +53,10 @@ export function progress(): (words: string) => void {
 export function numberOf(name: string, text: string | undefined, { isWhole = true } = {}): number | undefined {
   const number = Number(text);
   if (text === undefined) return undefined;
-  if (text.trim() !== '' && number >= 0 && (isWhole ? Number.isSafeInteger(number) : Number.isFinite(number))) return number;
-  console.error(`--${name} takes a number that is not negative${isWhole ? ', without a fraction' : ''}, and not "${text}"`);
+  if (text.trim() !== '' && number >= 0 && (isWhole ? Number.isSafeInteger(number) : Number.isFinite(number)))
+    return number;
+  console.error(
+    `--${name} takes a number that is not negative${isWhole ? ', without a fraction' : ''}, and not "${text}"`,
+  );
   return process.exit(2);
 }

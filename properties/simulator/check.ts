@@ -54,10 +54,10 @@ export async function shrink(found: Counterexample, options: CheckOptions = {}):
     if (again?.theorem === found.theorem) smallest = again;
     return smallest === again;
   };
-  for (let before: Counterexample | undefined; before !== smallest; ) {
+  for (let before: Counterexample | undefined; before !== smallest;) {
     before = smallest;
     for (let size = smallest.history.acts.length >> 1 || 1; size > 0; size >>= 1) {
-      for (let from = 0; from < smallest.history.acts.length; ) {
+      for (let from = 0; from < smallest.history.acts.length;) {
         const { settings, acts } = smallest.history;
         if (!(await attempt({ settings, acts: acts.toSpliced(from, size) }))) from += size;
       }
@@ -74,19 +74,27 @@ function* simplificationsOf({ settings, acts }: History): Generator<(history: Hi
     settings: { ...history.settings, ...change(history.settings) },
   });
   for (const [key, plain] of Object.entries(plainSettings)) {
-    if (JSON.stringify(settings[key as keyof Settings]) !== JSON.stringify(plain)) yield changed(() => ({ [key]: plain }));
+    if (JSON.stringify(settings[key as keyof Settings]) !== JSON.stringify(plain))
+      yield changed(() => ({ [key]: plain }));
   }
   for (const key of Object.keys(settings.config)) {
-    yield changed(({ config }) => ({ config: Object.fromEntries(Object.entries(config).filter(([other]) => other !== key)) }));
+    yield changed(({ config }) => ({
+      config: Object.fromEntries(Object.entries(config).filter(([other]) => other !== key)),
+    }));
   }
   for (const [index, profile] of settings.profiles.entries()) {
-    const differences = Object.entries(plainProfile).filter(([key, plain]) => profile[key as keyof typeof profile] !== plain);
+    const differences = Object.entries(plainProfile).filter(
+      ([key, plain]) => profile[key as keyof typeof profile] !== plain,
+    );
     const isUsed = acts.some((act) => Object.values(act).includes(index)) || differences.length < 2;
     for (const change of isUsed ? differences.map(([key, plain]) => ({ [key]: plain })) : [plainProfile]) {
-      yield changed(({ profiles }) => ({ profiles: profiles.map((each, at) => (at === index ? { ...each, ...change } : each)) }));
+      yield changed(({ profiles }) => ({
+        profiles: profiles.map((each, at) => (at === index ? { ...each, ...change } : each)),
+      }));
     }
   }
   for (const [index, { then }] of acts.entries()) {
-    if (then !== 'rest') yield (history) => ({ ...history, acts: history.acts.with(index, { ...(acts[index] as Act), then: 'rest' }) });
+    if (then !== 'rest')
+      yield (history) => ({ ...history, acts: history.acts.with(index, { ...(acts[index] as Act), then: 'rest' }) });
   }
 }

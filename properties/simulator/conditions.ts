@@ -96,7 +96,12 @@ export class Conditions {
   /** Whether the owner has blocked the contact all the time since then. */
   hasBlocked(owner: string, contact: string, since: number): boolean {
     const block = this.blocks.get(`${owner} ${contact}`);
-    return block?.state === 'on' && block.changedAt < since && !this.withLists.has(owner) && !this.happened(['removal'], owner, 0);
+    return (
+      block?.state === 'on'
+      && block.changedAt < since
+      && !this.withLists.has(owner)
+      && !this.happened(['removal'], owner, 0)
+    );
   }
 
   /** Whether something of these kinds has happened to an address, or to its server, since a time. */

@@ -11,8 +11,8 @@ export const independence: Statement = {
   number: 'T1.b',
   name: 'other presence, the same messages',
   statement:
-    'With its broadcast presence removed or changed, and all else the same, each account reads the same messages: ' +
-    'the same at once, and the same in the end.',
+    'With its broadcast presence removed or changed, and all else the same, each account reads the same messages: '
+    + 'the same at once, and the same in the end.',
   exempt: 'negative priorities, which stay as they are; messages that race with a change or a fault, which T3 judges',
   spec: ['RFC 6121 §1.3', 'DESIGN D3'],
 };
@@ -22,8 +22,8 @@ export const independence: Statement = {
 export function withOtherPresence({ settings, acts }: History): History {
   const isRemoved = settings.seed % 2 === 0;
   const optsOut = (device: number): boolean =>
-    (settings.profiles[device]?.presence ?? 0) < 0 ||
-    acts.some((act) => act.do === 'presence' && act.by === device && act.priority < 0);
+    (settings.profiles[device]?.presence ?? 0) < 0
+    || acts.some((act) => act.do === 'presence' && act.by === device && act.priority < 0);
   const profiles = settings.profiles.map((profile, device) =>
     optsOut(device) ? profile : { ...profile, presence: isRemoved || profile.presence !== null ? null : (device as 0) },
   );
@@ -47,7 +47,10 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
   const keys = new Map<Message, string>();
   const keyOf = ({ id, to }: Message): string => {
     const connected = world.connected.filter(({ account }) => account === bareOf(to));
-    return `${id} ${to} ${connected.map(({ jid }) => jid).sort().join()}`;
+    return `${id} ${to} ${connected
+      .map(({ jid }) => jid)
+      .sort()
+      .join()}`;
   };
   const note = (when: string, message: Message, isRead: boolean): void => {
     keys.set(message, keys.get(message) ?? keyOf(message));
@@ -56,7 +59,9 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
   return {
     sent: (message) => void sent.push(message),
     rested(phase) {
-      const now = sent.splice(0).filter((message) => isSteady(world, message) && !message.content.endsWith('chat state'));
+      const now = sent
+        .splice(0)
+        .filter((message) => isSteady(world, message) && !message.content.endsWith('chat state'));
       for (const message of now) note('at once', message, readersOf(world, message).length > 0);
       steady.push(...now);
       if (phase !== 'last login') return;
@@ -64,10 +69,10 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
         const { to, from, sentAt } = message;
         const { conditions } = world;
         const isUndisturbed =
-          conditions.isResponsive(bareOf(to), sentAt) &&
-          !conditions.mayBlock(bareOf(to), from.account, sentAt) &&
-          !conditions.happened(['crash', 'removal', 'clock'], to, sentAt) &&
-          world.isWithinLimits;
+          conditions.isResponsive(bareOf(to), sentAt)
+          && !conditions.mayBlock(bareOf(to), from.account, sentAt)
+          && !conditions.happened(['crash', 'removal', 'clock'], to, sentAt)
+          && world.isWithinLimits;
         if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
       }
     },
@@ -79,6 +84,8 @@ export function compare(one: Outcomes, other: Outcomes): (string | undefined)[] 
   return [...one].flatMap(([key, { message, outcome }]) => {
     const twin = other.get(key);
     if (twin === undefined) return [];
-    return twin.outcome === outcome ? [undefined] : `${describe(message)} is ${outcome}; with other presence it is ${twin.outcome}`;
+    return twin.outcome === outcome
+      ? [undefined]
+      : `${describe(message)} is ${outcome}; with other presence it is ${twin.outcome}`;
   });
 }

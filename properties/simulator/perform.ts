@@ -44,7 +44,14 @@ function change(world: World, by: number, act: (session: Session) => void): void
 }
 
 /** @param id names the act that sends it, so that it is the same in a history with other presence */
-export function messageOf(world: World, id: string, from: Session, to: string, type: string, content: Content = 'text'): Message {
+export function messageOf(
+  world: World,
+  id: string,
+  from: Session,
+  to: string,
+  type: string,
+  content: Content = 'text',
+): Message {
   const target = !to.includes('@rooms.') ? 'account' : to.includes('/') ? 'occupant' : 'room';
   // A client may name itself (RFC 6120 §8.1.2.1).
   const sender = id.endsWith('7') ? ` from="${from.account}"` : '';
@@ -76,7 +83,9 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
   close: (world, { by, how }) => change(world, by, (session) => close(session, how)),
   message: (world, { by, to, isFull, type, content }, id) => {
     const { jid, account } = deviceOf(world, to);
-    deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, isFull ? jid : account, type, content)]));
+    deviceOf(world, by).online((from) =>
+      from.write([messageOf(world, id, from, isFull ? jid : account, type, content)]),
+    );
   },
   burst: (world, act, id) => burst(world, { ...act, content: 'long' }, id),
   flood: (world, act, id) => {
@@ -103,7 +112,10 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
       if (!is && session.isInvisible) session.priority = undefined;
       session.isInvisible = is;
       session.wasInvisible ||= is;
-      session.request(['set', is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`]);
+      session.request([
+        'set',
+        is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`,
+      ]);
     }),
   directed: (world, act) => deviceOf(world, act.by).online((session) => direct(world, session, act)),
   subscription: (world, { isReversed, type, ...pair }) => {
@@ -117,8 +129,12 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
   roster: (world, act) =>
     deviceOf(world, act.by).online((session) => {
       if (act.change === 'get') return session.requestRoster();
-      const rest = act.change === 'set' ? `name="n${world.nextNumber()}"><group>g</group></item>` : 'subscription="remove"/>';
-      session.request(['set', `<query xmlns="${NS.roster}"><item jid="${otherOf(world, act).account}" ${rest}</query>`]);
+      const rest =
+        act.change === 'set' ? `name="n${world.nextNumber()}"><group>g</group></item>` : 'subscription="remove"/>';
+      session.request([
+        'set',
+        `<query xmlns="${NS.roster}"><item jid="${otherOf(world, act).account}" ${rest}</query>`,
+      ]);
     }),
   block: (world, act) => change(world, act.by, (session) => block(world, session, act)),
   clientState: (world, { by, isActive }) =>
@@ -132,7 +148,11 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
       session.request(['set', `<${is ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
     }),
   request: (world, { by, to, what }) => {
-    const addresses = { bare: deviceOf(world, to).account, full: deviceOf(world, to).jid, domain: deviceOf(world, by).domain };
+    const addresses = {
+      bare: deviceOf(world, to).account,
+      full: deviceOf(world, to).jid,
+      domain: deviceOf(world, by).domain,
+    };
     // What a client reads in its archive is not sent to it again.
     if (what === 'read the archive') change(world, by, (session) => session.request(requests[what]()));
     else deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
@@ -153,7 +173,8 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     const jid = roomOf(world, room);
     const { session } = deviceOf(world, by);
     const nick = session?.rooms.has(jid) === true ? session.view.rooms.get(jid)?.nick : undefined;
-    if (nick !== undefined) change(world, by, (own) => own.send(`<presence to="${jid}/${nick}"><show>away</show></presence>`));
+    if (nick !== undefined)
+      change(world, by, (own) => own.send(`<presence to="${jid}/${nick}"><show>away</show></presence>`));
   },
   say: (world, { by, room }, id) =>
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, roomOf(world, room), 'groupchat')])),
@@ -165,9 +186,11 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     }),
   cut: (world, { by, how }) => {
     const { sessions, account } = deviceOf(world, by);
-    const oldest = sessions.flatMap(({ streams }) => streams).find(({ releasedAt, line }) => {
-      return releasedAt === undefined && line.state !== 'reset';
-    });
+    const oldest = sessions
+      .flatMap(({ streams }) => streams)
+      .find(({ releasedAt, line }) => {
+        return releasedAt === undefined && line.state !== 'reset';
+      });
     world.conditions.noteUnresponsive(account);
     oldest?.cut(how);
   },
@@ -291,7 +314,10 @@ function block(world: World, session: Session, act: ActOf<'block'>): void {
   const key = `${session.account} ${jid}`;
   const entry = conditions.blocks.get(key) ?? { state: 'off', changedAt: 0, pending: 0 };
   const isAlone = entry.pending === 0;
-  conditions.blocks.set(key, Object.assign(entry, { state: 'unsure', changedAt: loop.now, pending: entry.pending + 1 }));
+  conditions.blocks.set(
+    key,
+    Object.assign(entry, { state: 'unsure', changedAt: loop.now, pending: entry.pending + 1 }),
+  );
   if (act.how === 'list') {
     conditions.withLists.add(session.account);
     const privacy = (child: string): Iq => ['set', `<query xmlns="${NS.privacy}">${child}</query>`];

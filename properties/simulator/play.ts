@@ -40,7 +40,8 @@ export async function play(history: History, options: PlayOptions): Promise<Fail
   try {
     await run.play();
   } catch (error) {
-    if (error instanceof Livelock) run.failure ??= { theorem: comesToRest, fault: 'something is under way without end' };
+    if (error instanceof Livelock)
+      run.failure ??= { theorem: comesToRest, fault: 'something is under way without end' };
     else if (!(error instanceof Refuted)) throw error;
   } finally {
     await run.end();
@@ -141,7 +142,9 @@ class Run {
       await this.#rest('acts');
     }
     for (const session of rooms.size > 0 ? sessions : []) {
-      session.write([...rooms].map((room) => messageOf(world, `last${world.nextNumber()}`, session, room, 'groupchat')));
+      session.write(
+        [...rooms].map((room) => messageOf(world, `last${world.nextNumber()}`, session, room, 'groupchat')),
+      );
     }
     await this.#rest('last login');
     return sessions;

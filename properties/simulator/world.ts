@@ -161,7 +161,10 @@ export class World implements DeviceHost {
 
   /** Whether the configuration lets links come up, and carry all that a history sends. */
   get areLinksSound(): boolean {
-    return !this.conditions.isFlooded && !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+    return (
+      !this.conditions.isFlooded
+      && !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/)
+    );
   }
 
   /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
@@ -190,7 +193,8 @@ export class World implements DeviceHost {
   /** Whether a session can have no route any more. */
   hasEnded(session: Session): boolean {
     const { stream, counts, jid } = session;
-    if (stream.server.state === 'ended' || this.sessions.findLast((other) => other.jid === jid) !== session) return true;
+    if (stream.server.state === 'ended' || this.sessions.findLast((other) => other.jid === jid) !== session)
+      return true;
     if (stream.releasedAt === undefined) return false;
     if (counts?.id !== undefined && this.conditions.isInDoubt(session.account)) return false;
     const isClosed = stream.hasClosingTag && (stream.closedAt !== undefined || stream.error !== undefined);

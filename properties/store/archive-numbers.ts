@@ -1,5 +1,5 @@
-/** The numbers that a store gives to the messages of its archives. Which ones is its own affair: they are above 0, grow within an archive, and none is given
- *  twice. @module */
+/** The numbers that a store gives to the messages of its archives. Which ones is its own affair: they are above 0, grow
+ *  within an archive, and none is given twice. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { AnyRequest } from '../../src/core/store/operations.ts';
 import type { Reply } from './model.ts';
@@ -10,7 +10,8 @@ interface Known {
   readonly theirs: number;
 }
 
-/** In a request a small number stands for the message of this archive that came as the so-maniest; the last ones for one of any archive, and for none. */
+/** In a request a small number stands for the message of this archive that came as the so-maniest; the last ones for
+ *  one of any archive, and for none. */
 const [ofAny, ofNone] = [5, 6];
 
 /** Turns the store's numbers into the model's, and the model's into the store's. */
@@ -30,19 +31,26 @@ export class ArchiveNumbers {
         const entries = request.entries.map((entry) => ({ ...entry, at: (this.#now = Math.max(this.#now, entry.at)) }));
         return both(() => ({ ...request, entries }));
       }
-      case 'archive.replace': return both((numberOf) => ({ ...request, id: numberOf(request.owner, request.id) }));
+      case 'archive.replace':
+        return both((numberOf) => ({ ...request, id: numberOf(request.owner, request.id) }));
       case 'archive.read': {
         const { owner, after, before, ids } = request;
         return both((numberOf) => ({
-          ...request, ...(after !== undefined && { after: numberOf(owner, after) }), ...(before !== undefined && { before: numberOf(owner, before) }),
+          ...request,
+          ...(after !== undefined && { after: numberOf(owner, after) }),
+          ...(before !== undefined && { before: numberOf(owner, before) }),
           ...(ids && { ids: ids.map((id) => numberOf(owner, id)) }),
         }));
       }
       case 'offline.append': {
         const { account, archived } = request;
-        return both((numberOf) => ({ ...request, ...(archived !== undefined && { archived: numberOf(account, archived) }) }));
+        return both((numberOf) => ({
+          ...request,
+          ...(archived !== undefined && { archived: numberOf(account, archived) }),
+        }));
       }
-      default: return { model: request, store: request };
+      default:
+        return { model: request, store: request };
     }
   }
 
@@ -59,24 +67,39 @@ export class ArchiveNumbers {
         return outcomes.map((outcome, index) => {
           const [mine, owner] = [wanted[index], request.entries[index]?.owner];
           if (typeof mine === 'object' && mine.id === 0) return outcome;
-          return typeof outcome === 'string' || typeof mine !== 'object' || owner === undefined ? outcome : { ...outcome, id: this.#learn({ owner, mine: mine.id, theirs: outcome.id }) };
+          return typeof outcome === 'string' || typeof mine !== 'object' || owner === undefined
+            ? outcome
+            : { ...outcome, id: this.#learn({ owner, mine: mine.id, theirs: outcome.id }) };
         });
       }
       case 'archive.read': {
         const page = reply as Reply<'archive.read'>;
-        return page && { ...page, messages: page.messages.map((message) => ({ ...message, id: this.#mineOf(message.id) })) };
+        return (
+          page && { ...page, messages: page.messages.map((message) => ({ ...message, id: this.#mineOf(message.id) })) }
+        );
       }
       case 'offline.read': {
         const page = reply as Reply<'offline.read'>;
-        return { ...page, messages: page.messages.map((message) => ({ ...message, ...(message.archived !== undefined && { archived: this.#mineOf(message.archived) }) })) };
+        return {
+          ...page,
+          messages: page.messages.map((message) => ({
+            ...message,
+            ...(message.archived !== undefined && { archived: this.#mineOf(message.archived) }),
+          })),
+        };
       }
-      default: return reply;
+      default:
+        return reply;
     }
   }
 
   /** The model's number, when the store's is a new one that is higher than those before it. */
   #learn(known: Known): number {
-    const isNew = known.theirs > 0 && this.#known.every(({ owner, theirs }) => (owner === known.owner ? theirs < known.theirs : theirs !== known.theirs));
+    const isNew =
+      known.theirs > 0
+      && this.#known.every(({ owner, theirs }) =>
+        owner === known.owner ? theirs < known.theirs : theirs !== known.theirs,
+      );
     if (isNew) this.#known.push(known);
     return isNew ? known.mine : NaN;
   }

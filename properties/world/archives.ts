@@ -1,6 +1,12 @@
-/** The archives of a simulated store: a list. Spec: src/core/store/archive-operations.ts. Not here: what waits for an account (contents.ts). @module */
+/** The archives of a simulated store: a list. Spec: src/core/store/archive-operations.ts. Not here: what waits for an
+ *  account (contents.ts). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
-import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
+import type {
+  ArchivedMessage,
+  ArchiveEntry,
+  ArchivePage,
+  ArchiveQuery,
+} from '../../src/core/store/archive-operations.ts';
 
 type Kept = ArchivedMessage & Pick<ArchiveEntry, 'owner'>;
 
@@ -25,16 +31,39 @@ export class Archives {
   }
 
   read(query: ArchiveQuery): ArchivePage | null {
-    const { owner, with: peer, start = -Infinity, end = Infinity, after = -Infinity, before = Infinity, ids, isLast, limit, maxLength, countTo } = query;
-    if ([query.after, query.before, ...ids ?? []].some((id) => id !== undefined && this.find(owner, id) === undefined)) return null;
+    const {
+      owner,
+      with: peer,
+      start = -Infinity,
+      end = Infinity,
+      after = -Infinity,
+      before = Infinity,
+      ids,
+      isLast,
+      limit,
+      maxLength,
+      countTo,
+    } = query;
+    if (
+      [query.after, query.before, ...(ids ?? [])].some((id) => id !== undefined && this.find(owner, id) === undefined)
+    )
+      return null;
     const isWith = (other: string): boolean => peer === undefined || other === peer || other.startsWith(`${peer}/`);
-    const found = this.of(owner).filter(({ id, at, peer: other }) => id > after && id < before && at >= start && at <= end && (ids?.includes(id) ?? true) && isWith(other));
+    const found = this.of(owner).filter(
+      ({ id, at, peer: other }) =>
+        id > after && id < before && at >= start && at <= end && (ids?.includes(id) ?? true) && isWith(other),
+    );
     let length = 0;
-    const fits = ({ xml }: ArchivedMessage, index: number): boolean => index < limit && ((length += xml.length) <= maxLength || index === 0);
+    const fits = ({ xml }: ArchivedMessage, index: number): boolean =>
+      index < limit && ((length += xml.length) <= maxLength || index === 0);
     const wanted = isLast ? found.toReversed() : found;
     const tooMany = wanted.findIndex((message, index) => !fits(message, index));
     const page = wanted.slice(0, tooMany < 0 ? undefined : tooMany);
-    return { messages: isLast ? page.reverse() : page, more: tooMany >= 0, ...(countTo !== undefined && { count: Math.min(found.length, countTo + 1) }) };
+    return {
+      messages: isLast ? page.reverse() : page,
+      more: tooMany >= 0,
+      ...(countTo !== undefined && { count: Math.min(found.length, countTo + 1) }),
+    };
   }
 
   replace(owner: BareJid, id: number, xml: string): boolean {

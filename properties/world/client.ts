@@ -1,5 +1,6 @@
-/** One session of a client while a history is played: what it has heard, and what it says by itself: how much that was, and that it wants the next
- *  page of its archive. Spec: XEP-0198 §4, XEP-0059 §2.2. Not here: what it is told to do (world.ts). @module */
+/** One session of a client while a history is played: what it has heard, and what it says by itself: how much that was,
+ *  and that it wants the next page of its archive. Spec: XEP-0198 §4, XEP-0059 §2.2. Not here: what it is told to do
+ *  (world.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamId } from '../../src/core/input.ts';
 import { Acknowledging, enableXml, isStanza } from './acknowledging.ts';
@@ -61,7 +62,8 @@ export class Client implements Session {
    *  @returns what it says to that */
   hear(item: Element | 'closed'): readonly string[] {
     const counts = this.#counts;
-    if (item !== 'closed' && counts !== undefined && !isStanza(item.name) && item.name !== 'stream:error') return this.#count(counts, item);
+    if (item !== 'closed' && counts !== undefined && !isStanza(item.name) && item.name !== 'stream:error')
+      return this.#count(counts, item);
     this.heard.push(item);
     if (item === 'closed') return [];
     if (counts?.isEnabled === true && isStanza(item.name)) counts.heard += 1;
@@ -77,15 +79,18 @@ export class Client implements Session {
       case 'enabled':
         Object.assign(counts, { isEnabled: true, id: item.attrs.id });
         return [];
-      case 'r': return this.ack;
+      case 'r':
+        return this.ack;
       case 'a':
       case 'resumed': {
         const fault = counts.handled(Number(item.attrs.h));
         if (fault !== undefined) throw new Error(fault);
         return item.name === 'resumed' ? counts.left : [];
       }
-      case 'failed': throw new Error(`${this.jid} can't come back: ${String(item)}`);
-      default: return [];
+      case 'failed':
+        throw new Error(`${this.jid} can't come back: ${String(item)}`);
+      default:
+        return [];
     }
   }
 

@@ -1,5 +1,5 @@
-/** What a client hears of a message, whichever way it comes: by itself, as a copy of what another client sends or gets, or from the archive.
- *  Spec: XEP-0280 §6, XEP-0313 §4.2, XEP-0359. @module */
+/** What a client hears of a message, whichever way it comes: by itself, as a copy of what another client sends or gets,
+ *  or from the archive. Spec: XEP-0280 §6, XEP-0313 §4.2, XEP-0359. @module */
 import type { Element } from 'ltx';
 import type { Run } from './run.ts';
 
@@ -12,7 +12,8 @@ export interface Heard {
   readonly archiveId: string | undefined;
 }
 
-const forwardedIn = (shell: Element): Element | undefined => shell.getChild('forwarded', 'urn:xmpp:forward:0')?.getChild('message', 'jabber:client');
+const forwardedIn = (shell: Element): Element | undefined =>
+  shell.getChild('forwarded', 'urn:xmpp:forward:0')?.getChild('message', 'jabber:client');
 
 /** Looks into a stanza that a client has heard.
  *  @param owner its bare JID
@@ -24,11 +25,23 @@ export function messageIn(stanza: Element | 'closed', owner: string): Heard | un
   const message = forwardedIn(result ?? copy ?? stanza) ?? stanza;
   if (result !== undefined) return { how: 'archive', message, archiveId: result.attrs.id };
   const mark = message.getChildren('stanza-id', 'urn:xmpp:sid:0').find(({ attrs }) => attrs.by === owner);
-  return { how: copy === undefined ? 'live' : copy.name === 'sent' ? 'sent' : 'received', message, archiveId: mark?.attrs.id };
+  return {
+    how: copy === undefined ? 'live' : copy.name === 'sent' ? 'sent' : 'received',
+    message,
+    archiveId: mark?.attrs.id,
+  };
 }
 
-/** The ids of the messages of which a sender was told that it has blocked their recipient itself: its server has not taken them (XEP-0191 §3.3). */
+/** The ids of the messages of which a sender was told that it has blocked their recipient itself: its server has not
+ *  taken them (XEP-0191 §3.3). */
 export function refusedIn({ sessions }: Run): ReadonlySet<string> {
-  const refusals = sessions.flatMap(({ heard }) => heard.filter((item) => item !== 'closed' && item.attrs.type === 'error' && item.getChild('error')?.getChild('not-acceptable') !== undefined));
-  return new Set(refusals.map((item) => (item === 'closed' ? '' : item.attrs.id ?? '')));
+  const refusals = sessions.flatMap(({ heard }) =>
+    heard.filter(
+      (item) =>
+        item !== 'closed'
+        && item.attrs.type === 'error'
+        && item.getChild('error')?.getChild('not-acceptable') !== undefined,
+    ),
+  );
+  return new Set(refusals.map((item) => (item === 'closed' ? '' : (item.attrs.id ?? ''))));
 }

@@ -1,5 +1,6 @@
-/** Watches who learns of which items while a history is played, and compares that with what the store says at that moment: whose contact somebody is, who is blocked, who may
- *  read a node, and what is in it. It knows nothing of how a core decides. Spec: XEP-0163 §4.3, XEP-0191 §3.3; THEOREMS T5. Not here: what is sent (node-stanzas.ts). @module */
+/** Watches who learns of which items while a history is played, and compares that with what the store says at that
+ *  moment: whose contact somebody is, who is blocked, who may read a node, and what is in it. It knows nothing of how a
+ *  core decides. Spec: XEP-0163 §4.3, XEP-0191 §3.3; THEOREMS T5. Not here: what is sent (node-stanzas.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { GROUP } from '../arbitrary/deeds-at-nodes.ts';
@@ -17,7 +18,8 @@ interface Publication {
   readonly node: string;
 }
 
-/** Somebody has learnt of an item without right, unless the store says otherwise once it has carried out what it was asked by then: memory is ahead of it. */
+/** Somebody has learnt of an item without right, unless the store says otherwise once it has carried out what it was
+ *  asked by then: memory is ahead of it. */
 interface Doubt {
   readonly client: Client;
   readonly item: Publication;
@@ -37,7 +39,16 @@ const keyOf = ({ owner, node }: Pick<Publication, 'owner' | 'node'>): string => 
 const numbersOf = ({ items }: KeptNode): readonly number[] => items.flatMap(({ id }) => itemsIn(id));
 
 /** After these a client may be told once more what is newest. */
-const comings: readonly AnyDeed['do'][] = ['interested', 'available', 'unavailable', 'subscription', 'remove', 'block', 'unblock', 'follow'];
+const comings: readonly AnyDeed['do'][] = [
+  'interested',
+  'available',
+  'unavailable',
+  'subscription',
+  'remove',
+  'block',
+  'unblock',
+  'follow',
+];
 
 export class NodeWatch implements Published {
   readonly leaks: string[] = [];
@@ -94,13 +105,22 @@ export class NodeWatch implements Published {
     for (const number of stanza.name === 'presence' && !isCalm ? [] : itemsIn(xml)) {
       const item = this.#all[number - 1];
       if (item === undefined || item.owner === bareOf(client)) continue;
-      const doubt = { client, item, isGone: xml.includes('<retract '), what: `${client.jid} learns of ${itemName(number)} at ${item.node} of ${item.owner}: ${xml}`, until: this.#asked };
+      const doubt = {
+        client,
+        item,
+        isGone: xml.includes('<retract '),
+        what: `${client.jid} learns of ${itemName(number)} at ${item.node} of ${item.owner}: ${xml}`,
+        until: this.#asked,
+      };
       if (this.#isRight(doubt)) continue;
       if (isCalm) this.leaks.push(doubt.what);
       else this.#doubts.push(doubt);
     }
     const event = stanza.name === 'message' ? stanza.getChild('event')?.getChild('items') : undefined;
-    for (const { attrs: { id = '' } } of event?.getChildren('item') ?? []) this.#note(client, this.#all[(itemsIn(id)[0] ?? 0) - 1]);
+    for (const {
+      attrs: { id = '' },
+    } of event?.getChildren('item') ?? [])
+      this.#note(client, this.#all[(itemsIn(id)[0] ?? 0) - 1]);
   }
 
   /** Something is done, and the store has nothing left to do: everybody has heard what there was to hear. */
@@ -121,37 +141,57 @@ export class NodeWatch implements Published {
   #note(client: Client, item: Publication | undefined): void {
     if (item === undefined) return;
     this.notices += 1;
-    const all = numbersOf(this.#contents.nodes().find((node) => keyOf(node) === keyOf(item)) ?? { ...item, record: { options: {} }, items: [] });
-    const last = this.#told.findLast((notice) => notice.client === client && keyOf(notice.item) === keyOf(item))?.item.number;
-    if (last !== undefined && all.indexOf(item.number) < all.indexOf(last)) this.misheard.push(`${client.jid} hears of ${itemName(item.number)} after ${itemName(last)}, which is newer`);
+    const all = numbersOf(
+      this.#contents.nodes().find((node) => keyOf(node) === keyOf(item)) ?? {
+        ...item,
+        record: { options: {} },
+        items: [],
+      },
+    );
+    const last = this.#told.findLast((notice) => notice.client === client && keyOf(notice.item) === keyOf(item))?.item
+      .number;
+    if (last !== undefined && all.indexOf(item.number) < all.indexOf(last))
+      this.misheard.push(`${client.jid} hears of ${itemName(item.number)} after ${itemName(last)}, which is newer`);
     this.#told.push({ client, item });
   }
 
   /** What a client was told of a node, and what it ought to have been. */
   #compare(client: Client, node: KeptNode): void {
-    const told = this.#told.filter((notice) => notice.client === client && keyOf(notice.item) === keyOf(node)).map(({ item }) => item.number);
+    const told = this.#told
+      .filter((notice) => notice.client === client && keyOf(notice.item) === keyOf(node))
+      .map(({ item }) => item.number);
     const hears = this.#hears(client, node);
     const isFollower = node.record.subscriptions?.includes(bareOf(client)) === true;
     // Who has subscribed is told at its bare JID, or once more as it does.
     if (isFollower && (!hears || this.#deeds.some((deed) => deed.do === 'follow'))) return;
     const newest = numbersOf(node).at(-1);
-    const isNew = newest !== undefined && (newest > this.#published || this.#before.get(client)?.has(keyOf(node)) !== true);
+    const isNew =
+      newest !== undefined && (newest > this.#published || this.#before.get(client)?.has(keyOf(node)) !== true);
     const due = hears && isNew && this.#mayRead(bareOf(client), node) ? [newest] : [];
     const isRight = this.#deeds.length <= 1 ? told.join() === due.join() : this.#isPlausible(node, told, due);
-    if (!isRight) this.misheard.push(`${client.jid} hears of these items at ${node.node} of ${node.owner}: ${told.map(itemName).join(', ') || 'none'}; and not: ${due.map(itemName).join(', ') || 'none'}`);
+    if (!isRight)
+      this.misheard.push(
+        `${client.jid} hears of these items at ${node.node} of ${node.owner}: `
+          + `${told.map(itemName).join(', ') || 'none'}; and not: ${due.map(itemName).join(', ') || 'none'}`,
+      );
   }
 
-  /** Several things were done at once. Nobody knows in which order the store had them; but the newest item is heard, or one that was newer and is gone, and none more
-   *  often than somebody came. */
+  /** Several things were done at once. Nobody knows in which order the store had them; but the newest item is heard, or
+   *  one that was newer and is gone, and none more often than somebody came. */
   #isPlausible(node: KeptNode, told: readonly number[], due: readonly number[]): boolean {
     const times = 1 + this.#deeds.filter((deed) => comings.includes(deed.do)).length;
     const hasOther = this.#deeds.some((deed) => deed.do === 'access' || deed.do === 'group');
-    return (hasOther || due.every((number) => told.some((other) => other === number || !numbersOf(node).includes(other)))) && told.every((number) => told.filter((other) => other === number).length <= times);
+    return (
+      (hasOther || due.every((number) => told.some((other) => other === number || !numbersOf(node).includes(other))))
+      && told.every((number) => told.filter((other) => other === number).length <= times)
+    );
   }
 
   #isRight({ client, item, isGone }: Doubt): boolean {
     const node = this.#contents.nodes().find((each) => keyOf(each) === keyOf(item));
-    return node !== undefined && this.#mayRead(bareOf(client), node) && (isGone || numbersOf(node).includes(item.number));
+    return (
+      node !== undefined && this.#mayRead(bareOf(client), node) && (isGone || numbersOf(node).includes(item.number))
+    );
   }
 
   /** Whether a client wants to hear of a node, and sees its owner. */
@@ -160,22 +200,32 @@ export class NodeWatch implements Published {
   }
 
   #sees(reader: BareJid, owner: BareJid): boolean {
-    return reader === owner || (!this.#isBlocked(reader, owner) && /^(from|both)/.test(this.#recordOf(reader, owner)?.subscription ?? ''));
+    return (
+      reader === owner
+      || (!this.#isBlocked(reader, owner) && /^(from|both)/.test(this.#recordOf(reader, owner)?.subscription ?? ''))
+    );
   }
 
   #mayRead(reader: BareJid, { owner, record }: KeptNode): boolean {
     if (reader === owner) return true;
     if (this.#isBlocked(reader, owner)) return false;
     switch (record.options['access_model']?.[0]) {
-      case 'open': return true;
-      case 'presence': return this.#sees(reader, owner);
-      case 'roster': return this.#recordOf(reader, owner)?.groups.includes(GROUP) === true;
-      default: return false;
+      case 'open':
+        return true;
+      case 'presence':
+        return this.#sees(reader, owner);
+      case 'roster':
+        return this.#recordOf(reader, owner)?.groups.includes(GROUP) === true;
+      default:
+        return false;
     }
   }
 
   #isBlocked(one: BareJid, other: BareJid): boolean {
-    return [[one, other], [other, one]].some(([by, whom]) => this.#contents.privacy(by as BareJid)?.includes(`"${whom}"`) === true);
+    return [
+      [one, other],
+      [other, one],
+    ].some(([by, whom]) => this.#contents.privacy(by as BareJid)?.includes(`"${whom}"`) === true);
   }
 
   #recordOf(contact: BareJid, owner: BareJid) {

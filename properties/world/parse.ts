@@ -1,4 +1,5 @@
-/** Reading XML for checks that play the same stanzas again and again: to copy an element takes a fraction of the time. @module */
+/** Reading XML for checks that play the same stanzas again and again: to copy an element takes a fraction of the time.
+ *  @module */
 import { Element, parse as read } from 'ltx';
 
 /** So many texts are remembered. */

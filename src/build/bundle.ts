@@ -1,23 +1,28 @@
-/** The built server in a few files instead of three hundred, in `dist/serve/`: it starts in half the time, and needs 12 MB less. It is for
- *  `waystate serve` alone. Part of `npm run build`, in a process of its own, since the bundler answers
- *  later. Not here: who runs it (src/cli/built.ts). @module */
+/** The built server in a few files instead of three hundred, in `dist/serve/`: it starts in half the time, and needs 12
+ *  MB less. It is for `waystate serve` alone. Part of `npm run build`, in a process of its own, since the bundler
+ *  answers later. Not here: who runs it (src/cli/built.ts). @module */
 import { realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'vite';
 import type { BuildOptions, Plugin } from 'vite';
 
-/** The thread of the store is begun beside the file that begins it, so that it is bundled too; other modules find their files where they were. */
+/** The thread of the store is begun beside the file that begins it, so that it is bundled too; other modules find their
+ *  files where they were. */
 const beginsThread = /\/stores\/sqlite\/sqlite\.js$/;
 
 /** Gives modules of the bundle the place that they had. */
 const places = (dist: string) => ({
   name: 'places',
-  transform: (code: string, file: string) => (beginsThread.test(file) ? code : code
-    .replaceAll('import.meta.dirname', `(import.meta.dirname + '/../${relative(dist, dirname(file))}')`)
-    .replaceAll('import.meta.url', `new URL('../${relative(dist, file)}', import.meta.url).href`)),
+  transform: (code: string, file: string) =>
+    beginsThread.test(file)
+      ? code
+      : code
+          .replaceAll('import.meta.dirname', `(import.meta.dirname + '/../${relative(dist, dirname(file))}')`)
+          .replaceAll('import.meta.url', `new URL('../${relative(dist, file)}', import.meta.url).href`),
 });
 
-/** The packages that each start loads, in a hundred files. Those that speak a protocol to the network stay outside, where an operator can replace them. */
+/** The packages that each start loads, in a hundred files. Those that speak a protocol to the network stay outside,
+ *  where an operator can replace them. */
 const inside = /^(@noble\/hashes|commander|jsonc-parser|ltx|pino|tr46|xstate)(\/|$)/;
 
 /** Takes packages from this checkout: the built folder may have none beside it. */
@@ -29,25 +34,37 @@ const packages = (dist: string): Plugin => ({
     if (id === 'tr46') return lateTr46;
     return inside.test(id) ? this.resolve(id, import.meta.filename) : false;
   },
-  load: (id) => (id === lateTr46 ? "export const toUnicode = (name, options) => require('tr46').toUnicode(name, options);" : undefined),
+  load: (id) =>
+    id === lateTr46
+      ? "export const toUnicode = (name, options) => require('tr46').toUnicode(name, options);"
+      : undefined,
 });
 
 /** No file: a module that sets up the tables of `tr46` at the first domain name that needs them. */
 const lateTr46 = join(import.meta.dirname, 'late-tr46.js');
 
-/** An `import` of Node's modules reads all their exports, and so loads what Node has put off: Web Crypto, the root certificates, and more. */
+/** An `import` of Node's modules reads all their exports, and so loads what Node has put off: Web Crypto, the root
+ *  certificates, and more. */
 const builtIns: Plugin = {
   name: 'built-ins',
-  renderChunk: (code) => code.replaceAll(/^import (\{[^}]*\}) from ("node:[\w/]+");$/gm,
-    (_, names: string, id: string) => `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${id});`),
+  renderChunk: (code) =>
+    code.replaceAll(
+      /^import (\{[^}]*\}) from ("node:[\w/]+");$/gm,
+      (_, names: string, id: string) => `const ${names.replaceAll(' as ', ': ')} = process.getBuiltinModule(${id});`,
+    ),
 };
 
-/** One letter beyond Latin-1 doubles what V8 keeps of a file. An escape means the same in strings, names and regular expressions; in a raw string it doesn't. */
+/** One letter beyond Latin-1 doubles what V8 keeps of a file. An escape means the same in strings, names and regular
+ *  expressions; in a raw string it doesn't. */
 const ascii: Plugin = {
   name: 'ascii',
   generateBundle(_, files) {
     for (const file of Object.values(files)) {
-      if (file.type === 'chunk' && !file.code.includes('String.raw')) file.code = file.code.replaceAll(/[\u0080-\uffff]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`);
+      if (file.type === 'chunk' && !file.code.includes('String.raw'))
+        file.code = file.code.replaceAll(
+          /[\u0080-\uffff]/g,
+          (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
+        );
     }
   },
 };
@@ -63,12 +80,26 @@ const groups = [
  *  @param entry where a thread begins */
 async function bundle(dist: string, entry: string, options: BuildOptions): Promise<void> {
   await build({
-    root: dist, configFile: false, logLevel: 'warn', plugins: [places(dist), packages(dist), builtIns, ascii], ssr: { noExternal: true },
+    root: dist,
+    configFile: false,
+    logLevel: 'warn',
+    plugins: [places(dist), packages(dist), builtIns, ascii],
+    ssr: { noExternal: true },
     build: {
-      ssr: true, target: 'esnext', minify: false, outDir: join(dist, 'serve'), copyPublicDir: false, ...options,
+      ssr: true,
+      target: 'esnext',
+      minify: false,
+      outDir: join(dist, 'serve'),
+      copyPublicDir: false,
+      ...options,
       rolldownOptions: {
         input: join(dist, entry),
-        output: { entryFileNames: '[name].js', chunkFileNames: '[name]-[hash].js', comments: false, codeSplitting: { groups } },
+        output: {
+          entryFileNames: '[name].js',
+          chunkFileNames: '[name]-[hash].js',
+          comments: false,
+          codeSplitting: { groups },
+        },
       },
     },
   });

@@ -1,14 +1,33 @@
 /** The command line. It puts the commands together, prints what they come to, and ends with their
  *  exit code; what a command does is in a file of its own. Not here: which Node that is (main.ts). @module */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { addAccount, changePassword, listAccounts, removeAccount, type AccountContext, type AccountOptions } from './commands/account.ts';
+import {
+  addAccount,
+  changePassword,
+  listAccounts,
+  removeAccount,
+  type AccountContext,
+  type AccountOptions,
+} from './commands/account.ts';
 import { banner, invocationOf } from './serve/banner.ts';
 import { commandFor } from './built.ts';
 import { ConfigError } from './config/config-error.ts';
 import { loadConfig, type ConfigArguments } from './config/config.ts';
 import type { CopyOptions } from './commands/copy.ts';
 import type { ExportOptions } from './commands/export.ts';
-import { copyText, exitCodesText, exportText, inspectText, moveText, passwordText, programText, replayText, serveText, statusText, verifyText } from './help.ts';
+import {
+  copyText,
+  exitCodesText,
+  exportText,
+  inspectText,
+  moveText,
+  passwordText,
+  programText,
+  replayText,
+  serveText,
+  statusText,
+  verifyText,
+} from './help.ts';
 import { answerFrom } from './commands/keys.ts';
 import type { moveAccounts } from './commands/move.ts';
 import { LogFile } from './serve/log-file.ts';
@@ -21,8 +40,8 @@ import { showStatus } from './commands/status.ts';
 import type { VerifyOptions } from './commands/verify.ts';
 import { version } from '../version.ts';
 
-// Whoever reads the output may stop, as `head` does: what is left to say is said to nobody, and nothing else is wrong. A disk may be full:
-// then a command has failed, and a server goes on.
+// Whoever reads the output may stop, as `head` does: what is left to say is said to nobody, and nothing else is wrong.
+// A disk may be full: then a command has failed, and a server goes on.
 process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
   if (code !== 'EPIPE') void report(Promise.resolve(failed(`can't write the output (${code}).`)));
 });
@@ -39,79 +58,163 @@ const program = new Command('waystate')
   .addHelpText('after', programText)
   .addHelpText('afterAll', exitCodesText);
 
-addConfigOptions(program.command('serve').summary('run the server').description('Runs the server until a signal ends it.'))
+addConfigOptions(
+  program.command('serve').summary('run the server').description('Runs the server until a signal ends it.'),
+)
   .addHelpText('after', serveText)
   .action((_options, command: Command) => report(runServer(configArguments(command))));
 
-addConfigOptions(program.command('status').summary('show how the running server and its cluster stand').description('Shows the nodes, shards and sessions of the running server, and what waits.'), ['data'])
+addConfigOptions(
+  program
+    .command('status')
+    .summary('show how the running server and its cluster stand')
+    .description('Shows the nodes, shards and sessions of the running server, and what waits.'),
+  ['data'],
+)
   .option('--json', 'Print the status as JSON.')
   .addHelpText('after', statusText)
-  .action(({ json = false }: { readonly json?: boolean }, command: Command) => report(showStatus(loadConfig(configArguments(command)), json)));
+  .action(({ json = false }: { readonly json?: boolean }, command: Command) =>
+    report(showStatus(loadConfig(configArguments(command)), json)),
+  );
 
 /** The keys that say which store a command is about. */
 const storeKeys = ['data', 'store.url', 'store.passwordFile'];
 
-const account = program.command('account').summary('add, change, remove and list accounts')
+const account = program
+  .command('account')
+  .summary('add, change, remove and list accounts')
   .description('Manages the accounts of a server, also while the server runs.')
   .helpCommand(false);
 
 takesPassword(accountCommand('add', 'Create an account.', addAccount));
-takesPassword(accountCommand('passwd', 'Change the password of an account.', changePassword)
-  .addOption(new Option('--end-sessions', 'End the open sessions of the account (the default).').conflicts('keepSessions'))
-  .option('--keep-sessions', 'Keep the open sessions of the account.'));
-accountCommand('remove', 'Remove an account and all its data.', removeAccount)
-  .option('--yes', 'Remove the account without asking for confirmation.');
-addConfigOptions(account.command('move').description('Move all accounts of one domain to another, with all their data.')
-  .argument('<from>', 'the old domain').argument('<to>', 'the new domain'), storeKeys)
+takesPassword(
+  accountCommand('passwd', 'Change the password of an account.', changePassword)
+    .addOption(
+      new Option('--end-sessions', 'End the open sessions of the account (the default).').conflicts('keepSessions'),
+    )
+    .option('--keep-sessions', 'Keep the open sessions of the account.'),
+);
+accountCommand('remove', 'Remove an account and all its data.', removeAccount).option(
+  '--yes',
+  'Remove the account without asking for confirmation.',
+);
+addConfigOptions(
+  account
+    .command('move')
+    .description('Move all accounts of one domain to another, with all their data.')
+    .argument('<from>', 'the old domain')
+    .argument('<to>', 'the new domain'),
+  storeKeys,
+)
   .option('--dry-run', 'Print what would be moved, and change nothing.')
   .addHelpText('after', moveText)
-  .action((from: string, to: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) => report(moveDomain(loadConfig(configArguments(command)), [from, to], dryRun)));
-addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), ['domain', ...storeKeys])
-  .action((_options, command: Command) => report(listAccounts(contextOf(command))));
+  .action((from: string, to: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) =>
+    report(moveDomain(loadConfig(configArguments(command)), [from, to], dryRun)),
+  );
+addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), [
+  'domain',
+  ...storeKeys,
+]).action((_options, command: Command) => report(listAccounts(contextOf(command))));
 
-program.command('store').summary('copy the store to PostgreSQL, or back').description('Manages the store of a server that is stopped.').helpCommand(false)
-  .command('copy').description('Copy all stored data into an empty store.')
-  .argument('<from>', 'a data directory, or a URL such as postgres://user@host/database').argument('<to>', 'the same, for the new store')
+program
+  .command('store')
+  .summary('copy the store to PostgreSQL, or back')
+  .description('Manages the store of a server that is stopped.')
+  .helpCommand(false)
+  .command('copy')
+  .description('Copy all stored data into an empty store.')
+  .argument('<from>', 'a data directory, or a URL such as postgres://user@host/database')
+  .argument('<to>', 'the same, for the new store')
   .option('--store-password-file <file>', 'The file with the password of the database.')
   .addHelpText('after', copyText)
   .action((from: string, to: string, options: CopyOptions) => report(copyStore(from, to, options)));
 
-program.command('replay').summary('replay a trace').description('Replays a trace on this build, and compares each step with the recorded one.')
+program
+  .command('replay')
+  .summary('replay a trace')
+  .description('Replays a trace on this build, and compares each step with the recorded one.')
   .argument('<file>', 'the trace to replay (docs/reference/trace.md)')
   .option('--json', 'Print the replayed steps as JSON lines, in the format of a trace.')
   .addHelpText('after', replayText)
   .action((file: string, { json = false }: { readonly json?: boolean }) => report(replayFile(file, json)));
 
-program.command('inspect').summary('show a trace, or the machines, in a browser').description('Serves the inspector without a live server: a web page that shows traces and the machines. A signal ends it.')
+program
+  .command('inspect')
+  .summary('show a trace, or the machines, in a browser')
+  .description(
+    'Serves the inspector without a live server: a web page that shows traces and the machines. A signal ends it.',
+  )
   .argument('[file]', 'the trace to show first (docs/reference/trace.md)')
   .addOption(new Option('--port <port>', 'The port on loopback; 0 means any free port.').default(0).argParser(portOf))
-  .option('--listen', 'Show the XState actors of other programs, which report them with @statelyai/inspect. The default port is then 8080.')
+  .option(
+    '--listen',
+    'Show the XState actors of other programs, which report them with @statelyai/inspect. '
+      + 'The default port is then 8080.',
+  )
   .option('--html <out>', 'Write the trace into a self-contained HTML file instead of serving the page.')
   .addHelpText('after', inspectText)
-  .action((file: string | undefined, options: { readonly port: number; readonly html?: string; readonly listen?: boolean }, command: Command) => report(inspectFile(file, {
-    ...options, ...(options.listen === true && command.getOptionValueSource('port') === 'default' && { port: 8080 }),
-  })));
+  .action(
+    (
+      file: string | undefined,
+      options: { readonly port: number; readonly html?: string; readonly listen?: boolean },
+      command: Command,
+    ) =>
+      report(
+        inspectFile(file, {
+          ...options,
+          ...(options.listen === true && command.getOptionValueSource('port') === 'default' && { port: 8080 }),
+        }),
+      ),
+  );
 
 function portOf(text: string): number {
-  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) throw new InvalidArgumentError('It must be a whole number from 0 to 65535.');
+  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+    throw new InvalidArgumentError('It must be a whole number from 0 to 65535.');
   return Number(text);
 }
 
-program.command('verify').summary('check any XMPP server that you run').description('Checks an XMPP server that you run: random histories of three users, judged by RFC 6120 and RFC 6121.')
+program
+  .command('verify')
+  .summary('check any XMPP server that you run')
+  .description('Checks an XMPP server that you run: random histories of three users, judged by RFC 6120 and RFC 6121.')
   .argument('<server>', 'its host and port for clients, such as localhost:5222')
-  .addOption(new Option('--accounts <list>', 'Three accounts for tests only, with empty rosters: a:secret,b:secret,c:secret.').env('WAYSTATE_VERIFY_ACCOUNTS'))
+  .addOption(
+    new Option(
+      '--accounts <list>',
+      'Three accounts for tests only, with empty rosters: a:secret,b:secret,c:secret.',
+    ).env('WAYSTATE_VERIFY_ACCOUNTS'),
+  )
   .option('--register', 'Register three accounts with random names, and remove them at the end.')
   .option('--domain <name>', 'The domain that the server serves (default: the host).')
   .option('--tls', 'Use TLS from the start. Otherwise STARTTLS is used if the server offers it.')
-  .option('--ca <file>', 'The certificates that vouch for the server, as PEM. On loopback any certificate is accepted without this option.')
-  .option('--as-server <domain>', 'Also play the server of this domain, with a user and rooms. Your server must find and trust it: docs/guides/check-your-server.md.')
+  .option(
+    '--ca <file>',
+    'The certificates that vouch for the server, as PEM. On loopback any certificate is accepted without this option.',
+  )
+  .option(
+    '--as-server <domain>',
+    'Also play the server of this domain, with a user and rooms. '
+      + 'Your server must find and trust it: docs/guides/check-your-server.md.',
+  )
   .option('--listen <address>', 'Where the server of --as-server listens (default: 127.0.0.2:5269).')
   .option('--s2s <address>', 'Where your server accepts other servers (default: port 5269 of its host).')
-  .option('--cert <file>', 'The certificate of the server of --as-server, as PEM. Without this option it uses dialback.')
+  .option(
+    '--cert <file>',
+    'The certificate of the server of --as-server, as PEM. Without this option it uses dialback.',
+  )
   .option('--key <file>', 'The private key of --cert, as PEM.')
-  .addOption(new Option('--profile <name>', 'rfc6121: every MUST. strict: presence also never decides whether a message is delivered.').choices(['rfc6121', 'strict']).default('rfc6121'))
+  .addOption(
+    new Option(
+      '--profile <name>',
+      'rfc6121: every MUST. strict: presence also never decides whether a message is delivered.',
+    )
+      .choices(['rfc6121', 'strict'])
+      .default('rfc6121'),
+  )
   .addOption(new Option('--runs <number>', 'The number of histories.').default(100).argParser(countOf))
-  .addOption(new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf))
+  .addOption(
+    new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
+  )
   .option('--junit <file>', 'Write the results as JUnit XML.')
   .option('--traces <directory>', 'Write each failure as a trace and as a scenario.')
   .option('--i-run-this-server', 'Confirm that you run this server. Required if it is on another machine.')
@@ -119,11 +222,15 @@ program.command('verify').summary('check any XMPP server that you run').descript
   .action((server: string, options: VerifyOptions) => report(checkServer(server, options)));
 
 function countOf(text: string): number {
-  if (!/^\d{1,9}$/.test(text) || Number(text) < 1) throw new InvalidArgumentError('It must be a whole number from 1 on.');
+  if (!/^\d{1,9}$/.test(text) || Number(text) < 1)
+    throw new InvalidArgumentError('It must be a whole number from 1 on.');
   return Number(text);
 }
 
-program.command('export').summary('write the machines for other languages and tools').description('Writes the machines into files for other languages and tools: docs/reference/export.md.')
+program
+  .command('export')
+  .summary('write the machines for other languages and tools')
+  .description('Writes the machines into files for other languages and tools: docs/reference/export.md.')
   .requiredOption('--format <name>', 'json, table, scxml, mermaid, dot, golden or promela; can be repeated.', oneMore)
   .option('--machine <name>', 'Only this machine; can be repeated.', oneMore)
   .requiredOption('--out <directory>', 'The directory for the files (required). Existing files are overwritten.')
@@ -135,13 +242,17 @@ function oneMore(text: string, previous: readonly string[] = []): readonly strin
 }
 
 function accountCommand(
-  name: string, description: string,
+  name: string,
+  description: string,
   run: (context: AccountContext, jid: string, options: AccountOptions) => Promise<Outcome>,
 ): Command {
-  const command = account.command(name).description(description)
+  const command = account
+    .command(name)
+    .description(description)
     .argument('<jid>', 'the address of the account, such as juliet@localhost');
-  return addConfigOptions(command, storeKeys)
-    .action((jid: string, options: AccountOptions) => report(run(contextOf(command), jid, options)));
+  return addConfigOptions(command, storeKeys).action((jid: string, options: AccountOptions) =>
+    report(run(contextOf(command), jid, options)),
+  );
 }
 
 function takesPassword(command: Command): void {
@@ -163,9 +274,15 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
   const logFile = new LogFile(2);
   return serve(config, {
-    startServer: (given, { log }) => startProcesses(given, { log, logFile, showInspector: (address) => print(process.stdout, `  Inspector   ${address}`) }),
+    startServer: (given, { log }) =>
+      startProcesses(given, {
+        log,
+        logFile,
+        showInspector: (address) => print(process.stdout, `  Inspector   ${address}`),
+      }),
     log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile }),
-    announce: (addresses: Addresses, inspector) => print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
+    announce: (addresses: Addresses, inspector) =>
+      print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
     signals: process,
     exit: (code) => process.exit(code),
   });
@@ -186,7 +303,10 @@ async function replayFile(file: string, json: boolean): Promise<Outcome> {
   });
 }
 
-async function inspectFile(file: string | undefined, options: { readonly port: number; readonly html?: string; readonly listen?: boolean }): Promise<Outcome> {
+async function inspectFile(
+  file: string | undefined,
+  options: { readonly port: number; readonly html?: string; readonly listen?: boolean },
+): Promise<Outcome> {
   // Loaded only here: the other commands need no page.
   const { inspect } = await import('./commands/inspect.ts');
   return inspect(file, { ...options, print: (text) => print(process.stdout, text), signals: process });
@@ -197,7 +317,8 @@ async function checkServer(server: string, options: VerifyOptions): Promise<Outc
   const { verifyServer } = await import('./commands/verify.ts');
   const { stderr, stdout } = process;
   return verifyServer(server, options, {
-    print: (text) => print(stdout, text), signals: process,
+    print: (text) => print(stdout, text),
+    signals: process,
     ...(stderr.isTTY && { progress: (played: number) => void stderr.write(`\r${played} histories played \x1b[K\r`) }),
   });
 }

@@ -7,7 +7,8 @@ export interface RoomsConfig {
   readonly domain: string;
   /** Limits that are not given are those of {@link defaultRoomLimits}. */
   readonly limits?: Partial<RoomLimits>;
-  /** Milliseconds after which a new room that nobody has configured is open to others, as it is; 300,000 unless given (XEP-0045 §10.1.1). */
+  /** Milliseconds after which a new room that nobody has configured is open to others, as it is; 300,000 unless given
+   *  (XEP-0045 §10.1.1). */
   readonly openAfterMs?: number;
 }
 
@@ -51,8 +52,22 @@ export interface RoomLimits {
  *  createCore({ domain: 'capulet.lit', ...defaultConfig, secret: 'known to nobody else', rooms }, standardFeatures);
  *  rooms.limits; // { history: 100 } */
 export const defaultRoomLimits: RoomLimits = {
-  rooms: 1_000, roomsOfCreator: 50, occupants: 500, reservedPlaces: 10, sessions: 20, history: 50, historyCharacters: 262_144, affiliations: 1_000,
-  items: 200, fields: 64, fieldCharacters: 4_096, nickCharacters: 128, subjectCharacters: 4_096, presenceCharacters: 16_384, pending: 200, waiting: 500,
+  rooms: 1_000,
+  roomsOfCreator: 50,
+  occupants: 500,
+  reservedPlaces: 10,
+  sessions: 20,
+  history: 50,
+  historyCharacters: 262_144,
+  affiliations: 1_000,
+  items: 200,
+  fields: 64,
+  fieldCharacters: 4_096,
+  nickCharacters: 128,
+  subjectCharacters: 4_096,
+  presenceCharacters: 16_384,
+  pending: 200,
+  waiting: 500,
 };
 
 /** Whose messages are archived, and for how long (XEP-0313). */
@@ -67,7 +82,8 @@ export interface ArchiveConfig {
 
 /** What accounts may publish (XEP-0163). */
 export interface PubsubConfig {
-  /** The domainpart of a service where accounts of this server make nodes for everybody (XEP-0060), prepared and enforced; another than the accounts'. None without it. */
+  /** The domainpart of a service where accounts of this server make nodes for everybody (XEP-0060), prepared and
+   *  enforced; another than the accounts'. None without it. */
   readonly domain?: string;
   /** Limits that are not given are those of {@link defaultPubsubLimits}. */
   readonly limits?: Partial<PubsubLimits>;
@@ -105,12 +121,17 @@ export interface FilesConfig {
   readonly maxBytes?: number;
   /** Bytes of all files of one account; 5,368,709,120 unless given. */
   readonly accountBytes?: number;
-  /** Milliseconds for which a file is kept at least; it is removed within a day and an hour then. 30 days unless given. */
+  /** Milliseconds for which a file is kept at least; it is removed within a day and an hour then. 30 days unless
+   *  given. */
   readonly time?: number;
 }
 
 /** The limits of files, complete. A file that is larger than all that an account may have is too large. */
-export function filesOf({ maxBytes = 1_073_741_824, accountBytes = 5_368_709_120, time = 2_592_000_000 }: Omit<FilesConfig, 'url'>): Required<Pick<FilesConfig, 'maxBytes' | 'accountBytes' | 'time'>> {
+export function filesOf({
+  maxBytes = 1_073_741_824,
+  accountBytes = 5_368_709_120,
+  time = 2_592_000_000,
+}: Omit<FilesConfig, 'url'>): Required<Pick<FilesConfig, 'maxBytes' | 'accountBytes' | 'time'>> {
   return { maxBytes: Math.min(maxBytes, accountBytes), accountBytes, time };
 }
 

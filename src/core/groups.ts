@@ -39,20 +39,30 @@ export class SharedGroups {
     const groups = Object.entries(this.wanted).map(([name, members]) => ({ name, members: new Set(members) }));
     const lists = new Map<string, readonly string[]>();
     this.#records.clear();
-    this.#groupsOf = new Map(accounts.map((account) => {
-      const list = groups.filter(({ members }) => members.has(everybody) || members.has(account)).map(({ name }) => name);
-      const key = JSON.stringify(list);
-      lists.set(key, lists.get(key) ?? list);
-      return [account, lists.get(key) ?? list];
-    }));
-    this.#members = new Map(groups.map(({ name }) => [name, accounts.filter((account) => this.#groupsOf.get(account)?.includes(name))]));
+    this.#groupsOf = new Map(
+      accounts.map((account) => {
+        const list = groups
+          .filter(({ members }) => members.has(everybody) || members.has(account))
+          .map(({ name }) => name);
+        const key = JSON.stringify(list);
+        lists.set(key, lists.get(key) ?? list);
+        return [account, lists.get(key) ?? list];
+      }),
+    );
+    this.#members = new Map(
+      groups.map(({ name }) => [name, accounts.filter((account) => this.#groupsOf.get(account)?.includes(name))]),
+    );
     this.version = bytesToHex(sha256(utf8ToBytes(JSON.stringify([...this.#members])))).slice(0, 16);
-    return new Set([...before.keys(), ...accounts].filter((account) => !isSame(before.get(account), this.#groupsOf.get(account))));
+    return new Set(
+      [...before.keys(), ...accounts].filter((account) => !isSame(before.get(account), this.#groupsOf.get(account))),
+    );
   }
 
   /** The roster items that an account has because of its groups. */
   *of(account: BareJid): Generator<RosterRecord> {
-    for (const contact of new Set((this.#groupsOf.get(account) ?? none).flatMap((group) => this.#members.get(group) ?? []))) {
+    for (const contact of new Set(
+      (this.#groupsOf.get(account) ?? none).flatMap((group) => this.#members.get(group) ?? []),
+    )) {
       const record = this.between(account, contact);
       if (record !== undefined) yield record;
     }
@@ -65,11 +75,18 @@ export class SharedGroups {
     const groups = mine === theirs ? mine : mine.filter((group) => theirs.includes(group));
     if (groups.length === 0 || account === contact) return undefined;
     const key = JSON.stringify([contact, groups]);
-    const record = this.#records.get(key) ?? { jid: contact, groups, subscription: 'both', approved: false, listed: true };
+    const record = this.#records.get(key) ?? {
+      jid: contact,
+      groups,
+      subscription: 'both',
+      approved: false,
+      listed: true,
+    };
     this.#records.set(key, record);
     return record;
   }
 }
 
 /** Whether two lists have the same groups; none is as good as an empty one. */
-export const isSame = (one: readonly string[] = none, other: readonly string[] = none): boolean => one === other || (one.length === other.length && one.every((group, index) => group === other[index]));
+export const isSame = (one: readonly string[] = none, other: readonly string[] = none): boolean =>
+  one === other || (one.length === other.length && one.every((group, index) => group === other[index]));

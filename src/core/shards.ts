@@ -20,8 +20,8 @@ export const PRE_AUTH = -1;
 /** The shard that also has what exists only once: links to other servers, components, the services of extensions. */
 export const FIRST_SHARD = 0;
 
-/** The shard of an account or a room. Nodes of different releases must agree on it, so it never changes: FNV-1a over UTF-16 code units, with the high bits
- *  folded in, since its lowest depend on few others. */
+/** The shard of an account or a room. Nodes of different releases must agree on it, so it never changes: FNV-1a over
+ *  UTF-16 code units, with the high bits folded in, since its lowest depend on few others. */
 export function shardOf(bare: string, shards: number): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < bare.length; at += 1) hash = Math.imul(hash ^ bare.charCodeAt(at), 0x01000193);
@@ -38,7 +38,8 @@ export interface Note {
   readonly text: string;
 }
 
-/** The key of the notes in which sessions and rooms move (homes/handoff-state.ts). Their text is as secret as the sessions. */
+/** The key of the notes in which sessions and rooms move (homes/handoff-state.ts). Their text is as secret as the
+ *  sessions. */
 export const HANDOFF_KEY = 'luggage';
 
 /** Notes outlive any one process that has homes. These operations are carried out in one order with all other requests
@@ -52,4 +53,6 @@ export interface NoteOperations {
 }
 
 /** A request about notes: its operation's name beside its parameters. */
-export type NoteRequest = { [O in keyof NoteOperations]: { readonly op: O } & NoteOperations[O]['request'] }[keyof NoteOperations];
+export type NoteRequest = {
+  [O in keyof NoteOperations]: { readonly op: O } & NoteOperations[O]['request'];
+}[keyof NoteOperations];

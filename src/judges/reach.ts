@@ -31,7 +31,9 @@ export function dueTo({ to, type = 'normal' }: Addressed, connected: readonly Co
  *  @param readers the full JIDs that read the message itself: no carbon copy, and not from the offline store. One that
  *  is not among `connected` may have come or gone meanwhile, and counts as a delivery to the account. */
 export function reachFault(
-  message: Addressed & { readonly id: string }, connected: readonly Connected[], readers: readonly string[],
+  message: Addressed & { readonly id: string },
+  connected: readonly Connected[],
+  readers: readonly string[],
 ): string | undefined {
   const { id, to } = message;
   const [due] = dueTo(message, connected);

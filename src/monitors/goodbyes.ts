@@ -89,8 +89,11 @@ export class RoomGoodbyes implements Watch {
     let fault: Fault | undefined;
     for (const effect of effects) {
       const isPresence = effect.type === 'send' && effect.xml.startsWith('<presence');
-      const found = isPresence ? this.#read(effect.stream, effect.xml, input)
-        : effect.type === 'close' ? this.#close(effect.stream) : undefined;
+      const found = isPresence
+        ? this.#read(effect.stream, effect.xml, input)
+        : effect.type === 'close'
+          ? this.#close(effect.stream)
+          : undefined;
       fault ??= found;
     }
     return fault;
@@ -114,8 +117,8 @@ export class RoomGoodbyes implements Watch {
       this.premises += 1;
     }
     // With status 333 the server speaks in the room's name, which it may do only after it has waited (DESIGN D5).
-    const isHasty = input.type === 'stream.ended' && input.stream === stream
-      && presence.codes?.includes('333') === true;
+    const isHasty =
+      input.type === 'stream.ended' && input.stream === stream && presence.codes?.includes('333') === true;
     return isHasty ? { sentence: `${session.jid} is closed without waiting for ${room}`, of: session.jid } : undefined;
   }
 

@@ -23,7 +23,8 @@ export class HomeMonitors {
     const monitors = new Monitors(core, {
       onViolation: (violation) => {
         this.#broken.set(violation.theorem, (this.#broken.get(violation.theorem) ?? 0) + 1);
-        if (this.violations.push({ ...violation, sentence: `shard ${shard}: ${violation.sentence}` }) > MOST_VIOLATIONS) this.violations.shift();
+        if (this.violations.push({ ...violation, sentence: `shard ${shard}: ${violation.sentence}` }) > MOST_VIOLATIONS)
+          this.violations.shift();
         this.#onViolation(violation, shard);
       },
     });
@@ -35,7 +36,9 @@ export class HomeMonitors {
   lights(): readonly Light[] {
     const all = [...this.#byShard.values()].flatMap((monitors) => monitors.deref()?.lights() ?? []);
     return watchedTheorems.map(({ name, statement, spec }) => ({
-      name, statement, spec,
+      name,
+      statement,
+      spec,
       premises: all.reduce((sum, light) => sum + (light.name === name ? light.premises : 0), 0),
       violations: this.#broken.get(name) ?? 0,
     }));

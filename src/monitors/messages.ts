@@ -148,11 +148,21 @@ export class Messages {
     const to = parseJid(address ?? sender?.account ?? '');
     const hasBody = ownChildren(element, 'body').length > 0;
     const message: Message = {
-      name, id, from, sender, since: this.#step, readers: [], stanzaId: undefined,
-      to: to?.full ?? to?.bare ?? '', account: to?.bare ?? '', type: type === 'chat' ? type : 'normal',
+      name,
+      id,
+      from,
+      sender,
+      since: this.#step,
+      readers: [],
+      stanzaId: undefined,
+      to: to?.full ?? to?.bare ?? '',
+      account: to?.bare ?? '',
+      type: type === 'chat' ? type : 'normal',
       isStorable: childIn(element, 'no-store', NS.hints) === undefined,
       // What has no body may be replaced by a newer message while its client is inactive (XEP-0352).
-      isAccepted: false, isBounced: false, isExcused: !hasBody || (type !== 'chat' && type !== 'normal'),
+      isAccepted: false,
+      isBounced: false,
+      isExcused: !hasBody || (type !== 'chat' && type !== 'normal'),
     };
     messages.set(name, message);
     this.#memory.last = message;
@@ -278,8 +288,10 @@ export class Messages {
     if (message.readers.length === 1 && message.readers[0]?.session?.jid === message.to) {
       return void (this.reach.premises += 1);
     }
-    const connected = this.#sessions.of(account).filter(({ jid, connectedAt, optedInAt }) =>
-      connectedAt < since && (jid === message.to || optedInAt < since)).map(({ jid }) => ({ jid, hasOptedOut: false }));
+    const connected = this.#sessions
+      .of(account)
+      .filter(({ jid, connectedAt, optedInAt }) => connectedAt < since && (jid === message.to || optedInAt < since))
+      .map(({ jid }) => ({ jid, hasOptedOut: false }));
     const readers = message.readers.map(({ session }) => session?.jid ?? message.to);
     if (readers.length === 0 && this.#mayWait(message)) return;
     if (!message.isAccepted) return;
@@ -309,7 +321,9 @@ export class Messages {
   #lossOf({ readers, isBounced, isStorable, account, since, sender }: Message): string | undefined {
     const isStored = (this.#memory.storedAt.get(account) ?? 0) >= since;
     if (readers.length > 0 || isBounced || isStored || !isStorable || sender === undefined) return undefined;
-    const isListening = sender.connectedAt < since && !this.#sessions.guarded.has(sender.account)
+    const isListening =
+      sender.connectedAt < since
+      && !this.#sessions.guarded.has(sender.account)
       && !this.#sessions.of(sender.account).some(({ isAwaited }) => isAwaited);
     return isListening ? 'is neither written to a client, nor stored, nor bounced' : undefined;
   }

@@ -1,5 +1,6 @@
-/** What a monitor is: one theorem, held against what a running core does, in bounded memory. It sees inputs, effects and what observers see, and changes nothing.
- *  Not here: the theorems (theorems.ts), who is told of a violation (monitors.ts). @module */
+/** What a monitor is: one theorem, held against what a running core does, in bounded memory. It sees inputs, effects
+ *  and what observers see, and changes nothing. Not here: the theorems (theorems.ts), who is told of a violation
+ *  (monitors.ts). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
@@ -31,8 +32,8 @@ export interface Watch {
   moved?(transition: Transition): void;
   decision?(decision: Decision): Fault | undefined;
   fate?(fate: Fate): Fault | undefined;
-  /** On a busy server, whoever is told of decisions and fates, or has this, hears nothing more for up to a second, of steps neither: what depends on having
-   *  seen all is to be forgotten. */
+  /** On a busy server, whoever is told of decisions and fates, or has this, hears nothing more for up to a second, of
+   *  steps neither: what depends on having seen all is to be forgotten. */
   paused?(): void;
   /** One step of the core is over.
    *  @param at its time, in milliseconds since the epoch */

@@ -1,5 +1,6 @@
-/** Theorems held against a running core: whoever drives the core drives this one instead, and hears when one is broken. A monitor that fails itself is taken out,
- *  and the core never notices. Not here: what is watched (theorems.ts), lights and lines of the log (inspector, cli). @module */
+/** Theorems held against a running core: whoever drives the core drives this one instead, and hears when one is broken.
+ *  A monitor that fails itself is taken out, and the core never notices. Not here: what is watched (theorems.ts),
+ *  lights and lines of the log (inspector, cli). @module */
 import type { Effect } from '../core/effect.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
@@ -53,7 +54,9 @@ export interface Light extends Pick<Monitor, 'name' | 'statement' | 'spec'> {
 /** Watches a core.
  *  @public
  *  @example
- *  const monitors = new Monitors(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), { onViolation: ({ theorem, sentence }) => console.error(theorem, sentence) });
+ *  const monitors = new Monitors(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), {
+ *    onViolation: ({ theorem, sentence }) => console.error(theorem, sentence),
+ *  });
  *  // Whoever drives the core drives this one instead.
  *  monitors.core.step({ type: 'server.stopping' }, Date.now());
  *  monitors.lights().every(({ violations }) => violations === 0); // true */
@@ -77,18 +80,33 @@ export class Monitors {
   /** Stops hearing of messages; it is undefined while none are heard of. */
   #leave: (() => void) | undefined;
 
-  constructor(core: Core, { onViolation = () => {}, theorems = watchedTheorems }: { readonly onViolation?: (violation: Violation) => void; readonly theorems?: readonly Monitor[] } = {}) {
+  constructor(
+    core: Core,
+    {
+      onViolation = () => {},
+      theorems = watchedTheorems,
+    }: { readonly onViolation?: (violation: Violation) => void; readonly theorems?: readonly Monitor[] } = {},
+  ) {
     this.#onViolation = onViolation;
     this.core = {
-      step: (input, at) => take(input, at), order: (order, at) => take(order, at),
-      observe: (observer) => core.observe(observer), standing: (stream) => core.standing(stream),
-      places: () => core.places(), waiting: () => core.waiting(),
-      sight: (watcher, contact) => core.sight(watcher, contact), census: () => core.census(),
+      step: (input, at) => take(input, at),
+      order: (order, at) => take(order, at),
+      observe: (observer) => core.observe(observer),
+      standing: (stream) => core.standing(stream),
+      places: () => core.places(),
+      waiting: () => core.waiting(),
+      sight: (watcher, contact) => core.sight(watcher, contact),
+      census: () => core.census(),
     };
-    this.#watched = theorems.map((monitor) =>
-      ({ monitor, watch: monitor.begin(this.core), violations: 0, isOut: false }));
+    this.#watched = theorems.map((monitor) => ({
+      monitor,
+      watch: monitor.begin(this.core),
+      violations: 0,
+      isOut: false,
+    }));
     const moving = this.#watched.filter(({ watch }) => watch.moved !== undefined);
-    const isOfMessages = ({ watch }: Watched): boolean => watch.decision !== undefined || watch.fate !== undefined || watch.paused !== undefined;
+    const isOfMessages = ({ watch }: Watched): boolean =>
+      watch.decision !== undefined || watch.fate !== undefined || watch.paused !== undefined;
     this.#always = this.#watched.filter((each) => !isOfMessages(each));
     this.#ofMessages = this.#watched.filter(isOfMessages);
     const sessions = sessionsOf(this.core);
@@ -122,7 +140,13 @@ export class Monitors {
 
   /** How each theorem stands. */
   lights(): readonly Light[] {
-    return this.#watched.map(({ monitor: { name, statement, spec }, watch: { premises }, violations }) => ({ name, statement, spec, premises, violations }));
+    return this.#watched.map(({ monitor: { name, statement, spec }, watch: { premises }, violations }) => ({
+      name,
+      statement,
+      spec,
+      premises,
+      violations,
+    }));
   }
 
   #beginSecond(core: Core): void {
@@ -187,7 +211,9 @@ export class Monitors {
 
   #tell(watched: Watched, fault: Fault): void {
     watched.violations += 1;
-    const ofThem = [...this.#steps.slice(this.#next), ...this.#steps.slice(0, this.#next)].filter(({ of }) => of === fault.of || of.startsWith(`${fault.of} `) || fault.sentence.includes(of));
+    const ofThem = [...this.#steps.slice(this.#next), ...this.#steps.slice(0, this.#next)].filter(
+      ({ of }) => of === fault.of || of.startsWith(`${fault.of} `) || fault.sentence.includes(of),
+    );
     const violation = { ...fault, theorem: watched.monitor.name, at: this.#at, steps: ofThem.slice(-50).map(inWords) };
     this.violations.push(violation);
     if (this.violations.length > MOST_VIOLATIONS) this.violations.shift();
@@ -206,7 +232,9 @@ export class Monitors {
 
 function inWords({ of, type, what }: Step): string {
   if (what === undefined) return `${of} ${type}`;
-  return typeof what === 'string' ? `${of} sends ${what}` : `${of} ${what.machine}: ${textOf(what.from)} → ${textOf(what.to)} (${type})`;
+  return typeof what === 'string'
+    ? `${of} sends ${what}`
+    : `${of} ${what.machine}: ${textOf(what.from)} → ${textOf(what.to)} (${type})`;
 }
 
 const textOf = (state: unknown): string => (typeof state === 'string' ? state : JSON.stringify(state));

@@ -44,8 +44,9 @@ export class Session {
 
   /** Whether the core may rightly hold stanzas until this session's client does something, or a timer fires. */
   get isAwaited(): boolean {
-    return this.connectedAt === Infinity || this.isCongested || this.isAdopted
-      || this.unacknowledged + this.requests > 0;
+    return (
+      this.connectedAt === Infinity || this.isCongested || this.isAdopted || this.unacknowledged + this.requests > 0
+    );
   }
 }
 

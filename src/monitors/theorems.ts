@@ -1,5 +1,6 @@
-/** The theorems that a running core is held against (THEOREMS T1 to T8), each as far as it can be seen from one process without keeping what people write.
- *  Not here: the same over all histories (properties/), who watches (monitors.ts). @module */
+/** The theorems that a running core is held against (THEOREMS T1 to T8), each as far as it can be seen from one process
+ *  without keeping what people write. Not here: the same over all histories (properties/), who watches (monitors.ts).
+ *  @module */
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest } from '../core/kernel/shard-request.ts';
 import type { Input, Order } from '../core/input.ts';
@@ -36,7 +37,9 @@ class RouteStays implements Watch {
     if (this.#left.length === 0) return undefined;
     const jid = this.#left.find((each) => this.#connected.has(each));
     this.#left = [];
-    return jid === undefined ? undefined : { sentence: `the route of ${jid} is closed while its session goes on`, of: jid };
+    return jid === undefined
+      ? undefined
+      : { sentence: `the route of ${jid} is closed while its session goes on`, of: jid };
   }
 }
 
@@ -123,7 +126,8 @@ class NothingLeft implements Watch {
 
   stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
     if (input.type === 'stream.opened') this.#isDue = this.#streams.add(input.stream).size > 0;
-    if (input.type === 'errand.arrived' && input.errand.type === 'stream.admit') this.#isDue = this.#streams.add((input.errand as ShardRequest<'stream.admit'>).stream).size > 0;
+    if (input.type === 'errand.arrived' && input.errand.type === 'stream.admit')
+      this.#isDue = this.#streams.add((input.errand as ShardRequest<'stream.admit'>).stream).size > 0;
     if (input.type === 'stream.lost') this.#streams.delete(input.stream);
     for (const effect of effects) if (effect.type === 'disconnect') this.#streams.delete(effect.stream);
     if (this.#streams.size > 0 || !this.#isDue) return undefined;
@@ -132,7 +136,9 @@ class NothingLeft implements Watch {
     if (streams > 0 || requests > 0 || farewells > 0 || timers > 0) return undefined;
     this.#isDue = false;
     this.premises += 1;
-    return resources === 0 ? undefined : { sentence: `every stream has ended, and ${resources} resources are left`, of: '' };
+    return resources === 0
+      ? undefined
+      : { sentence: `every stream has ended, and ${resources} resources are left`, of: '' };
   }
 }
 
@@ -142,39 +148,54 @@ class NothingLeft implements Watch {
  *  watchedTheorems.map(({ name }) => name).includes('presence never closes a route'); // true */
 export const watchedTheorems: readonly Monitor[] = [
   {
-    name: 'presence never closes a route', statement: 'The route of a connected resource stays open, whatever presence it sends.',
-    spec: ['THEOREMS T2.a', 'RFC 6121 §8.5.3.1'], begin: () => new RouteStays(),
+    name: 'presence never closes a route',
+    statement: 'The route of a connected resource stays open, whatever presence it sends.',
+    spec: ['THEOREMS T2.a', 'RFC 6121 §8.5.3.1'],
+    begin: () => new RouteStays(),
   },
   {
     name: 'a connected resource is reached',
     statement: 'A message for a connected resource that takes messages is written to a client of its account.',
-    spec: ['THEOREMS T1.a', 'RFC 6121 §8.5'], begin: (core) => new OfMessages(core, 'reach'),
+    spec: ['THEOREMS T1.a', 'RFC 6121 §8.5'],
+    begin: (core) => new OfMessages(core, 'reach'),
   },
   {
-    name: 'a stream ends with the resource\'s own goodbye', statement: 'A resource that was available hears that it is not before its stream is closed, and nothing after the closing tag.',
-    spec: ['THEOREMS T2.b', 'RFC 6121 §4.5.2', 'RFC 6120 §4.4'], begin: (core) => new OwnGoodbye(sessionsOf(core)),
+    name: "a stream ends with the resource's own goodbye",
+    statement:
+      'A resource that was available hears that it is not before its stream is closed, '
+      + 'and nothing after the closing tag.',
+    spec: ['THEOREMS T2.b', 'RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
+    begin: (core) => new OwnGoodbye(sessionsOf(core)),
   },
   {
     name: 'a route waits for its rooms',
     statement: 'A session is told that it has left each of its rooms before its stream is closed.',
-    spec: ['THEOREMS T2.c', 'XEP-0045 §7.14', 'DESIGN D5'], begin: (core) => new RoomGoodbyes(sessionsOf(core)),
+    spec: ['THEOREMS T2.c', 'XEP-0045 §7.14', 'DESIGN D5'],
+    begin: (core) => new RoomGoodbyes(sessionsOf(core)),
   },
   {
-    name: 'what one sends to another arrives in order', statement: 'Messages of one stream that nobody has stored come out of another in the order in which they were sent.',
-    spec: ['THEOREMS T4', 'RFC 6120 §10.1'], begin: (core) => new OfMessages(core, 'order'),
+    name: 'what one sends to another arrives in order',
+    statement:
+      'Messages of one stream that nobody has stored come out of another in the order in which they were sent.',
+    spec: ['THEOREMS T4', 'RFC 6120 §10.1'],
+    begin: (core) => new OfMessages(core, 'order'),
   },
   {
     name: 'every message has one fate',
     statement: 'A message is written to a client, stored or bounced; it is not both read and bounced, or read twice.',
-    spec: ['THEOREMS T3', 'DESIGN D7'], begin: (core) => new OfMessages(core, 'fate'),
+    spec: ['THEOREMS T3', 'DESIGN D7'],
+    begin: (core) => new OfMessages(core, 'fate'),
   },
   {
-    name: 'nothing is left of those who have gone', statement: 'Once every stream has ended and nothing is under way, no resource is left in memory.',
-    spec: ['THEOREMS T8', 'DESIGN D1'], begin: (core) => new NothingLeft(core),
+    name: 'nothing is left of those who have gone',
+    statement: 'Once every stream has ended and nothing is under way, no resource is left in memory.',
+    spec: ['THEOREMS T8', 'DESIGN D1'],
+    begin: (core) => new NothingLeft(core),
   },
   {
     name: 'no message is stranded',
     statement: 'Nothing is held in memory unless the store or a client is about to release it.',
-    spec: ['THEOREMS T3', 'DESIGN D7'], begin: (core) => new NothingStranded(core),
+    spec: ['THEOREMS T3', 'DESIGN D7'],
+    begin: (core) => new NothingStranded(core),
   },
 ];

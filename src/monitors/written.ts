@@ -11,7 +11,7 @@ export function attributeIn(xml: string, prefix: ` ${string}="`, start = 0): str
 
 /** A value as `attributeIn` would return it. */
 export const escaped = (value: string): string =>
-  (/["&<>\t\n\r]/.test(value) ? attributeXml('', value).slice(3, -1) : value);
+  /["&<>\t\n\r]/.test(value) ? attributeXml('', value).slice(3, -1) : value;
 
 /** The value that was written as this text. */
 export const unescaped = (text: string): string =>

@@ -1,5 +1,5 @@
-/** Changes of what the store has of an account, one after the other: each reads first, and writes what follows from that. Accounts don't wait for each other.
- *  @module */
+/** Changes of what the store has of an account, one after the other: each reads first, and writes what follows from
+ *  that. Accounts don't wait for each other. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Store } from '../core/store/store.ts';
 
@@ -11,7 +11,14 @@ export interface AccountLocks {
 /** Has the changes of each account wait for each other.
  *  @example
  *  const queue = new AccountQueue();
- *  await queue.run(account, async () => store.perform({ op: 'document.write', account, ...key, xml: next(await store.perform({ op: 'document.read', account, ...key })) })); */
+ *  await queue.run(account, async () =>
+ *    store.perform({
+ *      op: 'document.write',
+ *      account,
+ *      ...key,
+ *      xml: next(await store.perform({ op: 'document.read', account, ...key })),
+ *    }),
+ *  ); */
 export class AccountQueue {
   /** The last change of each account that has any under way. */
   readonly #last = new Map<BareJid, Promise<unknown>>();

@@ -1,19 +1,22 @@
-/** PostgreSQL as a store. Not here: all of its work (postgres/), which is loaded with the driver when the first one is opened. @module */
+/** PostgreSQL as a store. Not here: all of its work (postgres/), which is loaded with the driver when the first one is
+ *  opened. @module */
 import type { FullStore } from '../core/store/operations.ts';
 import type { PostgresStoreOptions } from './postgres/options.ts';
 
 /** A store in a PostgreSQL database, which it has to itself.
  *  @public */
 export interface PostgresStore extends FullStore {
-  /** Settles, with the reason, when the store has ended by itself: another process has taken the database, the database has lost confirmed writes, or
-   *  it stayed away while a commit was unanswered. Stop the server then: what it has in memory may differ from what is stored. Never settles otherwise. */
+  /** Settles, with the reason, when the store has ended by itself: another process has taken the database, the database
+   *  has lost confirmed writes, or it stayed away while a commit was unanswered. Stop the server then: what it has in
+   *  memory may differ from what is stored. Never settles otherwise. */
   readonly failure: Promise<Error>;
 }
 
 /** Opens the store in a PostgreSQL database, and makes its tables, in the schema `waystate`, when there are none.
- *  @returns A store whose requests of one turn of the event loop share one transaction, and which connects again when its connection is lost.
- *  @throws (rejects) Error of one sentence, without the password: the database can't be reached, refuses the user, is not in UTF-8, is in use by another
- *  store, or was written by a newer release.
+ *  @returns A store whose requests of one turn of the event loop share one transaction, and which connects again when
+ *  its connection is lost.
+ *  @throws (rejects) Error of one sentence, without the password: the database can't be reached, refuses the user, is
+ *  not in UTF-8, is in use by another store, or was written by a newer release.
  *  @public
  *  @example
  *  async function accountsIn(url: string): Promise<readonly string[]> {

@@ -1,9 +1,24 @@
-/** A store as rows. SQLite and PostgreSQL have the same tables with the same columns, so a copy keeps every number that clients know. Not here: how
- *  each reads and writes them (sqlite-tables.ts, postgres/tables.ts). @module */
+/** A store as rows. SQLite and PostgreSQL have the same tables with the same columns, so a copy keeps every number that
+ *  clients know. Not here: how each reads and writes them (sqlite-tables.ts, postgres/tables.ts). @module */
 
 /** The tables, each behind those that it refers to.
  *  @internal */
-export const tables = ['retired', 'account', 'credentials', 'roster', 'document', 'privacy', 'room', 'owner', 'peer', 'archive', 'offline', 'aside', 'node', 'item'] as const;
+export const tables = [
+  'retired',
+  'account',
+  'credentials',
+  'roster',
+  'document',
+  'privacy',
+  'room',
+  'owner',
+  'peer',
+  'archive',
+  'offline',
+  'aside',
+  'node',
+  'item',
+] as const;
 
 /** @internal */
 export type Table = (typeof tables)[number];
@@ -17,7 +32,10 @@ export const pageRows = 250;
 
 /** Gives a row if the store has anything. `retired` has its one row from the beginning.
  *  @internal */
-export const anyRow = `${tables.filter((table) => table !== 'retired').map((table) => `SELECT 1 FROM ${table}`).join(' UNION ALL ')} LIMIT 1`;
+export const anyRow = `${tables
+  .filter((table) => table !== 'retired')
+  .map((table) => `SELECT 1 FROM ${table}`)
+  .join(' UNION ALL ')} LIMIT 1`;
 
 /** The tables of a store that nobody else has, within one transaction.
  *  @internal */

@@ -1,5 +1,6 @@
-/** What a file of 1 GB takes of a server: time, processor time and memory, up and down, with and without TLS. `npm run bench -- --only files` runs a server with its
- *  data in the folder for temporary files, as a process of its own, and prints a line for each way. @module */
+/** What a file of 1 GB takes of a server: time, processor time and memory, up and down, with and without TLS.
+ *  `npm run bench -- --only files` runs a server with its data in the folder for temporary files, as a process of its
+ *  own, and prints a line for each way. @module */
 import { fork } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request as requestPlainly } from 'node:http';
@@ -22,7 +23,10 @@ interface Cost {
 
 async function serve(): Promise<void> {
   const data = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
-  const server = await startServer(settingsOf(['c2sTls', 'http', 'https'], { data, openRegistration: true, inspector: { enabled: false } }), { log: quiet });
+  const server = await startServer(
+    settingsOf(['c2sTls', 'http', 'https'], { data, openRegistration: true, inspector: { enabled: false } }),
+    { log: quiet },
+  );
   let most = 0;
   setInterval(() => (most = Math.max(most, process.memoryUsage.rss())), 20).unref();
   process.on('message', () => {
@@ -47,23 +51,41 @@ async function measure(): Promise<void> {
   stranger.drop();
   const romeo = await Connection.open(addresses.c2sTls, 'tls');
   await romeo.logIn('romeo', 'secret');
-  for (const [kind, request] of [['http', requestPlainly], ['https', requestSecurely]] as const) {
-    const slot = await romeo.ask(`<iq id="u" type="get" to="upload.localhost"><request xmlns="urn:xmpp:http:upload:0" filename="a" size="${size}"/></iq>`);
+  for (const [kind, request] of [
+    ['http', requestPlainly],
+    ['https', requestSecurely],
+  ] as const) {
+    const slot = await romeo.ask(
+      '<iq id="u" type="get" to="upload.localhost">'
+        + `<request xmlns="urn:xmpp:http:upload:0" filename="a" size="${size}"/></iq>`,
+    );
     const put = slot.getChild('slot')?.getChild('put');
     const [host, port] = addresses[kind]?.split(':') ?? [];
-    const options = { host, port, path: new URL(put?.attrs.url ?? '').pathname, rejectUnauthorized: false, headers: { 'Authorization': put?.getChildText('header') ?? '', 'Content-Length': size } };
+    const options = {
+      host,
+      port,
+      path: new URL(put?.attrs.url ?? '').pathname,
+      rejectUnauthorized: false,
+      headers: { Authorization: put?.getChildText('header') ?? '', 'Content-Length': size },
+    };
     for (const method of ['PUT', 'GET'] as const) {
       const before = await cost();
       const began = performance.now();
       await new Promise<void>((resolve, reject) => {
-        const asked = request({ ...options, method, headers: method === 'PUT' ? options.headers : {} }, (response) => void response.resume().once('end', resolve)).once('error', reject);
+        const asked = request(
+          { ...options, method, headers: method === 'PUT' ? options.headers : {} },
+          (response) => void response.resume().once('end', resolve),
+        ).once('error', reject);
         if (method === 'PUT') send(asked);
         else asked.end();
       });
       const seconds = (performance.now() - began) / 1_000;
       const after = await cost();
       const growth = Math.max(0, after.most - before.now) / 1e6;
-      console.log(`${kind.padEnd(6)}${method}  ${seconds.toFixed(1)} s, ${(size / seconds / 1e6).toFixed(0)} MB/s; processor ${(after.seconds - before.seconds).toFixed(1)} s; memory +${growth.toFixed(0)} MB`);
+      console.log(
+        `${kind.padEnd(6)}${method}  ${seconds.toFixed(1)} s, ${(size / seconds / 1e6).toFixed(0)} MB/s; `
+          + `processor ${(after.seconds - before.seconds).toFixed(1)} s; memory +${growth.toFixed(0)} MB`,
+      );
     }
   }
   romeo.drop();

@@ -1,5 +1,6 @@
-/** How cost grows with size: `npm run bench -- --only growth`. The same work at sizes that are ten times apart, each in a server of its own whose accounts
- *  are there already (population.ts). What a unit costs is to stay the same: the exponent says whether it does. Waystate alone. @module */
+/** How cost grows with size: `npm run bench -- --only growth`. The same work at sizes that are ten times apart, each in
+ *  a server of its own whose accounts are there already (population.ts). What a unit costs is to stay the same: the
+ *  exponent says whether it does. Waystate alone. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,48 +37,105 @@ interface Curve {
 /** Messages that wait for each of many accounts. */
 const EACH = 100;
 const MANY = 10;
-const offline = [['offline store', 'µs per message'], ['offline replay', 'µs per message']] as const;
+const offline = [
+  ['offline store', 'µs per message'],
+  ['offline replay', 'µs per message'],
+] as const;
 
 const users = (population: Population, size: number): Promise<void> => population.settle(localparts('user', 0, size));
-const message = (n: number): string => `<message xmlns='jabber:client' from='user0@localhost/bench' type='chat' id='w${n}'><body>${numbered(n).padEnd(80, ' x')}</body></message>`;
+const message = (n: number): string =>
+  `<message xmlns='jabber:client' from='user0@localhost/bench' type='chat' id='w${n}'>`
+  + `<body>${numbered(n).padEnd(80, ' x')}</body></message>`;
 
 const curves: readonly Curve[] = [
-  { name: 'chat', of: 'sessions, half of which write, one message of each under way', sizes: [100, 1_000, 10_000], populate: users, scenario: 'chat-w1', measures: [['chat-w1', 'µs per message']] },
   {
-    name: 'presence', of: 'contacts who are told', sizes: [10, 100, 1_000], scenario: 'presence', measures: [['presence', 'µs per delivery']],
+    name: 'chat',
+    of: 'sessions, half of which write, one message of each under way',
+    sizes: [100, 1_000, 10_000],
+    populate: users,
+    scenario: 'chat-w1',
+    measures: [['chat-w1', 'µs per message']],
+  },
+  {
+    name: 'presence',
+    of: 'contacts who are told',
+    sizes: [10, 100, 1_000],
+    scenario: 'presence',
+    measures: [['presence', 'µs per delivery']],
     async populate(population, size) {
       const [user = '', ...contacts] = localparts('ros', 0, size + 1);
       await population.settle([user, ...contacts]);
       await population.befriend(contacts.map((contact) => [user, contact]));
     },
   },
-  { name: 'room', of: 'occupants who are told', sizes: [10, 100, 1_000, 2_000], populate: users, scenario: 'room', measures: [['room', 'µs per delivery']] },
   {
-    name: 'backlog', of: 'messages that wait for one account', sizes: [1_000, 10_000, 100_000, 1_000_000], scenario: 'backlog', told: (size) => size - BACKLOG_MORE, accounts: { off: 1 }, measures: offline,
+    name: 'room',
+    of: 'occupants who are told',
+    sizes: [10, 100, 1_000, 2_000],
+    populate: users,
+    scenario: 'room',
+    measures: [['room', 'µs per delivery']],
+  },
+  {
+    name: 'backlog',
+    of: 'messages that wait for one account',
+    sizes: [1_000, 10_000, 100_000, 1_000_000],
+    scenario: 'backlog',
+    told: (size) => size - BACKLOG_MORE,
+    accounts: { off: 1 },
+    measures: offline,
     async populate(population, size) {
       await population.settle(['user0', 'off0']);
       await population.write(Array<string>(size - BACKLOG_MORE).fill('off0'), message);
     },
   },
   {
-    name: 'backlogs', of: `messages that wait, ${EACH} for each account`, sizes: [1_000, 10_000, 100_000, 1_000_000], scenario: 'backlog', told: () => EACH, accounts: { off: MANY }, measures: offline,
+    name: 'backlogs',
+    of: `messages that wait, ${EACH} for each account`,
+    sizes: [1_000, 10_000, 100_000, 1_000_000],
+    scenario: 'backlog',
+    told: () => EACH,
+    accounts: { off: MANY },
+    measures: offline,
     async populate(population, size) {
       const accounts = localparts('off', 0, size / EACH);
       await population.settle(['user0', ...accounts]);
-      await population.write(Array.from({ length: size }, (_, n) => accounts[n % accounts.length] ?? ''), (n) => message(Math.floor(n / accounts.length)));
+      await population.write(
+        Array.from({ length: size }, (_, n) => accounts[n % accounts.length] ?? ''),
+        (n) => message(Math.floor(n / accounts.length)),
+      );
     },
   },
-  { name: 'start', of: 'accounts in the store', sizes: [100, 1_000, 10_000, 100_000], populate: users, measures: [['start', 'ms in all']] },
+  {
+    name: 'start',
+    of: 'accounts in the store',
+    sizes: [100, 1_000, 10_000, 100_000],
+    populate: users,
+    measures: [['start', 'ms in all']],
+  },
 ];
 
-/** What bounds these sizes is raised out of the way. The generator may take minutes to read what two thousand occupants tell each other on entering. */
+/** What bounds these sizes is raised out of the way. The generator may take minutes to read what two thousand occupants
+ *  tell each other on entering. */
 const settings = {
-  limits: { stanzasPerSecond: 1_000_000, bytesPerSecond: 1_000_000_000, maxConnectionsPerAddress: 50_000, silenceMs: 600_000 },
+  limits: {
+    stanzasPerSecond: 1_000_000,
+    bytesPerSecond: 1_000_000_000,
+    maxConnectionsPerAddress: 50_000,
+    silenceMs: 600_000,
+  },
   rooms: { limits: { occupants: 10_000 } },
   offline: { limit: 1_000_000 },
 };
 
-const { values: options } = parseArgs({ options: { curves: { type: 'string' }, most: { type: 'string', default: 'Infinity' }, seconds: { type: 'string', default: '3' }, profile: { type: 'boolean', default: false } } });
+const { values: options } = parseArgs({
+  options: {
+    curves: { type: 'string' },
+    most: { type: 'string', default: 'Infinity' },
+    seconds: { type: 'string', default: '3' },
+    profile: { type: 'boolean', default: false },
+  },
+});
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 const folder = mkdtempSync(join(tmpdir(), 'waystate-growth-'));
@@ -95,7 +153,11 @@ async function measure(curve: Curve, size: number, profiles?: string): Promise<R
   const population = await Population.in(join(home, 'Waystate', 'data'));
   await curve.populate(population, size);
   await population.leave();
-  const contestant = new Contestant(waystate({ memory: false, settings, ...(profiles !== undefined && { profiles }) }), home, pin);
+  const contestant = new Contestant(
+    waystate({ memory: false, settings, ...(profiles !== undefined && { profiles }) }),
+    home,
+    pin,
+  );
   const { pid } = await contestant.start();
   const started = cpuMicros(pid) / 1000;
   try {
@@ -126,12 +188,23 @@ async function draw(curve: Curve): Promise<string[][]> {
       return new Map<string, number>();
     });
     for (const [name, value] of values) points.get(name)?.push([size, value]);
-    say(`${curve.name}, ${show(size)} ${curve.of}: ${[...values].map(([name, value]) => `${name} ${show(value)}`).join(', ')}`);
+    say(
+      `${curve.name}, ${show(size)} ${curve.of}: `
+        + `${[...values].map(([name, value]) => `${name} ${show(value)}`).join(', ')}`,
+    );
   }
   return curve.measures.map(([name, unit]) => {
     const measured = points.get(name) ?? [];
     const { slope } = exponentOf(measured);
-    return [name, curve.of, measured.map(([size]) => show(size)).join(' / '), unit, measured.map(([, value]) => show(value)).join(' / '), Number.isNaN(slope) ? '' : slope.toFixed(2), verdictOf(slope)];
+    return [
+      name,
+      curve.of,
+      measured.map(([size]) => show(size)).join(' / '),
+      unit,
+      measured.map(([, value]) => show(value)).join(' / '),
+      Number.isNaN(slope) ? '' : slope.toFixed(2),
+      verdictOf(slope),
+    ];
   });
 }
 
@@ -154,7 +227,13 @@ if (unknown !== undefined) {
   const rows: string[][] = [];
   for (const curve of chosen) {
     if (options.profile) await profile(curve);
-    else rows.push(...await draw(curve));
+    else rows.push(...(await draw(curve)));
   }
-  if (!options.profile) process.stdout.write(`\n${table(['measure', 'size: number of', 'sizes', 'unit', 'cost at each size', 'exponent', 'so it is'], rows)}\n`);
+  if (!options.profile)
+    process.stdout.write(
+      `\n${table(
+        ['measure', 'size: number of', 'sizes', 'unit', 'cost at each size', 'exponent', 'so it is'],
+        rows,
+      )}\n`,
+    );
 }

@@ -1,6 +1,6 @@
-/** `npm run bench -- --only monitors`: what it costs a core to be watched by its monitors, in CPU time per chat message between two connected users, without
- *  sockets and XML: at 200 messages a second of its clock each one is watched, and at 100,000 nearly none. The cores work in turn; compare figures of one
- *  run. @module */
+/** `npm run bench -- --only monitors`: what it costs a core to be watched by its monitors, in CPU time per chat message
+ *  between two connected users, without sockets and XML: at 200 messages a second of its clock each one is watched, and
+ *  at 100,000 nearly none. The cores work in turn; compare figures of one run. @module */
 import { Element } from 'ltx';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Core } from '../../src/core/server.ts';
@@ -15,11 +15,14 @@ const MESSAGES = 50_000;
 async function occupied(around: (core: Core) => Core): Promise<{ readonly core: Core; readonly stream: string }> {
   let core: Core | undefined;
   let stream = '';
-  const noted = (inner: Core): Core => ({ ...inner, step: (input, at) => {
-    if (input.type === 'stream.element' && input.element.name === 'presence') ({ stream } = input);
-    return inner.step(input, at);
-  } });
-  const world = new InProcess({ config: {}, around: (inner) => noted(core = around(inner)) });
+  const noted = (inner: Core): Core => ({
+    ...inner,
+    step: (input, at) => {
+      if (input.type === 'stream.element' && input.element.name === 'presence') ({ stream } = input);
+      return inner.step(input, at);
+    },
+  });
+  const world = new InProcess({ config: {}, around: (inner) => noted((core = around(inner))) });
   for (const name of ['juliet', 'romeo']) {
     await world.account(name);
     (await world.connect(name, 'orchard')).send('<presence/>');
@@ -35,7 +38,11 @@ let written = 0;
 const write = (effect: Effect): void => void (effect.type === 'send' && (written += Buffer.byteLength(effect.xml)));
 
 /** Microseconds of CPU time per message. */
-function measured({ core, stream }: { readonly core: Core; readonly stream: string }, round: number, each: number): number {
+function measured(
+  { core, stream }: { readonly core: Core; readonly stream: string },
+  round: number,
+  each: number,
+): number {
   const before = process.cpuUsage();
   for (let i = 0; i < MESSAGES; i += 1) {
     const element = new Element('message', { id: `${round}-${i}`, to: 'juliet@localhost/orchard', type: 'chat' });
@@ -53,7 +60,13 @@ const ways = [
   { name: 'watched, 100,000 a second', core: watched, each: 0.01 },
 ];
 const figures = ways.map((): number[] => []);
-for (let round = 0; round < ROUNDS; round += 1) for (const [i, { core, each }] of ways.entries()) figures[i]?.push(measured(core, round, each));
+for (let round = 0; round < ROUNDS; round += 1)
+  for (const [i, { core, each }] of ways.entries()) figures[i]?.push(measured(core, round, each));
 if (written < 100 * MESSAGES * ROUNDS * ways.length) throw new Error('messages were not delivered');
 const medianOf = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
-process.stdout.write(`${table(['core', 'µs per message'], ways.map(({ name }, i) => [name, show(medianOf(figures[i] ?? []))]))}\n`);
+process.stdout.write(
+  `${table(
+    ['core', 'µs per message'],
+    ways.map(({ name }, i) => [name, show(medianOf(figures[i] ?? []))]),
+  )}\n`,
+);

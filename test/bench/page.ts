@@ -1,5 +1,6 @@
-/** `npm run bench -- --only page`: what the inspector's page costs a browser at five thousand sessions and two thousand messages a second, and
- *  how long a message takes in the server meanwhile. Not here: what is counted of it (test/inspector/browser/browser-crowd.alone.test.ts). @module */
+/** `npm run bench -- --only page`: what the inspector's page costs a browser at five thousand sessions and two thousand
+ *  messages a second, and how long a message takes in the server meanwhile. Not here: what is counted of it
+ *  (test/inspector/browser/browser-crowd.alone.test.ts). @module */
 import { parseArgs } from 'node:util';
 import { launch } from '../inspector/browser/chromium.ts';
 import { startCrowd } from '../inspector/crowd.ts';
@@ -16,7 +17,12 @@ async function measure(view: string): Promise<void> {
   await crowd.report();
   const seconds = await watch.seconds(Number(values.seconds));
   const frames = seconds.map((second) => second.frames);
-  const figures = [median(seconds.map(({ workMs }) => workMs)), median(frames), Math.min(...frames), (await crowd.report()).medianMicros];
+  const figures = [
+    median(seconds.map(({ workMs }) => workMs)),
+    median(frames),
+    Math.min(...frames),
+    (await crowd.report()).medianMicros,
+  ];
   rows.push([view, ...figures.map((figure) => figure.toFixed(0))]);
 }
 
@@ -32,4 +38,9 @@ await measure('a busy session');
 await page.getByRole('button', { name: /^Messages/ }).click();
 await measure('the messages');
 await Promise.all([browser.close(), crowd.stop()]);
-process.stdout.write(`${table(['shown', 'ms of work a second', 'frames, median', 'frames, least', 'µs per message'], [...rows, ['mark', '< 400', '≥ 30', '≥ 10', '']])}\n`);
+process.stdout.write(
+  `${table(
+    ['shown', 'ms of work a second', 'frames, median', 'frames, least', 'µs per message'],
+    [...rows, ['mark', '< 400', '≥ 30', '≥ 10', '']],
+  )}\n`,
+);

@@ -1,4 +1,5 @@
-/** Divides the cost of a unit of work among the kernel, Node, its libraries and the server's own code, by samples of `perf`. @module */
+/** Divides the cost of a unit of work among the kernel, Node, its libraries and the server's own code, by samples of
+ *  `perf`. @module */
 import type { Measure } from './load/job.ts';
 import { show, table } from './report.ts';
 
@@ -12,12 +13,15 @@ export interface Sample {
 
 const SHOWN = 25;
 
-/** Reads what `perf script --fields=comm,time,ip,sym,dso` prints. The work of naming functions for `perf` is left out. */
+/** Reads what `perf script --fields=comm,time,ip,sym,dso` prints. The work of naming functions for `perf` is left
+ *  out. */
 export function samplesIn(text: string): Sample[] {
   return text.split('\n\n').flatMap((block) => {
     const [head = '', ...lines] = block.trim().split('\n');
     const [, thread, at] = /^(.*?)\s+([\d.]+):/.exec(head) ?? [];
-    return thread === undefined || block.includes('Logger::') ? [] : [{ thread, at: Number(at), frames: lines.map((line) => line.replace(/^\s*\w+ /, '')) }];
+    return thread === undefined || block.includes('Logger::')
+      ? []
+      : [{ thread, at: Number(at), frames: lines.map((line) => line.replace(/^\s*\w+ /, '')) }];
   });
 }
 
@@ -37,17 +41,32 @@ const isScript = (frame: string): boolean => frame.startsWith('JS:');
 export function partOf({ frames }: Pick<Sample, 'frames'>): string {
   const script = frames.findIndex(isScript);
   const native = frames.slice(0, script < 0 ? undefined : script).join('\n');
-  return nativeParts.find(([, pattern]) => pattern.test(native))?.[0] ?? (frames[script]?.includes(' node:') === false ? 'own code' : 'Node');
+  return (
+    nativeParts.find(([, pattern]) => pattern.test(native))?.[0]
+    ?? (frames[script]?.includes(' node:') === false ? 'own code' : 'Node')
+  );
 }
 
-const functionsOf = ({ frames }: Sample): string[] => frames.filter(isScript).map((frame) => frame.replace(/^JS:[*^~+']*| \(.*$/g, '').replace(/file:\S*\//, ''));
+const functionsOf = ({ frames }: Sample): string[] =>
+  frames.filter(isScript).map((frame) => frame.replace(/^JS:[*^~+']*| \(.*$/g, '').replace(/file:\S*\//, ''));
 
 /** Tables of what a measure consists of: by part, by thread, and by function. */
 export function partsOf(all: readonly Sample[], { value, span: [from, to] = [0, 0] }: Measure): string {
   const samples = all.filter(({ at }) => at >= from && at <= to);
   const by = (title: string, namesOf: (sample: Sample) => Iterable<string>, most = SHOWN): string => {
-    const counts = [...Map.groupBy(samples.flatMap((sample) => [...namesOf(sample)]), String)].map(([name, { length }]) => [name, length / samples.length] as const);
-    return table([title, 'cost', 'share'], counts.sort(([, a], [, b]) => b - a).slice(0, most).map(([name, share]) => [name, show(share * value), `${(100 * share).toFixed(1)} %`]));
+    const counts = [
+      ...Map.groupBy(
+        samples.flatMap((sample) => [...namesOf(sample)]),
+        String,
+      ),
+    ].map(([name, { length }]) => [name, length / samples.length] as const);
+    return table(
+      [title, 'cost', 'share'],
+      counts
+        .sort(([, a], [, b]) => b - a)
+        .slice(0, most)
+        .map(([name, share]) => [name, show(share * value), `${(100 * share).toFixed(1)} %`]),
+    );
   };
   return [
     by('part', (sample) => [partOf(sample)]),

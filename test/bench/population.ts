@@ -1,5 +1,5 @@
-/** Fills a data directory before a server has it: accounts, contacts and messages by the hundred thousand, which would take hours over the wire.
- *  All have one password, hashed once. @module */
+/** Fills a data directory before a server has it: accounts, contacts and messages by the hundred thousand, which would
+ *  take hours over the wire. All have one password, hashed once. @module */
 import { parseBare } from '../../src/core/stanzas/jid.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { StoreReply, StoreRequest } from '../../src/core/store/store.ts';
@@ -44,7 +44,13 @@ export class Population {
 
   /** Makes subscriptions of both to both. */
   async befriend(pairs: readonly (readonly [string, string])[]): Promise<void> {
-    const record = (jid: string): Extract<StoreRequest, { op: 'roster.write' }>['record'] => ({ jid: bare(jid), groups: [], subscription: 'both', approved: false, listed: true });
+    const record = (jid: string): Extract<StoreRequest, { op: 'roster.write' }>['record'] => ({
+      jid: bare(jid),
+      groups: [],
+      subscription: 'both',
+      approved: false,
+      listed: true,
+    });
     await this.#perform(pairs, ([one, other]) => [
       { op: 'roster.write', account: bare(one), record: record(other) },
       { op: 'roster.write', account: bare(other), record: record(one) },
@@ -55,7 +61,9 @@ export class Population {
    *  @param xml the message, by its place in the list */
   async write(localparts: readonly string[], xml: (n: number) => string): Promise<void> {
     const at = Date.now();
-    await this.#perform(localparts, (localpart, n) => [{ op: 'offline.append', account: bare(localpart), at, xml: xml(n), limit: Infinity }]);
+    await this.#perform(localparts, (localpart, n) => [
+      { op: 'offline.append', account: bare(localpart), at, xml: xml(n), limit: Infinity },
+    ]);
   }
 
   /** Finishes; a server can have the directory then. */

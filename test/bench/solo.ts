@@ -19,7 +19,9 @@ const solo: Readonly<Record<string, string>> = {
   unacknowledged: '[--checkout DIR] [--messages N] [--resume] [--desktop]',
 };
 
-export const soloUsage = Object.entries(solo).map(([name, rest]) => `  --only ${name} ${rest}`.trimEnd()).join('\n');
+export const soloUsage = Object.entries(solo)
+  .map(([name, rest]) => `  --only ${name} ${rest}`.trimEnd())
+  .join('\n');
 
 export interface SoloRun {
   readonly names: readonly string[];

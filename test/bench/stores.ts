@@ -1,5 +1,6 @@
-/** PostgreSQL beside SQLite: `npm run bench -- --only stores [messages]`. Requests as the core makes them, through the whole store, and both wait for the disk.
- *  It starts a PostgreSQL of its own, with the default settings, and reaches it by a Unix socket. @module */
+/** PostgreSQL beside SQLite: `npm run bench -- --only stores [messages]`. Requests as the core makes them, through the
+ *  whole store, and both wait for the disk. It starts a PostgreSQL of its own, with the default settings, and reaches
+ *  it by a Unix socket. @module */
 import { rmSync } from 'node:fs';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { copyStore } from '../../src/cli/commands/copy.ts';
@@ -16,20 +17,56 @@ const page = { isLast: true, limit: 50, maxLength: 262_144, countTo: 1000 };
 
 function chat(turn: number): AnyRequest {
   const [from, to, at] = [user(turn), user(turn + 1 + (turn % 7)), Date.now()];
-  return { op: 'archive.append', entries: [{ owner: from, peer: to, at, xml }, { owner: to, peer: `${from}/phone`, at, xml }] };
+  return {
+    op: 'archive.append',
+    entries: [
+      { owner: from, peer: to, at, xml },
+      { owner: to, peer: `${from}/phone`, at, xml },
+    ],
+  };
 }
 
-const loads: readonly (readonly [what: string, count: number, atOnce: number, request: (turn: number) => AnyRequest])[] = [
-  ['create an account', users, 256, (turn) => ({ op: 'account.create', account: user(turn), credentials: credentials() })],
+const loads: readonly (readonly [
+  what: string,
+  count: number,
+  atOnce: number,
+  request: (turn: number) => AnyRequest,
+])[] = [
+  [
+    'create an account',
+    users,
+    256,
+    (turn) => ({ op: 'account.create', account: user(turn), credentials: credentials() }),
+  ],
   // So that the statements are planned while there is nothing, as they are in a new server.
-  ['read an empty archive', 1000, 1, (turn) => ({ op: 'archive.read', owner: user(turn), ...page, ...(turn % 2 === 0 && { with: user(0) }) })],
+  [
+    'read an empty archive',
+    1000,
+    1,
+    (turn) => ({ op: 'archive.read', owner: user(turn), ...page, ...(turn % 2 === 0 && { with: user(0) }) }),
+  ],
   ['archive a message for both sides', 500, 1, chat],
   ['archive a message for both sides', messages, 256, chat],
-  ['keep an offline message', 20_000, 256, (turn) => ({ op: 'offline.append', account: user(turn), at: turn, xml, limit: 100 })],
-  ['write a roster entry', 20_000, 256, (turn) => ({ op: 'roster.write', account: user(turn), record: record(user(Math.floor(turn / users))) })],
+  [
+    'keep an offline message',
+    20_000,
+    256,
+    (turn) => ({ op: 'offline.append', account: user(turn), at: turn, xml, limit: 100 }),
+  ],
+  [
+    'write a roster entry',
+    20_000,
+    256,
+    (turn) => ({ op: 'roster.write', account: user(turn), record: record(user(Math.floor(turn / users))) }),
+  ],
   ['read a roster of 20', 5000, 256, (turn) => ({ op: 'roster.read', account: user(turn) })],
   ['read the newest 50 of an archive', 1000, 1, (turn) => ({ op: 'archive.read', owner: user(turn), ...page })],
-  ['read the newest with one contact', 1000, 1, (turn) => ({ op: 'archive.read', owner: user(turn), with: user(turn + 1), ...page })],
+  [
+    'read the newest with one contact',
+    1000,
+    1,
+    (turn) => ({ op: 'archive.read', owner: user(turn), with: user(turn + 1), ...page }),
+  ],
   ['expire 250 messages', 4, 1, () => ({ op: 'archive.expire', before: Infinity, limit: 250 })],
 ];
 
@@ -40,14 +77,16 @@ async function measure(store: FullStore): Promise<readonly (readonly string[])[]
     const times: number[] = [];
     const start = performance.now();
     let turn = 0;
-    await Promise.all(Array.from({ length: atOnce }, async () => {
-      while (turn < count) {
-        const asked = performance.now();
-        await store.perform(request(turn++));
-        times.push(performance.now() - asked);
-      }
-    }));
-    rows.push([show(count / (performance.now() - start) * 1000), show(times.sort((a, b) => a - b)[count >> 1])]);
+    await Promise.all(
+      Array.from({ length: atOnce }, async () => {
+        while (turn < count) {
+          const asked = performance.now();
+          await store.perform(request(turn++));
+          times.push(performance.now() - asked);
+        }
+      }),
+    );
+    rows.push([show((count / (performance.now() - start)) * 1000), show(times.sort((a, b) => a - b)[count >> 1])]);
   }
   await store.close();
   return rows;
@@ -56,12 +95,22 @@ async function measure(store: FullStore): Promise<readonly (readonly string[])[]
 const [cluster, directory] = [new Cluster([]), temporaryDirectory()];
 try {
   await cluster.create();
-  const [sqlite, postgres] = [await measure(await sqliteStore({ directory })), await measure(await postgresStore({ url: cluster.url() }))];
-  const rows = loads.map(([what, , atOnce], index) => [what, `${atOnce}`, ...sqlite[index] ?? [], ...postgres[index] ?? []]);
+  const [sqlite, postgres] = [
+    await measure(await sqliteStore({ directory })),
+    await measure(await postgresStore({ url: cluster.url() })),
+  ];
+  const rows = loads.map(([what, , atOnce], index) => [
+    what,
+    `${atOnce}`,
+    ...(sqlite[index] ?? []),
+    ...(postgres[index] ?? []),
+  ]);
   console.log(table(['request', 'at once', 'SQLite /s', 'median ms', 'PostgreSQL /s', 'median ms'], rows));
   const [target, start] = [await cluster.database('copy'), performance.now()];
   const { output, complaint } = await copyStore(directory, target);
-  console.log(complaint ?? `${output?.split(' from ')[0]} to PostgreSQL in ${show((performance.now() - start) / 1000)} s.`);
+  console.log(
+    complaint ?? `${output?.split(' from ')[0]} to PostgreSQL in ${show((performance.now() - start) / 1000)} s.`,
+  );
 } finally {
   await cluster.dispose();
   rmSync(directory, { recursive: true });

@@ -15,12 +15,14 @@ import { answersTo, bound, opened } from '../hostile/dialogue.ts';
 import { connectSecurely } from '../hostile/raw-client.ts';
 import type { StreamClient } from '../hostile/raw-client.ts';
 
-const { values } = parseArgs({ options: {
-  checkout: { type: 'string', default: join(import.meta.dirname, '../..') },
-  messages: { type: 'string', default: '50000' },
-  resume: { type: 'boolean', default: false },
-  desktop: { type: 'boolean', default: false },
-} });
+const { values } = parseArgs({
+  options: {
+    checkout: { type: 'string', default: join(import.meta.dirname, '../..') },
+    messages: { type: 'string', default: '50000' },
+    resume: { type: 'boolean', default: false },
+    desktop: { type: 'boolean', default: false },
+  },
+});
 const total = Number(values.messages);
 const data = mkdtempSync(join(tmpdir(), 'waystate-bench-'));
 const ports = ['c2s', 'c2s-tls', 'http', 'https'].flatMap((kind) => [`--${kind}-port`, '0']);
@@ -90,7 +92,7 @@ stop.abort();
 await watching;
 const grown = megabytes('VmHWM') - before;
 phone.destroy();
-const desktop = early ?? await logInDesktop();
+const desktop = early ?? (await logInDesktop());
 await untilQuiet();
 
 console.log(`memory grew by ${grown.toFixed(0)} MB`);

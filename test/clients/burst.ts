@@ -1,5 +1,6 @@
-/** What must hold for every client that comes back to its session: whatever becomes of the line, what is written to it and by it arrives, once and
- *  in order. The other side is always the same: Juliet, whose line holds. Not here: a client that tests more, since it is ours (test/network). @module */
+/** What must hold for every client that comes back to its session: whatever becomes of the line, what is written to it
+ *  and by it arrives, once and in order. The other side is always the same: Juliet, whose line holds. Not here: a
+ *  client that tests more, since it is ours (test/network). @module */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isFull } from '../effort.ts';
 import { Line } from '../network/line.ts';
@@ -15,7 +16,8 @@ const [count, times] = isFull ? [1_000, 100] : [100, 10];
 
 /** A client that comes back. */
 export interface Returning extends Omit<Row, 'mechanism'> {
-  /** How many bytes its line lasts. A log-in takes up to 7,000 of them, and some clients can't bear to be cut off there. */
+  /** How many bytes its line lasts. A log-in takes up to 7,000 of them, and some clients can't bear to be cut off
+   *  there. */
   readonly after: Breaks['after'];
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -39,7 +41,13 @@ export function bursts(row: Returning, server: () => TestServer): void {
       service.port = String(line.port);
       [his, hers] = [startClient(command, { ...trust, ...env }), startClient(referenceProgram, trust)];
       await hers.connect({ service: services.starttls, username: accounts.juliet, password, resource: 'balcony' });
-      await his.connect({ service: service.href, username: accounts.romeo, password, resource: 'orchard', resumes: true });
+      await his.connect({
+        service: service.href,
+        username: accounts.romeo,
+        password,
+        resource: 'orchard',
+        resumes: true,
+      });
       // By the time it is answered, it knows how to come back.
       await his.roster();
     });
@@ -49,19 +57,27 @@ export function bursts(row: Returning, server: () => TestServer): void {
       await line.close();
     });
 
-    test(`of ${count} messages each way all arrive, once and in order, though the line breaks up to ${times} times (XEP-0198 §5)`, async () => {
-      line.wear({ seed: 1, times, after });
-      const said = Array.from({ length: count }, (_, n) => String(n));
-      for (const n of said) await Promise.all([his.message(`${accounts.juliet}@localhost`, n), hers.message(`${accounts.romeo}@localhost`, n)]);
-      const heardBy = async (whose: Client): Promise<readonly (string | undefined)[]> => {
-        const heard = [];
-        while (heard.length < count) heard.push((await whose.see({ kind: 'message' })).body);
-        return heard;
-      };
-      expect(await heardBy(hers)).toEqual(said);
-      expect(await heardBy(his)).toEqual(said);
-      // How much is said until the end, and so how often it breaks, depends on who acknowledges when.
-      expect(line.left).toBeLessThan(times / 2);
-    }, isFull ? 300_000 : undefined);
+    test(
+      `of ${count} messages each way all arrive, once and in order, though the line breaks up to ${times} times (XEP-0198 §5)`,
+      async () => {
+        line.wear({ seed: 1, times, after });
+        const said = Array.from({ length: count }, (_, n) => String(n));
+        for (const n of said)
+          await Promise.all([
+            his.message(`${accounts.juliet}@localhost`, n),
+            hers.message(`${accounts.romeo}@localhost`, n),
+          ]);
+        const heardBy = async (whose: Client): Promise<readonly (string | undefined)[]> => {
+          const heard = [];
+          while (heard.length < count) heard.push((await whose.see({ kind: 'message' })).body);
+          return heard;
+        };
+        expect(await heardBy(hers)).toEqual(said);
+        expect(await heardBy(his)).toEqual(said);
+        // How much is said until the end, and so how often it breaks, depends on who acknowledges when.
+        expect(line.left).toBeLessThan(times / 2);
+      },
+      isFull ? 300_000 : undefined,
+    );
   });
 }

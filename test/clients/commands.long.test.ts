@@ -1,4 +1,5 @@
-/** slixmpp, which Debian brings, administers a real server with its own commands (XEP-0050, XEP-0133). Where it is not installed nothing is tested here; debian.long.test.ts tells. @module */
+/** slixmpp, which Debian brings, administers a real server with its own commands (XEP-0050, XEP-0133). Where it is not
+ *  installed nothing is tested here; debian.long.test.ts tells. @module */
 import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { reasonOf, referenceProgram, slixmpp } from './claims.ts';
@@ -16,8 +17,16 @@ describe.skipIf(lacks)(`slixmpp administers the server${reasonOf(lacks)}`, () =>
   let juliet: Client;
 
   beforeAll(async () => {
-    server = await startServer(['prince', 'juliet'], { domain: 'localhost', host: '127.0.0.1', port: 0, settings: { admins: ['prince@localhost'] } });
-    [prince, juliet] = [slixmpp, referenceProgram].map((program) => startClient(program, server.trust)) as [Client, Client];
+    server = await startServer(['prince', 'juliet'], {
+      domain: 'localhost',
+      host: '127.0.0.1',
+      port: 0,
+      settings: { admins: ['prince@localhost'] },
+    });
+    [prince, juliet] = [slixmpp, referenceProgram].map((program) => startClient(program, server.trust)) as [
+      Client,
+      Client,
+    ];
     await prince.connect({ service: server.services.starttls, username: 'prince', password, resource: 'square' });
     await juliet.connect({ service: server.services.starttls, username: 'juliet', password, resource: 'balcony' });
   });
@@ -31,12 +40,18 @@ describe.skipIf(lacks)(`slixmpp administers the server${reasonOf(lacks)}`, () =>
   });
 
   test('it adds an account that can log in, and removes it again (XEP-0133 §4.1, §4.2)', async () => {
-    expect(await prince.run(`${admin}add-user`, { accountjid: 'nurse@localhost', password, 'password-verify': password })).toEqual(['Created the account nurse@localhost.']);
+    expect(
+      await prince.run(`${admin}add-user`, { accountjid: 'nurse@localhost', password, 'password-verify': password }),
+    ).toEqual(['Created the account nurse@localhost.']);
     const nurse = startClient(referenceProgram, server.trust);
     await nurse.connect({ service: server.services.starttls, username: 'nurse', password, resource: 'hall' });
     await nurse.end();
-    expect(await prince.run(`${admin}delete-user`, { accountjids: ['nurse@localhost'] })).toEqual(['Removed nurse@localhost.']);
-    await expect(prince.run(`${admin}delete-user`, { accountjids: ['nurse@localhost'] })).rejects.toThrow('item-not-found');
+    expect(await prince.run(`${admin}delete-user`, { accountjids: ['nurse@localhost'] })).toEqual([
+      'Removed nurse@localhost.',
+    ]);
+    await expect(prince.run(`${admin}delete-user`, { accountjids: ['nurse@localhost'] })).rejects.toThrow(
+      'item-not-found',
+    );
   });
 
   test('what it announces reaches who is online (XEP-0133 §4.23)', async () => {

@@ -1,5 +1,6 @@
-/** A desktop client as people have it, Gajim, comes back to its session over a line that breaks. Where it is not installed its tests are skipped, with the
- *  reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: clients in a terminal (debian.long.test.ts). @module */
+/** A desktop client as people have it, Gajim, comes back to its session over a line that breaks. Where it is not
+ *  installed its tests are skipped, with the reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that
+ *  is a failure. Not here: clients in a terminal (debian.long.test.ts). @module */
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { RunningServer } from '../../src/cli/serve/serve.ts';
@@ -21,7 +22,10 @@ test.runIf(process.env['WAYSTATE_REQUIRE_ALL'])('the client is installed (WAYSTA
 });
 
 /** The line breaks amid a message. */
-const breaks = [{ seed: 1, as: 'as the server hears' }, { seed: 5, as: 'as nobody tells the server' }];
+const breaks = [
+  { seed: 1, as: 'as the server hears' },
+  { seed: 5, as: 'as nobody tells the server' },
+];
 
 describe.skipIf(lacks)(`Gajim over TCP with STARTTLS${reasonOf(lacks)}`, () => {
   const seen: (Transition | Fate)[] = [];
@@ -32,22 +36,36 @@ describe.skipIf(lacks)(`Gajim over TCP with STARTTLS${reasonOf(lacks)}`, () => {
   let his: Desktop;
 
   /** Waits until the server has seen so many things of a kind. */
-  async function sees<T extends Transition | Fate>(what: (each: Transition | Fate) => each is T, count = 1): Promise<readonly T[]> {
+  async function sees<T extends Transition | Fate>(
+    what: (each: Transition | Fate) => each is T,
+    count = 1,
+  ): Promise<readonly T[]> {
     for (const deadline = performance.now() + 45_000; ;) {
       const found = seen.filter(what);
       if (found.length >= count) return found;
-      if (performance.now() > deadline) throw new Error(`The server has not seen it. Gajim says: ${his.said().slice(-5_000)}`);
+      if (performance.now() > deadline)
+        throw new Error(`The server has not seen it. Gajim says: ${his.said().slice(-5_000)}`);
       await setTimeout(20);
     }
   }
-  const inSession = (type: string) => (each: Transition | Fate): each is Transition => 'machine' in each && each.machine === 'session' && each.event.type === type;
-  const isShown = (each: Transition | Fate): each is Transition => 'machine' in each && each.machine === 'presence' && each.event.type === 'presence.available';
+  const inSession =
+    (type: string) =>
+    (each: Transition | Fate): each is Transition =>
+      'machine' in each && each.machine === 'session' && each.event.type === type;
+  const isShown = (each: Transition | Fate): each is Transition =>
+    'machine' in each && each.machine === 'presence' && each.event.type === 'presence.available';
   const isDelivered = (each: Transition | Fate): each is Fate => 'fate' in each && each.fate === 'delivered';
 
   beforeAll(async () => {
-    const observer = { onTransition: (transition: Transition) => void seen.push(transition), onFate: (fate: Fate) => void seen.push(fate) };
+    const observer = {
+      onTransition: (transition: Transition) => void seen.push(transition),
+      onFate: (fate: Fate) => void seen.push(fate),
+    };
     const log = { ...quiet, error: (facts: object, sentence: string) => void faults.push({ sentence, ...facts }) };
-    server = await startServer(settingsOf(['c2s', 'c2sTls'], { memory: true, openRegistration: true }), { log, observer });
+    server = await startServer(settingsOf(['c2s', 'c2sTls'], { memory: true, openRegistration: true }), {
+      log,
+      observer,
+    });
     for (const name of ['romeo', 'juliet']) {
       const connection = await Connection.open(server.addresses.c2sTls, 'tls');
       await connection.register(name, 'secret');
@@ -69,7 +87,10 @@ describe.skipIf(lacks)(`Gajim over TCP with STARTTLS${reasonOf(lacks)}`, () => {
 
   test('it comes back to its session each time, and has what was written to it meanwhile, once and in order (XEP-0198 §5)', async () => {
     const said: string[] = [];
-    const say = (body: string): void => void hers.send(`<message to="romeo@localhost" type="chat" id="${said.push(body)}"><body>${body}</body></message>`);
+    const say = (body: string): void =>
+      void hers.send(
+        `<message to="romeo@localhost" type="chat" id="${said.push(body)}"><body>${body}</body></message>`,
+      );
     const [enabled] = await sees(inSession('resumption.enabled'));
     // Until it has found the archive, Gajim heeds no id, and shows once more what it reads there.
     await sees(isShown);

@@ -1,5 +1,5 @@
-/** Somebody with several clients has one history on all of them, by copies and by the archive. Not here: archives of desktop clients (archive.long.test.ts),
- *  what else a client does (claims.ts). @module */
+/** Somebody with several clients has one history on all of them, by copies and by the archive. Not here: archives of
+ *  desktop clients (archive.long.test.ts), what else a client does (claims.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isFull } from '../effort.ts';
@@ -10,7 +10,8 @@ import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
 
 // That it is installed is claimed in debian.long.test.ts.
-const lacks = isFull && spawnSync('/usr/bin/python3', ['-c', 'import slixmpp']).status !== 0 ? 'python3-slixmpp' : undefined;
+const lacks =
+  isFull && spawnSync('/usr/bin/python3', ['-c', 'import slixmpp']).status !== 0 ? 'python3-slixmpp' : undefined;
 const rows = [
   { title: '@xmpp/client', command: referenceProgram, lacks: undefined },
   ...(isFull ? [{ title: `slixmpp${reasonOf(lacks)}`, command: slixmpp, lacks }] : []),
@@ -26,8 +27,10 @@ interface Device {
   readonly jid: string;
 }
 
-const bodiesOf = (messages: readonly { readonly body?: string }[]): readonly (string | undefined)[] => messages.map(({ body }) => body);
-const numbered = (text: string, count: number): readonly string[] => Array.from({ length: count }, (_, index) => `${text}, ${index + 1}`);
+const bodiesOf = (messages: readonly { readonly body?: string }[]): readonly (string | undefined)[] =>
+  messages.map(({ body }) => body);
+const numbered = (text: string, count: number): readonly string[] =>
+  Array.from({ length: count }, (_, index) => `${text}, ${index + 1}`);
 
 describe.each(rows.map((row) => [row.title, row] as const))('%s', (_title, { command, lacks }) => {
   describe.skipIf(lacks)('on several devices', () => {
@@ -74,7 +77,9 @@ describe.each(rows.map((row) => [row.title, row] as const))('%s', (_title, { com
       ]) {
         await say(who, to, body);
         // Whatever else one hears of it would come before the next.
-        const sights = await Promise.all(both.map((client) => (client === who ? undefined : client.see({ kind: 'message' }))));
+        const sights = await Promise.all(
+          both.map((client) => (client === who ? undefined : client.see({ kind: 'message' }))),
+        );
         expect(sights.map((sight) => sight?.body)).toEqual(both.map((client) => (client === who ? undefined : body)));
         if (ways !== undefined) expect(sights.map((sight) => sight && (sight.copy ?? 'itself'))).toEqual(ways);
         heard.push(...sights.filter((sight) => sight !== undefined));
@@ -115,7 +120,11 @@ describe.each(rows.map((row) => [row.title, row] as const))('%s', (_title, { com
       await client.keep(room);
       await hers.enter(room, 'juliet');
       const heard: Sight[] = [];
-      for (const [who, body] of [[client, 'It is the lark.'], [hers, 'It was the nightingale.'], [client, 'Look, love.']] as const) {
+      for (const [who, body] of [
+        [client, 'It is the lark.'],
+        [hers, 'It was the nightingale.'],
+        [client, 'Look, love.'],
+      ] as const) {
         await who.say(room, body);
         heard.push(await client.see({ kind: 'message', body }));
       }

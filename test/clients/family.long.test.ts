@@ -1,5 +1,6 @@
-/** What a family does with today's clients: Juliet has Gajim, Romeo has Gajim and Dino. Where a client is not installed the tests are skipped, with the reason in their title; where
- *  WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: what they show of history (archive.long.test.ts). @module */
+/** What a family does with today's clients: Juliet has Gajim, Romeo has Gajim and Dino. Where a client is not installed
+ *  the tests are skipped, with the reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a
+ *  failure. Not here: what they show of history (archive.long.test.ts). @module */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -8,7 +9,16 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { reasonOf } from './claims.ts';
 import { lackingFor } from './desktop.ts';
 import type { Desktop } from './desktop.ts';
-import { dinoFiles, dinoHistory, dinoKnowsAnotherDevice, dinoPicturesOf, dinoRooms, dinoWrites, openDino, placeForDino } from './dino.ts';
+import {
+  dinoFiles,
+  dinoHistory,
+  dinoKnowsAnotherDevice,
+  dinoPicturesOf,
+  dinoRooms,
+  dinoWrites,
+  openDino,
+  placeForDino,
+} from './dino.ts';
 import { gajimHistory, openObedientGajim, order } from './gajim.ts';
 import { devicesWithKeys, stranger } from './keys.ts';
 import { password, startServer } from './server.ts';
@@ -34,8 +44,13 @@ describe.skipIf(lacks)(`Gajim and Dino${reasonOf(lacks)}`, () => {
 
   beforeAll(async () => {
     server = await startServer(['romeo', 'juliet', stranger], placeForDino);
-    const entrance = { port: placeForDino.port, password, certificate: await readFile(server.trust['SSL_CERT_FILE'] ?? '', 'utf8') };
-    const published = (account: string, devices: number): Promise<boolean> => vi.waitUntil(async () => await devicesWithKeys(server, account) === devices, { ...patience, interval: 300 });
+    const entrance = {
+      port: placeForDino.port,
+      password,
+      certificate: await readFile(server.trust['SSL_CERT_FILE'] ?? '', 'utf8'),
+    };
+    const published = (account: string, devices: number): Promise<boolean> =>
+      vi.waitUntil(async () => (await devicesWithKeys(server, account)) === devices, { ...patience, interval: 300 });
     // One after the other: each writes the whole list of Romeo's devices, and Dino is in it before its keys are there.
     dino = await openDino(entrance);
     await published(romeo, 1);
@@ -49,20 +64,26 @@ describe.skipIf(lacks)(`Gajim and Dino${reasonOf(lacks)}`, () => {
     expect(await server.stop()).toEqual({ code: 0, complaints: [] });
   });
 
-  test('people who have never met read each other\'s encrypted messages, on each of their devices (XEP-0384)', async () => {
+  test("people who have never met read each other's encrypted messages, on each of their devices (XEP-0384)", async () => {
     await dinoWrites(dino, juliet, 'If I profane');
-    await expect.poll(() => gajimHistory(gajim), patience).toEqual(expect.arrayContaining(['< If I profane', '> If I profane']));
+    await expect
+      .poll(() => gajimHistory(gajim), patience)
+      .toEqual(expect.arrayContaining(['< If I profane', '> If I profane']));
     await expect.poll(() => order(gajim, 'encrypt', 'juliet', romeo), patience).toBe(2);
     await order(gajim, 'say', 'juliet', romeo, 'Good pilgrim');
     await expect.poll(() => dinoHistory(dino), patience).toEqual(['> If I profane', '< Good pilgrim']);
-    await expect.poll(() => gajimHistory(gajim).toSorted(), patience).toEqual(['< Good pilgrim', '< If I profane', '> Good pilgrim', '> If I profane']);
+    await expect
+      .poll(() => gajimHistory(gajim).toSorted(), patience)
+      .toEqual(['< Good pilgrim', '< If I profane', '> Good pilgrim', '> If I profane']);
   });
 
   test('contacts see the picture that somebody chooses (XEP-0084)', async () => {
     await order(gajim, 'befriend', 'juliet', romeo);
     await order(gajim, 'befriend', 'romeo', juliet);
     await order(gajim, 'set_picture', 'juliet', picture, 48);
-    const hash = createHash('sha1').update(await readFile(picture)).digest('hex');
+    const hash = createHash('sha1')
+      .update(await readFile(picture))
+      .digest('hex');
     await expect.poll(() => dinoPicturesOf(dino, juliet), patience).toContain(hash);
     await expect.poll(() => order(gajim, 'picture_of', 'romeo', juliet), patience).toBe(hash);
   });

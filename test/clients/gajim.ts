@@ -25,21 +25,43 @@ export function openGajim(entrance: Entrance): Promise<Desktop> {
  *  @param place where it finds the server: it reads addresses from files of its own
  *  @param names the accounts that it has */
 export function openObedientGajim(entrance: Entrance, place: Place, names: readonly string[]): Promise<Desktop> {
-  return openDesktop(command, async (home) => {
-    await furnish(home, entrance, place.domain, names, { omemo: { active: true }, [orders]: { active: true } });
-    await cp(new URL(`programs/${orders}`, import.meta.url), join(home, 'plugins', orders), { recursive: true });
-    await writeNetwork(home, place, entrance.certificate);
-  }, network);
+  return openDesktop(
+    command,
+    async (home) => {
+      await furnish(home, entrance, place.domain, names, { omemo: { active: true }, [orders]: { active: true } });
+      await cp(new URL(`programs/${orders}`, import.meta.url), join(home, 'plugins', orders), { recursive: true });
+      await writeNetwork(home, place, entrance.certificate);
+    },
+    network,
+  );
 }
 
 const orders = 'gajim_orders';
 const command = (home: string): readonly string[] => ['gajim', '--config-path', home, '--verbose'];
 
-async function furnish(home: string, { port, password, certificate }: Entrance, domain: string, names: readonly string[], plugins: object): Promise<void> {
-  settings(home, plugins, names.map((name) => ({
-    active: true, name, hostname: domain, account_label: name, resource: 'desktop', password,
-    use_custom_host: true, custom_host: domain, custom_port: port, custom_type: 'START TLS',
-  })));
+async function furnish(
+  home: string,
+  { port, password, certificate }: Entrance,
+  domain: string,
+  names: readonly string[],
+  plugins: object,
+): Promise<void> {
+  settings(
+    home,
+    plugins,
+    names.map((name) => ({
+      active: true,
+      name,
+      hostname: domain,
+      account_label: name,
+      resource: 'desktop',
+      password,
+      use_custom_host: true,
+      custom_host: domain,
+      custom_port: port,
+      custom_type: 'START TLS',
+    })),
+  );
   await mkdir(join(home, 'cert_store'));
   await writeFile(join(home, 'cert_store', domain), certificate);
 }
@@ -47,13 +69,30 @@ async function furnish(home: string, { port, password, certificate }: Entrance, 
 /** The settings of Gajim, as it keeps them itself, with accounts that it connects when it starts. */
 function settings(home: string, plugins: object, accounts: readonly { readonly name: string }[]): void {
   const database = new DatabaseSync(join(home, 'settings.sqlite'));
-  database.exec('CREATE TABLE settings (name TEXT UNIQUE, settings TEXT); CREATE TABLE account_settings (account TEXT UNIQUE, settings TEXT); PRAGMA user_version = 5');
-  const app = { use_keyring: false, check_for_update: false, plugins_update_check: false, plugins_repository_enabled: false };
+  database.exec(
+    'CREATE TABLE settings (name TEXT UNIQUE, settings TEXT); '
+      + 'CREATE TABLE account_settings (account TEXT UNIQUE, settings TEXT); PRAGMA user_version = 5',
+  );
+  const app = {
+    use_keyring: false,
+    check_for_update: false,
+    plugins_update_check: false,
+    plugins_repository_enabled: false,
+  };
   const workspaces = { 'd4565fa7-4d72-4749-b3d3-740edbf87770': {} };
   const add = database.prepare('INSERT INTO settings VALUES (?, ?)');
-  for (const [name, value] of Object.entries({ app, soundevents: {}, status_presets: {}, proxies: {}, plugins, workspaces })) add.run(name, JSON.stringify(value));
+  for (const [name, value] of Object.entries({
+    app,
+    soundevents: {},
+    status_presets: {},
+    proxies: {},
+    plugins,
+    workspaces,
+  }))
+    add.run(name, JSON.stringify(value));
   const addAccount = database.prepare('INSERT INTO account_settings VALUES (?, ?)');
-  for (const account of accounts) addAccount.run(account.name, JSON.stringify({ account, contact: {}, group_chat: {} }));
+  for (const account of accounts)
+    addAccount.run(account.name, JSON.stringify({ account, contact: {}, group_chat: {} }));
   database.close();
 }
 
@@ -62,18 +101,26 @@ function settings(home: string, plugins: object, accounts: readonly { readonly n
 export async function order<R>({ home }: Desktop, name: string, ...given: readonly unknown[]): Promise<R> {
   const connection = createConnection(join(home, 'orders')).setEncoding('utf8');
   connection.write(`${JSON.stringify([name, ...given])}\n`);
-  const { result, problem } = JSON.parse((await connection.toArray()).join('')) as { readonly result: R; readonly problem?: string };
+  const { result, problem } = JSON.parse((await connection.toArray()).join('')) as {
+    readonly result: R;
+    readonly problem?: string;
+  };
   if (problem !== undefined) throw new Error(`${name}: ${problem}`);
   return result;
 }
 
-/** What Gajim has in its history, in the order in which it shows it: `<` or `>` before each message that was received or sent. */
+/** What Gajim has in its history, in the order in which it shows it: `<` or `>` before each message that was received
+ *  or sent. */
 export function gajimHistory({ home }: Desktop): readonly string[] {
   // The kind of a message that was sent in a chat (KindConstant.CHAT_MSG_SENT).
-  return inDatabase(join(home, 'logs.db'), "SELECT iif(kind = 6, '> ', '< ') || message FROM logs WHERE message IS NOT NULL ORDER BY time, log_line_id");
+  return inDatabase(
+    join(home, 'logs.db'),
+    "SELECT iif(kind = 6, '> ', '< ') || message FROM logs WHERE message IS NOT NULL ORDER BY time, log_line_id",
+  );
 }
 
-/** Whether Gajim has told the server that it has a message. If it ends before, the server sends that once more, and Gajim shows both (XEP-0198 §4). */
+/** Whether Gajim has told the server that it has a message. If it ends before, the server sends that once more, and
+ *  Gajim shows both (XEP-0198 §4). */
 export function gajimHasAcknowledged({ said }: Desktop, body: string): boolean {
   const log = said();
   const at = log.lastIndexOf(`<body>${body}</body>`);

@@ -1,5 +1,6 @@
-/** What users publish for themselves and for contacts, by slixmpp. Where it is not installed the tests are skipped, with the reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in
- *  CI, that is a failure. Not here: clients with windows (family.long.test.ts), each case of the protocol (test/core/pubsub). @module */
+/** What users publish for themselves and for contacts, by slixmpp. Where it is not installed the tests are skipped,
+ *  with the reason in their title; where WAYSTATE_REQUIRE_ALL is set, as in CI, that is a failure. Not here: clients
+ *  with windows (family.long.test.ts), each case of the protocol (test/core/pubsub). @module */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -38,9 +39,16 @@ describe.skipIf(lacks)(`slixmpp${reasonOf(lacks)}`, () => {
   });
 
   test('publishes for contacts, and for everybody once it has changed the options of the node (XEP-0060 §7.1.5)', async () => {
-    expect(await his.publish('urn:example:mood', 'current', 'in love', { access_model: 'presence', persist_items: 'true' })).toBe(false);
+    expect(
+      await his.publish('urn:example:mood', 'current', 'in love', { access_model: 'presence', persist_items: 'true' }),
+    ).toBe(false);
     await expect(hers.read(romeo, 'urn:example:mood')).rejects.toThrow('not-authorized');
-    expect(await his.publish('urn:example:mood', 'current', 'in love again', { access_model: 'open', persist_items: 'true' })).toBe(true);
+    expect(
+      await his.publish('urn:example:mood', 'current', 'in love again', {
+        access_model: 'open',
+        persist_items: 'true',
+      }),
+    ).toBe(true);
     expect(await hers.read(romeo, 'urn:example:mood')).toEqual(['in love again']);
   });
 
@@ -49,7 +57,10 @@ describe.skipIf(lacks)(`slixmpp${reasonOf(lacks)}`, () => {
     // Who has asked for the roster is told of approvals (RFC 6121 §3.1.6).
     await Promise.all([his, hers].map((client) => client.roster()));
     await Promise.all([his.presence(), hers.presence()]);
-    const both = [[his, juliet], [hers, romeo]] as const;
+    const both = [
+      [his, juliet],
+      [hers, romeo],
+    ] as const;
     for (const [one, other] of both) await one.presence('subscribe', other);
     for (const [one, other] of both) {
       await one.see({ kind: 'presence', type: 'subscribe' });
@@ -57,7 +68,13 @@ describe.skipIf(lacks)(`slixmpp${reasonOf(lacks)}`, () => {
     }
     for (const [one] of both) await one.see({ kind: 'presence', type: 'subscribed' });
     await his.publish('urn:example:mood', 'current', 'banished', {});
-    expect(await hers.see({ kind: 'event', body: 'banished' })).toEqual({ kind: 'event', from: romeo, node: 'urn:example:mood', id: 'current', body: 'banished' });
+    expect(await hers.see({ kind: 'event', body: 'banished' })).toEqual({
+      kind: 'event',
+      from: romeo,
+      node: 'urn:example:mood',
+      id: 'current',
+      body: 'banished',
+    });
   });
 
   test('has the same bookmarks wherever it keeps them (XEP-0048, XEP-0049, XEP-0402)', async () => {
@@ -68,10 +85,20 @@ describe.skipIf(lacks)(`slixmpp${reasonOf(lacks)}`, () => {
     expect([await his.bookmarks('xep_0049'), await his.bookmarks('xep_0223')]).toEqual([rooms, rooms]);
   });
 
-  test.each([['xep_0084', 'xep_0153'], ['xep_0153', 'xep_0084']] as const)('shows a picture by %s, and a contact finds it by %s, once its presence has told (XEP-0398)', async (one, other) => {
-    const picture = Buffer.from(`a picture by ${one}`);
-    await his.showPicture(one, picture.toString('base64'));
-    await hers.see({ kind: 'presence', from: `${romeo}/phone`, picture: createHash('sha1').update(picture).digest('hex') });
-    for (const place of [one, other]) expect(await hers.pictureOf(place, romeo)).toBe(picture.toString('base64'));
-  });
+  test.each([
+    ['xep_0084', 'xep_0153'],
+    ['xep_0153', 'xep_0084'],
+  ] as const)(
+    'shows a picture by %s, and a contact finds it by %s, once its presence has told (XEP-0398)',
+    async (one, other) => {
+      const picture = Buffer.from(`a picture by ${one}`);
+      await his.showPicture(one, picture.toString('base64'));
+      await hers.see({
+        kind: 'presence',
+        from: `${romeo}/phone`,
+        picture: createHash('sha1').update(picture).digest('hex'),
+      });
+      for (const place of [one, other]) expect(await hers.pictureOf(place, romeo)).toBe(picture.toString('base64'));
+    },
+  );
 });

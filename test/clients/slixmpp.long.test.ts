@@ -1,5 +1,6 @@
-/** slixmpp comes back to its session, over a line that breaks. Debian's version empties its queue as it asks for the session, and loses what it had
- *  sent; the folder of a newer one is in WAYSTATE_SLIXMPP (`pip install --target`). @module */
+/** slixmpp comes back to its session, over a line that breaks. Debian's version empties its queue as it asks for the
+ *  session, and loses what it had sent; the folder of a newer one is in WAYSTATE_SLIXMPP (`pip install --target`).
+ *  @module */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bursts } from './burst.ts';
 import type { Returning } from './burst.ts';
@@ -9,7 +10,14 @@ import type { TestServer } from './server.ts';
 
 const folder = process.env['WAYSTATE_SLIXMPP'];
 const lacks = folder === undefined ? 'slixmpp 1.9.1 from PyPI' : undefined;
-const row: Returning = { client: 'slixmpp', command: slixmpp, over: 'starttls', after: [0, 9_000], lacks, env: { PYTHONPATH: folder ?? '' } };
+const row: Returning = {
+  client: 'slixmpp',
+  command: slixmpp,
+  over: 'starttls',
+  after: [0, 9_000],
+  lacks,
+  env: { PYTHONPATH: folder ?? '' },
+};
 
 let server: TestServer;
 

@@ -39,36 +39,39 @@ test('every item begins once and in order, within the limit, and a paused source
   const kinds = fc.constantFrom<Item['kind']>('write', 'write', 'write', 'read', 'instant');
   const steps = fc.array(fc.oneof({ weight: 3, arbitrary: kinds }, fc.nat(7)), { maxLength: 80, size: 'max' });
   const reached = { pauses: 0, fullOverlaps: 0 };
-  fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), steps, (limit, script) => {
-    const { state, begun, running, signals, add, finish } = queueOf(limit);
-    const added: number[] = [];
-    const check = (): void => {
-      expect([...begun, ...state.queue.map(({ id }) => id)]).toEqual(added);
-      expect(running.length).toBeLessThanOrEqual(running.every(({ kind }) => kind === 'write') ? limit : 1);
-      if (running.length === 0) expect(state.queue).toEqual([]);
-      if (state.queue.length >= limit) expect(state.isPaused).toBe(true);
-      if (state.queue.length < limit / 2) expect(state.isPaused).toBe(false);
-      if (limit > 1 && running.length === limit) reached.fullOverlaps += 1;
-    };
-    for (const step of script) {
-      if (typeof step === 'number') finish(step);
-      else {
-        const id = added.push(added.length) - 1;
-        expect(add({ id, kind: step })).toBe(!begun.includes(id));
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 6 }), steps, (limit, script) => {
+      const { state, begun, running, signals, add, finish } = queueOf(limit);
+      const added: number[] = [];
+      const check = (): void => {
+        expect([...begun, ...state.queue.map(({ id }) => id)]).toEqual(added);
+        expect(running.length).toBeLessThanOrEqual(running.every(({ kind }) => kind === 'write') ? limit : 1);
+        if (running.length === 0) expect(state.queue).toEqual([]);
+        if (state.queue.length >= limit) expect(state.isPaused).toBe(true);
+        if (state.queue.length < limit / 2) expect(state.isPaused).toBe(false);
+        if (limit > 1 && running.length === limit) reached.fullOverlaps += 1;
+      };
+      for (const step of script) {
+        if (typeof step === 'number') finish(step);
+        else {
+          const id = added.push(added.length) - 1;
+          expect(add({ id, kind: step })).toBe(!begun.includes(id));
+        }
+        check();
       }
-      check();
-    }
-    while (running.length > 0) {
-      finish(0);
-      check();
-    }
-    expect(signals.length % 2).toBe(0);
-    for (const [index, { isPaused, waiting }] of signals.entries()) {
-      expect(isPaused).toBe(index % 2 === 0);
-      expect(isPaused ? waiting === limit : waiting < limit / 2).toBe(true);
-    }
-    reached.pauses += signals.length / 2;
-  }), { seed: 6120, numRuns: 200 });
+      while (running.length > 0) {
+        finish(0);
+        check();
+      }
+      expect(signals.length % 2).toBe(0);
+      for (const [index, { isPaused, waiting }] of signals.entries()) {
+        expect(isPaused).toBe(index % 2 === 0);
+        expect(isPaused ? waiting === limit : waiting < limit / 2).toBe(true);
+      }
+      reached.pauses += signals.length / 2;
+    }),
+    { seed: 6120, numRuns: 200 },
+  );
   expect(Math.min(reached.pauses, reached.fullOverlaps)).toBeGreaterThan(50);
 });
 

@@ -17,5 +17,10 @@ test('recent: a key of any length is told from others, and takes no more than it
   const long = 'x'.repeat(100_000);
   recent.set(`${long}1`, 1);
   recent.set(`${long}2`, 2);
-  expect([recent.get(`${long}1`), recent.has(`${long}2`), recent.has(`${long}3`), recent.take(`${long}2`)]).toEqual([1, true, false, 2]);
+  expect([recent.get(`${long}1`), recent.has(`${long}2`), recent.has(`${long}3`), recent.take(`${long}2`)]).toEqual([
+    1,
+    true,
+    false,
+    2,
+  ]);
 });

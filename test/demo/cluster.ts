@@ -1,5 +1,6 @@
-/** `npm run cluster-demo`: PostgreSQL, NATS and three nodes on loopback. Two people chat over different nodes while one is killed. The last lines are counted
- *  from what their clients have seen, and where anything is lost the demonstration fails. @module */
+/** `npm run cluster-demo`: PostgreSQL, NATS and three nodes on loopback. Two people chat over different nodes while one
+ *  is killed. The last lines are counted from what their clients have seen, and where anything is lost the
+ *  demonstration fails. @module */
 import { Judge } from '../faults/judge.ts';
 import { missingPrograms } from '../faults/needs.ts';
 import { Site } from '../faults/site.ts';
@@ -8,7 +9,10 @@ import { Correspondent } from './correspondent.ts';
 import { Transcript } from './transcript.ts';
 
 const leaseMs = 3_000;
-const transcript = new Transcript({ colours: process.stdout.isTTY, write: (line) => void process.stdout.write(`${line}\n`) });
+const transcript = new Transcript({
+  colours: process.stdout.isTTY,
+  write: (line) => void process.stdout.write(`${line}\n`),
+});
 const tell = (sentence: string): void => transcript.note(`${process.uptime().toFixed(1).padStart(7)} s  ${sentence}`);
 const judge = new Judge();
 const { totals } = judge;
@@ -36,7 +40,9 @@ async function play(site: Site): Promise<void> {
   const chats = [setInterval(() => romeo.write(juliet), 50), setInterval(() => juliet.write(romeo), 50)];
   await untilHeard(60);
 
-  transcript.step(`SIGKILL for ${home}, which has his connection and her session. Its lease lasts ${leaseMs / 1000} seconds.`);
+  transcript.step(
+    `SIGKILL for ${home}, which has his connection and her session. Its lease lasts ${leaseMs / 1000} seconds.`,
+  );
   await site.nodes[victim]?.stop('SIGKILL');
   let next = home;
   await until(async () => ((next = await site.homeOf('juliet@localhost')) === home ? ['no node takes over'] : []), 150);
@@ -57,10 +63,25 @@ if (missing !== undefined) {
 }
 // With one shard for each node, the two have different homes.
 const site = new Site({ leaseMs, shards: 3, settings: { insecurePlain: true } });
-const wrong = [...await site.unlessInterrupted(play(site).then(() => judge.verdict(), (error: Error) => [error.message])), ...site.complaints];
-transcript.conclude(`${totals.written} messages written, ${totals.acknowledged} acknowledged, ${totals.heard} arrived, ${totals.written - totals.heard} lost.`);
+const wrong = [
+  ...(await site.unlessInterrupted(
+    play(site).then(
+      () => judge.verdict(),
+      (error: Error) => [error.message],
+    ),
+  )),
+  ...site.complaints,
+];
+transcript.conclude(
+  `${totals.written} messages written, ${totals.acknowledged} acknowledged, `
+    + `${totals.heard} arrived, ${totals.written - totals.heard} lost.`,
+);
 if (wrong.length > 0) transcript.conclude(`Failed: ${wrong.join('\n')}\nThe logs are in ${site.directory}`);
-else transcript.conclude(`All came in order, and each is in both archives once. ${totals.heardAgain} came again with the same stanza-id, by which a client knows them.`);
+else
+  transcript.conclude(
+    'All came in order, and each is in both archives once. '
+      + `${totals.heardAgain} came again with the same stanza-id, by which a client knows them.`,
+  );
 await site.dispose({ keepsLogs: wrong.length > 0 });
 // The library leaves timers behind for connections that it has lost.
 process.exit(wrong.length > 0 ? 1 : 0);

@@ -1,5 +1,5 @@
-/** Somebody who chats over a cluster with xmpp.js. The library reconnects and resumes; this adds what any application does: it tries the next address, and sends
- *  again what a lost session has left unacknowledged. @module */
+/** Somebody who chats over a cluster with xmpp.js. The library reconnects and resumes; this adds what any application
+ *  does: it tries the next address, and sends again what a lost session has left unacknowledged. @module */
 import { client, xml } from '@xmpp/client';
 import type { XmppClient } from '@xmpp/client';
 import type { Element } from 'ltx';
@@ -30,7 +30,13 @@ export class Correspondent {
     this.#judge = judge;
     const account = { username: name.toLowerCase(), password };
     // The library takes seconds for SCRAM, which would look like the cluster's.
-    const entity = (this.#client = client({ ...account, service: this.#service, domain: 'localhost', timeout: 30_000, credentials: (logIn) => logIn(account, 'PLAIN') }));
+    const entity = (this.#client = client({
+      ...account,
+      service: this.#service,
+      domain: 'localhost',
+      timeout: 30_000,
+      credentials: (logIn) => logIn(account, 'PLAIN'),
+    }));
     entity.reconnect.delay = 200;
     entity.on('error', () => {}).on('stanza', (stanza: Element) => this.#take(stanza));
     entity.on('disconnect', () => {
@@ -40,17 +46,24 @@ export class Correspondent {
       (entity as XmppClient & { options: { service: string } }).options.service = this.#service;
     });
     // The library begins to count stanzas only after it has said so.
-    entity.on('online', () => setImmediate(() => {
-      const { size } = this.#unacknowledged;
-      tell(`${name} logs in at ${this.#nodeName}${size > 0 ? `, and sends again what was not acknowledged (${size})` : ''}.`);
-      this.#isOnline = true;
-      entity.send(xml('presence')).catch(() => {});
-      for (const [id, to] of this.#unacknowledged) this.#send(id, to);
-    }));
-    entity.streamManagement.on('resumed', () => {
-      this.#isOnline = true;
-      tell(`${name} resumes the session at ${this.#nodeName}.`);
-    }).on('ack', ({ attrs: { id = '' } }: Element) => this.#unacknowledged.delete(id) && judge.acknowledged(id));
+    entity.on('online', () =>
+      setImmediate(() => {
+        const { size } = this.#unacknowledged;
+        tell(
+          `${name} logs in at `
+            + `${this.#nodeName}${size > 0 ? `, and sends again what was not acknowledged (${size})` : ''}.`,
+        );
+        this.#isOnline = true;
+        entity.send(xml('presence')).catch(() => {});
+        for (const [id, to] of this.#unacknowledged) this.#send(id, to);
+      }),
+    );
+    entity.streamManagement
+      .on('resumed', () => {
+        this.#isOnline = true;
+        tell(`${name} resumes the session at ${this.#nodeName}.`);
+      })
+      .on('ack', ({ attrs: { id = '' } }: Element) => this.#unacknowledged.delete(id) && judge.acknowledged(id));
     Object.assign(entity.streamManagement, { requestAckDebounce: 10, requestAckInterval: 1_000 });
   }
 
@@ -79,9 +92,16 @@ export class Correspondent {
   /** Shows its archive to the judge (XEP-0313). */
   readArchive(): Promise<void> {
     return until(async () => {
-      const page = xml('set', { xmlns: 'http://jabber.org/protocol/rsm' }, xml('max', {}, '250'), ...(this.#lastArchived === undefined ? [] : [xml('after', {}, this.#lastArchived)]));
+      const page = xml(
+        'set',
+        { xmlns: 'http://jabber.org/protocol/rsm' },
+        xml('max', {}, '250'),
+        ...(this.#lastArchived === undefined ? [] : [xml('after', {}, this.#lastArchived)]),
+      );
       const query = xml('iq', { type: 'set' }, xml('query', { xmlns: 'urn:xmpp:mam:2' }, page));
-      const answer = this.#isOnline ? await this.#client.iqCaller.request(query, 10_000).catch(() => undefined) : undefined;
+      const answer = this.#isOnline
+        ? await this.#client.iqCaller.request(query, 10_000).catch(() => undefined)
+        : undefined;
       return answer?.getChild('fin')?.attrs['complete'] === 'true' ? [] : [`${this.name} can't read the archive`];
     });
   }
@@ -101,14 +121,27 @@ export class Correspondent {
   }
 
   #send(id: string, to: string): void {
-    this.#client.send(xml('message', { id, to: `${to.toLowerCase()}@localhost`, type: 'chat' }, xml('body', {}, 'Good night, good night!'))).catch(() => {});
+    this.#client
+      .send(
+        xml(
+          'message',
+          { id, to: `${to.toLowerCase()}@localhost`, type: 'chat' },
+          xml('body', {}, 'Good night, good night!'),
+        ),
+      )
+      .catch(() => {});
   }
 
   #take(stanza: Element): void {
     const result = stanza.getChild('result');
-    if (stanza.attrs.type === 'chat') this.#judge.heard(this.name, stanza.attrs.id ?? '', stanza.getChild('stanza-id')?.attrs.id);
+    if (stanza.attrs.type === 'chat')
+      this.#judge.heard(this.name, stanza.attrs.id ?? '', stanza.getChild('stanza-id')?.attrs.id);
     if (result === undefined) return;
     this.#lastArchived = result.attrs.id ?? '';
-    this.#judge.archived(this.name, result.getChild('forwarded')?.getChild('message')?.attrs.id ?? '', this.#lastArchived);
+    this.#judge.archived(
+      this.name,
+      result.getChild('forwarded')?.getChild('message')?.attrs.id ?? '',
+      this.#lastArchived,
+    );
   }
 }

@@ -1,4 +1,5 @@
-/** What the server is said to speak is what its sources are about: waystate.doap, the page of the compliance suites, and the table of the README. @module */
+/** What the server is said to speak is what its sources are about: waystate.doap, the page of the compliance suites,
+ *  and the table of the README. @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'ltx';
@@ -17,7 +18,9 @@ test.each([...files()])('%s follows from the sources; if not, run node docs/tool
 
 test('each XEP that a header names has its title and version in docs/tools/extensions/known.ts', () => {
   const known = new Set(knownXeps.map(([number]) => `XEP-${number}`));
-  expect([...spoken().keys()].filter((name) => name.startsWith('XEP-') && !known.has(name) && !notSpoken.has(name))).toEqual([]);
+  expect(
+    [...spoken().keys()].filter((name) => name.startsWith('XEP-') && !known.has(name) && !notSpoken.has(name)),
+  ).toEqual([]);
   expect(knownXeps.map(([number]) => number)).toEqual([...known].map((name) => name.slice('XEP-'.length)).sort());
 });
 
@@ -26,11 +29,18 @@ test('the file to begin with is about its specification', () => {
 });
 
 test('waystate.doap is XML, with a XEP, a status and a version in each entry (XEP-0453 §4.2)', () => {
-  const entries = parse(textOf('waystate.doap')).getChild('Project')?.getChildren('implements').flatMap((each) => each.getChildren('SupportedXep')) ?? [];
+  const entries =
+    parse(textOf('waystate.doap'))
+      .getChild('Project')
+      ?.getChildren('implements')
+      .flatMap((each) => each.getChildren('SupportedXep')) ?? [];
   expect(entries).toHaveLength(spokenXeps.length);
   for (const entry of entries) {
     expect(entry.getChild('xep')?.attrs['rdf:resource']).toMatch(/^https:\/\/xmpp\.org\/extensions\/xep-\d{4}\.html$/);
-    expect([entry.getChildText('status'), entry.getChildText('version')]).toEqual([expect.stringMatching(/^(complete|partial)$/), expect.stringMatching(/^\d+(\.\d+)+$/)]);
+    expect([entry.getChildText('status'), entry.getChildText('version')]).toEqual([
+      expect.stringMatching(/^(complete|partial)$/),
+      expect.stringMatching(/^\d+(\.\d+)+$/),
+    ]);
   }
 });
 
@@ -40,7 +50,9 @@ test('the table of the README has the same XEPs', () => {
 });
 
 test.each([
-  ['Direct TLS', 'yes'], ['Web connection mechanisms', 'in part'], ['Chat states', 'for clients'],
+  ['Direct TLS', 'yes'],
+  ['Web connection mechanisms', 'in part'],
+  ['Chat states', 'for clients'],
 ])('a row of the suites is answered by what is there: %s, %s', (feature, answer) => {
   expect(suites.filter((row) => row.feature === feature).map(answerOf)).toEqual([answer]);
 });

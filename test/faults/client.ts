@@ -1,5 +1,5 @@
-/** A client that never gives up: it connects to any node, resumes its session, or begins another and sends again the messages that were not acknowledged.
- *  Spec: XEP-0198 §4, §5. Not here: what it says (person.ts). @module */
+/** A client that never gives up: it connects to any node, resumes its session, or begins another and sends again the
+ *  messages that were not acknowledged. Spec: XEP-0198 §4, §5. Not here: what it says (person.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Element } from 'ltx';
 import { Lost, Wire } from './wire.ts';
@@ -82,7 +82,9 @@ export class Client {
     const { name } = this.#user;
     await wire.open();
     if (!this.#isRegistered) await wire.register(name, password);
-    const outcome = await wire.ask(`<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>${btoa(`\0${name}\0${password}`)}</auth>`);
+    const outcome = await wire.ask(
+      `<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='PLAIN'>${btoa(`\0${name}\0${password}`)}</auth>`,
+    );
     if (!outcome.is('success')) throw new Lost();
     this.#isRegistered = true;
     await wire.open();
@@ -101,7 +103,10 @@ export class Client {
   }
 
   async #begin(wire: Wire): Promise<void> {
-    const bound = await wire.ask(`<iq type='set' id='bind'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>${this.#user.nextResource()}</resource></bind></iq>`);
+    const bound = await wire.ask(
+      `<iq type='set' id='bind'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'>`
+        + `<resource>${this.#user.nextResource()}</resource></bind></iq>`,
+    );
     if (bound.attrs.type !== 'result') throw new Lost();
     this.#user.bound();
     let answer = await wire.ask(`<enable ${sm} resume='true'/>`);

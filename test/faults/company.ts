@@ -1,4 +1,5 @@
-/** Six people who are each other's contacts and sit in one room: they chat during faults, and are asked afterwards. @module */
+/** Six people who are each other's contacts and sit in one room: they chat during faults, and are asked afterwards.
+ *  @module */
 import { Dice } from './dice.ts';
 import { illusions, Judge } from './judge.ts';
 import { Person } from './person.ts';
@@ -21,9 +22,16 @@ export class Company {
 
   constructor(hosts: readonly string[], seed: string) {
     const dice = (this.#dice = new Dice(`company ${seed}`));
-    this.people = names.map((name, index) => new Person({
-      name, judge: this.judge, keepsResource: index % 2 === 0, nextHost: () => dice.pick(hosts), record: (line) => void this.transcript.push(`${Date.now()} ${name} ${line}`),
-    }));
+    this.people = names.map(
+      (name, index) =>
+        new Person({
+          name,
+          judge: this.judge,
+          keepsResource: index % 2 === 0,
+          nextHost: () => dice.pick(hosts),
+          record: (line) => void this.transcript.push(`${Date.now()} ${name} ${line}`),
+        }),
+    );
   }
 
   async gather(): Promise<void> {
@@ -31,7 +39,8 @@ export class Company {
     await until(() => this.#busy());
     await until(() => {
       const missing = illusions(this.people);
-      if (missing.length > 0 && this.#busy().length === 0) for (const person of this.people) for (const other of othersOf(person)) person.subscribe(other);
+      if (missing.length > 0 && this.#busy().length === 0)
+        for (const person of this.people) for (const other of othersOf(person)) person.subscribe(other);
       return missing;
     }, 500);
   }
@@ -81,7 +90,9 @@ export class Company {
   }
 
   #busy(): readonly string[] {
-    return this.people.filter(({ client }) => !client.isOnline || client.backlog > 0).map(({ name, client }) => `${name} ${client.isOnline ? 'waits for an acknowledgement' : 'has no session'}`);
+    return this.people
+      .filter(({ client }) => !client.isOnline || client.backlog > 0)
+      .map(({ name, client }) => `${name} ${client.isOnline ? 'waits for an acknowledgement' : 'has no session'}`);
   }
 }
 

@@ -32,7 +32,12 @@ export class Daemon {
 
   async start(): Promise<void> {
     if (this.#isDisposed) return;
-    const { name, command: [program = '', ...args], directory, ready } = this.#options;
+    const {
+      name,
+      command: [program = '', ...args],
+      directory,
+      ready,
+    } = this.#options;
     const child = (this.#child = spawn(program, args, { cwd: directory, stdio: ['ignore', 'ignore', 'pipe'] }));
     const abort = (): void => void child.kill('SIGKILL');
     process.on('exit', abort);

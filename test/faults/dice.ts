@@ -10,7 +10,10 @@ export class Dice {
   }
 
   between(least: number, most: number): number {
-    return least + (most - least) * hash('sha256', `${this.#seed} ${(this.#throws += 1)}`, 'buffer').readUInt32BE() / 2 ** 32;
+    return (
+      least
+      + ((most - least) * hash('sha256', `${this.#seed} ${(this.#throws += 1)}`, 'buffer').readUInt32BE()) / 2 ** 32
+    );
   }
 
   pick<T>(among: readonly T[]): T {
@@ -18,6 +21,9 @@ export class Dice {
   }
 
   shuffle<T>(all: readonly T[]): T[] {
-    return all.map((each) => ({ each, place: this.between(0, 1) })).sort((a, b) => a.place - b.place).map(({ each }) => each);
+    return all
+      .map((each) => ({ each, place: this.between(0, 1) }))
+      .sort((a, b) => a.place - b.place)
+      .map(({ each }) => each);
   }
 }

@@ -8,11 +8,13 @@ import type { Site } from './site.ts';
 /** @param length from 0 to 1: how long it lasts, within its own bounds */
 type Fault = (site: Site, node: Daemon, length: number) => Promise<void>;
 
-const parted = (from: (site: Site) => readonly number[]): Fault => async (site, { name }, length) => {
-  site.network?.part(name, from(site));
-  await sleep(site.leaseMs * (1.2 + 1.5 * length));
-  site.network?.heal(name);
-};
+const parted =
+  (from: (site: Site) => readonly number[]): Fault =>
+  async (site, { name }, length) => {
+    site.network?.part(name, from(site));
+    await sleep(site.leaseMs * (1.2 + 1.5 * length));
+    site.network?.heal(name);
+  };
 
 export const faults = {
   async kill(site, node, length) {
@@ -53,8 +55,9 @@ export const needsNetwork = (kind: Kind): boolean => kind.startsWith('part-');
 
 const isOutage = (kind: Kind): boolean => kind.startsWith('restart-') || kind === 'failover';
 
-/** The faults of each round: two, of which at most one is an outage of PostgreSQL or NATS. Each kind comes once before any comes again, which takes five rounds
- *  for all. Among other kinds a failover comes only once, since it copies the database. */
+/** The faults of each round: two, of which at most one is an outage of PostgreSQL or NATS. Each kind comes once before
+ *  any comes again, which takes five rounds for all. Among other kinds a failover comes only once, since it copies the
+ *  database. */
 export function* schedule(wanted: readonly Kind[], dice: Dice): Generator<readonly Kind[], never> {
   for (let deck = wanted; ; deck = deck.filter((kind, _, all) => kind !== 'failover' || all.length === 1)) {
     const rest = dice.shuffle(deck.filter((kind) => !isOutage(kind)));
@@ -66,16 +69,23 @@ export function* schedule(wanted: readonly Kind[], dice: Dice): Generator<readon
 
 /** Lets faults begin within one lease, each at another node, and waits for their repair.
  *  @param tell told of each as it begins */
-export async function inflict(site: Site, round: readonly Kind[], dice: Dice, tell: (fault: string) => void): Promise<void> {
+export async function inflict(
+  site: Site,
+  round: readonly Kind[],
+  dice: Dice,
+  tell: (fault: string) => void,
+): Promise<void> {
   const nodes = dice.shuffle(site.nodes);
-  const outcomes = await Promise.allSettled(round.map(async (kind, index) => {
-    const [node, length] = [nodes[index] as Daemon, dice.between(0, 1)];
-    await sleep(site.leaseMs * dice.between(0.1, 1));
-    tell(isOutage(kind) ? kind : `${kind} ${node.name}`);
-    const repair = faults[kind](site, node, length);
-    if (isOutage(kind)) site.outage = repair;
-    await repair;
-  }));
+  const outcomes = await Promise.allSettled(
+    round.map(async (kind, index) => {
+      const [node, length] = [nodes[index] as Daemon, dice.between(0, 1)];
+      await sleep(site.leaseMs * dice.between(0.1, 1));
+      tell(isOutage(kind) ? kind : `${kind} ${node.name}`);
+      const repair = faults[kind](site, node, length);
+      if (isOutage(kind)) site.outage = repair;
+      await repair;
+    }),
+  );
   site.outage = undefined;
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
 }

@@ -1,5 +1,6 @@
-/** Judges a cluster by what its clients have seen: each message is acknowledged and heard, for the first time in its order, again only with the same stanza-id,
- *  and is in both archives once; everybody sees those who are there, and nobody else. @module */
+/** Judges a cluster by what its clients have seen: each message is acknowledged and heard, for the first time in its
+ *  order, again only with the same stanza-id, and is in both archives once; everybody sees those who are there, and
+ *  nobody else. @module */
 
 interface Letter {
   readonly from: string;
@@ -56,8 +57,10 @@ export class Judge {
   /** An entry of an archive; the same may be read more than once. */
   archived(owner: string, id: string, stanzaId: string): void {
     const letter = this.#letters.get(id);
-    if (letter === undefined || ![letter.from, letter.to].includes(owner)) this.violations.push(`${id} has strayed into the archive of ${owner}`);
-    else if ((letter.archived[owner] ??= stanzaId) !== stanzaId) this.violations.push(`${id} is in the archive of ${owner} twice`);
+    if (letter === undefined || ![letter.from, letter.to].includes(owner))
+      this.violations.push(`${id} has strayed into the archive of ${owner}`);
+    else if ((letter.archived[owner] ??= stanzaId) !== stanzaId)
+      this.violations.push(`${id} is in the archive of ${owner} twice`);
   }
 
   /** What is still to happen. */
@@ -72,8 +75,10 @@ export class Judge {
   verdict(): readonly string[] {
     this.violations.push(...this.owed());
     for (const [id, { from, to, stanzaId, archived }] of this.#open) {
-      for (const owner of [from, to]) if (!(owner in archived)) this.violations.push(`${id} is not in the archive of ${owner}`);
-      if (stanzaId !== undefined && (archived[to] ?? stanzaId) !== stanzaId) this.violations.push(`${id} was heard with another stanza-id than the archive has`);
+      for (const owner of [from, to])
+        if (!(owner in archived)) this.violations.push(`${id} is not in the archive of ${owner}`);
+      if (stanzaId !== undefined && (archived[to] ?? stanzaId) !== stanzaId)
+        this.violations.push(`${id} was heard with another stanza-id than the archive has`);
     }
     this.#open.clear();
     return this.violations;

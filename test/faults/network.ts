@@ -1,5 +1,5 @@
-/** Machines as network namespaces: one for each node, with a veth pair to a hub that has PostgreSQL, NATS and the clients. No address, route or rule is added
- *  outside of them. @module */
+/** Machines as network namespaces: one for each node, with a veth pair to a hub that has PostgreSQL, NATS and the
+ *  clients. No address, route or rule is added outside of them. @module */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { pathOf } from './needs.ts';
 
@@ -35,13 +35,28 @@ export class Network {
     for (const [index, node] of nodeNames.entries()) {
       const gateway = `10.0.${index + 1}.1`;
       this.#add(node);
-      this.#configure('hub', `link add name ${node} type veth peer name hub netns ${this.name}-${node}`, `address add ${gateway}/24 dev ${node}`, `link set dev ${node} up`);
-      this.#configure(node, `address add ${this.hostOf(index)}/24 dev hub`, 'link set dev hub up', `route add ${this.host}/32 via ${gateway}`);
-      for (const machine of ['hub', node]) this.#filter(machine, `add table ip faults; add chain ip faults ${node} { type filter hook input priority 0; }`);
+      this.#configure(
+        'hub',
+        `link add name ${node} type veth peer name hub netns ${this.name}-${node}`,
+        `address add ${gateway}/24 dev ${node}`,
+        `link set dev ${node} up`,
+      );
+      this.#configure(
+        node,
+        `address add ${this.hostOf(index)}/24 dev hub`,
+        'link set dev hub up',
+        `route add ${this.host}/32 via ${gateway}`,
+      );
+      for (const machine of ['hub', node])
+        this.#filter(
+          machine,
+          `add table ip faults; add chain ip faults ${node} { type filter hook input priority 0; }`,
+        );
     }
   }
 
-  /** Drops all between a node and these ports of the hub. Packets are dropped where they arrive, so their sender learns nothing. */
+  /** Drops all between a node and these ports of the hub. Packets are dropped where they arrive, so their sender learns
+   *  nothing. */
   part(node: string, ports: readonly number[]): void {
     for (const port of ports) {
       this.#filter('hub', `add rule ip faults ${node} iifname ${node} tcp dport ${port} drop`);
@@ -64,7 +79,10 @@ export class Network {
   }
 
   #configure(machine: string, ...commands: readonly string[]): void {
-    execFileSync(ip, ['-netns', `${this.name}-${machine}`, '-batch', '-'], { input: commands.join('\n'), stdio: 'pipe' });
+    execFileSync(ip, ['-netns', `${this.name}-${machine}`, '-batch', '-'], {
+      input: commands.join('\n'),
+      stdio: 'pipe',
+    });
   }
 
   #filter(machine: string, commands: string): void {

@@ -1,5 +1,6 @@
-/** Somebody who chats, shows presence and sits in a room, and tells the judge what comes of it. It enters the room again only in a new session, or when the room
- *  has said that it is out. Not here: connections and acknowledgements (client.ts). @module */
+/** Somebody who chats, shows presence and sits in a room, and tells the judge what comes of it. It enters the room
+ *  again only in a new session, or when the room has said that it is out. Not here: connections and acknowledgements
+ *  (client.ts). @module */
 import type { Element } from 'ltx';
 import { Client } from './client.ts';
 import type { User } from './client.ts';
@@ -11,7 +12,8 @@ const room = 'garden@rooms.localhost';
 export interface PersonOptions {
   readonly name: string;
   readonly judge: Judge;
-  /** With one resource for all sessions, a late goodbye hides the next session; with a new one for each, a missing goodbye leaves a ghost. */
+  /** With one resource for all sessions, a late goodbye hides the next session; with a new one for each, a missing
+   *  goodbye leaves a ghost. */
   readonly keepsResource: boolean;
   readonly nextHost: () => string;
   readonly record: (line: string) => void;
@@ -104,19 +106,30 @@ export class Person implements User, View {
     const result = message.getChild('result');
     if (result !== undefined) {
       this.#lastArchived = result.attrs.id ?? '';
-      this.#judge.archived(this.name, result.getChild('forwarded')?.getChild('message')?.attrs.id ?? '', this.#lastArchived);
+      this.#judge.archived(
+        this.name,
+        result.getChild('forwarded')?.getChild('message')?.attrs.id ?? '',
+        this.#lastArchived,
+      );
     } else if (type === 'chat') this.#judge.heard(this.name, id, message.getChild('stanza-id')?.attrs.id);
     else if (type === 'groupchat') this.heardInRoom = message.getChild('body')?.getText() ?? this.heardInRoom;
-    else if (type === 'error' && from !== room) this.#judge.violations.push(`${id} has come back: ${String(message.getChild('error'))}`);
+    else if (type === 'error' && from !== room)
+      this.#judge.violations.push(`${id} has come back: ${String(message.getChild('error'))}`);
   }
 
   #enter(): void {
     for (const address of this.sees) if (address.startsWith(room)) this.sees.delete(address);
-    this.client.send(`<presence to='${this.#occupant}'><x xmlns='http://jabber.org/protocol/muc'><history maxstanzas='0'/></x></presence>`);
+    this.client.send(
+      `<presence to='${this.#occupant}'><x xmlns='http://jabber.org/protocol/muc'>`
+        + `<history maxstanzas='0'/></x></presence>`,
+    );
   }
 
   #askForPage(): void {
     const after = this.#lastArchived === undefined ? '' : `<after>${this.#lastArchived}</after>`;
-    this.client.send(`<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'><set xmlns='http://jabber.org/protocol/rsm'><max>250</max>${after}</set></query></iq>`);
+    this.client.send(
+      `<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'>`
+        + `<set xmlns='http://jabber.org/protocol/rsm'><max>250</max>${after}</set></query></iq>`,
+    );
   }
 }

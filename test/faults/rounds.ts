@@ -1,4 +1,5 @@
-/** Plays rounds on one cluster: faults while people chat, repair, and the judge. It stops at the first round that is wrong, and keeps the logs. @module */
+/** Plays rounds on one cluster: faults while people chat, repair, and the judge. It stops at the first round that is
+ *  wrong, and keeps the logs. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from './client.ts';
@@ -16,7 +17,10 @@ export interface Plan {
 }
 
 /** Prints the totals after each round. */
-export async function play(site: Site, { rounds, seed, kinds }: Plan): Promise<{ readonly isRight: boolean; readonly conclusion: string }> {
+export async function play(
+  site: Site,
+  { rounds, seed, kinds }: Plan,
+): Promise<{ readonly isRight: boolean; readonly conclusion: string }> {
   const dice = new Dice(seed);
   const company = new Company(site.hosts, seed);
   const coming = schedule(kinds, dice);
@@ -27,25 +31,37 @@ export async function play(site: Site, { rounds, seed, kinds }: Plan): Promise<{
     for (let round = 1; round <= rounds; round += 1) {
       title = `round ${round}`;
       await company.chatDuring(async () => {
-        await inflict(site, coming.next().value, dice, (fault) => company.transcript.push(`${Date.now()} ${(title += `, ${fault}`)}`));
+        await inflict(site, coming.next().value, dice, (fault) =>
+          company.transcript.push(`${Date.now()} ${(title += `, ${fault}`)}`),
+        );
         await site.untilShared();
       });
       await company.account();
       if (site.complaints.length > 0) throw new Error(site.complaints.join('\n'));
       console.log(`${title.padEnd(56)}${totalsOf(company)}`);
     }
-    return { isRight: true, conclusion: `${rounds} rounds with seed ${seed}: nothing lost, out of order or archived twice, and no ghost.` };
+    return {
+      isRight: true,
+      conclusion: `${rounds} rounds with seed ${seed}: nothing lost, out of order or archived twice, and no ghost.`,
+    };
   } catch (error) {
     writeFileSync(join(site.directory, 'clients.log'), company.transcript.join('\n'));
     const findings = new Set([...(error as Error).message.split('\n'), ...site.complaints]);
-    return { isRight: false, conclusion: [`Wrong in ${title} (seed ${seed}):`, ...findings, `The logs are in ${site.directory}`].join('\n  ') };
+    return {
+      isRight: false,
+      conclusion: [`Wrong in ${title} (seed ${seed}):`, ...findings, `The logs are in ${site.directory}`].join('\n  '),
+    };
   } finally {
     company.leave();
   }
 }
 
 function totalsOf({ judge: { totals }, people }: Company): string {
-  const sum = (what: keyof Client['totals']): number => people.reduce((count, { client }) => count + client.totals[what], 0);
-  return `${Math.round(process.uptime())} s: ${totals.acknowledged} acknowledged, ${totals.heard} heard, ${totals.heardAgain} heard again, ${sum('sentAgain')} sent again, `
-    + `${sum('resumed')} resumptions, ${sum('sessions') - people.length} new sessions`;
+  const sum = (what: keyof Client['totals']): number =>
+    people.reduce((count, { client }) => count + client.totals[what], 0);
+  return (
+    `${Math.round(process.uptime())} s: ${totals.acknowledged} acknowledged, `
+    + `${totals.heard} heard, ${totals.heardAgain} heard again, ${sum('sentAgain')} sent again, `
+    + `${sum('resumed')} resumptions, ${sum('sessions') - people.length} new sessions`
+  );
 }

@@ -1,5 +1,5 @@
-/** `npm run faults -- --rounds 100 --seed 7`: real processes under faults. Where nodes are to be parted it makes a network, and runs itself on the hub of that.
- *  Not here: the rounds (rounds.ts). @module */
+/** `npm run faults -- --rounds 100 --seed 7`: real processes under faults. Where nodes are to be parted it makes a
+ *  network, and runs itself on the hub of that. Not here: the rounds (rounds.ts). @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Command, InvalidArgumentError, Option } from 'commander';
@@ -23,7 +23,9 @@ const command = new Command('npm run faults --')
   .option('--settings <json>', 'further keys for the configuration of the nodes', (text) => JSON.parse(text) as object)
   .option('--before <directory>', 'the first node runs this checkout, such as one of the last release')
   .addOption(new Option('--network <name>').hideHelp());
-const options = command.parse().opts<Plan & { leaseMs: number; settings?: object; before?: string; network?: string }>();
+const options = command
+  .parse()
+  .opts<Plan & { leaseMs: number; settings?: object; before?: string; network?: string }>();
 
 async function runHere(plan: Plan, network?: Network): Promise<boolean> {
   const site = new Site({ ...options, shards: 6, network });
@@ -39,7 +41,10 @@ async function runInNetwork(): Promise<boolean> {
   try {
     network.create();
   } catch (error) {
-    console.log(`No node is parted: that needs root, iproute2 and nftables (${(error as Error).message.trim().split('\n').at(-1)}).`);
+    console.log(
+      'No node is parted: that needs root, '
+        + `iproute2 and nftables (${(error as Error).message.trim().split('\n').at(-1)}).`,
+    );
     const rest = options.kinds.filter((kind) => !needsNetwork(kind));
     return rest.length > 0 && runHere({ ...options, kinds: rest });
   }

@@ -1,4 +1,5 @@
-/** PostgreSQL, NATS and three nodes, each a process that is started as an operator would: on loopback, or on the machines of a network. @module */
+/** PostgreSQL, NATS and three nodes, each a process that is started as an operator would: on loopback, or on the
+ *  machines of a network. @module */
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -51,15 +52,43 @@ export class Site {
     this.network = network;
     this.hosts = nodeNames.map((_, index) => network?.hostOf(index) ?? `${loopback}.${index + 2}`);
     this.database = new Database(host);
-    this.nats = new Daemon({ name: 'nats', directory, command: [pathOf('nats-server') ?? 'nats-server', '--addr', host, '--port', String(ports.nats)], ready: 'Server is ready' });
+    this.nats = new Daemon({
+      name: 'nats',
+      directory,
+      command: [pathOf('nats-server') ?? 'nats-server', '--addr', host, '--port', String(ports.nats)],
+      ready: 'Server is ready',
+    });
     writeFileSync(join(directory, 'secret'), randomBytes(32).toString('hex'), { mode: 0o600 });
     this.nodes = nodeNames.map((name, index) => {
-      writeFileSync(join(directory, `${name}.json`), JSON.stringify({
-        data: name, host: this.hosts[index], ports: { c2s: false, c2sTls: ports.c2sTls, http: ports.http, https: false }, inspector: { port: false },
-        store: this.database.url, nodes: { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs },
-        files: { enabled: false }, openRegistration: true, auth: { iterations: 4096 }, rooms: { openAfterMs: 0 }, ...settings,
-      }));
-      return new Daemon({ name, directory, command: [...(network?.on(name) ?? []), process.execPath, mainOf(index === 0 ? before : undefined), 'serve', '--config', `${name}.json`], ready: '"msg":"serving"' });
+      writeFileSync(
+        join(directory, `${name}.json`),
+        JSON.stringify({
+          data: name,
+          host: this.hosts[index],
+          ports: { c2s: false, c2sTls: ports.c2sTls, http: ports.http, https: false },
+          inspector: { port: false },
+          store: this.database.url,
+          nodes: { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs },
+          files: { enabled: false },
+          openRegistration: true,
+          auth: { iterations: 4096 },
+          rooms: { openAfterMs: 0 },
+          ...settings,
+        }),
+      );
+      return new Daemon({
+        name,
+        directory,
+        command: [
+          ...(network?.on(name) ?? []),
+          process.execPath,
+          mainOf(index === 0 ? before : undefined),
+          'serve',
+          '--config',
+          `${name}.json`,
+        ],
+        ready: '"msg":"serving"',
+      });
     });
   }
 
@@ -74,10 +103,12 @@ export class Site {
     await this.untilShared();
   }
 
-  /** As a supervisor does: a node gives up its start while PostgreSQL or NATS is away, or when the others are too slow to answer it. */
+  /** As a supervisor does: a node gives up its start while PostgreSQL or NATS is away, or when the others are too slow
+   *  to answer it. */
   async startNode(node: Daemon, attempts = 3): Promise<void> {
     await node.start().catch(async (error: Error) => {
-      if (attempts === 1 || (this.outage === undefined && !error.message.includes('could not join the others'))) throw error;
+      if (attempts === 1 || (this.outage === undefined && !error.message.includes('could not join the others')))
+        throw error;
       await this.outage;
       await this.startNode(node, attempts - 1);
     });
@@ -88,20 +119,30 @@ export class Site {
     return until(async () => {
       if (this.complaints.length > 0) throw new Error(this.complaints.join('\n'));
       const owners = [...(await this.#owners()).values()];
-      return nodeNames.filter((name) => owners.filter((owner) => owner === name).length < this.#shards / nodeNames.length).map((name) => `${name} does not get its share of the shards`);
+      return nodeNames
+        .filter((name) => owners.filter((owner) => owner === name).length < this.#shards / nodeNames.length)
+        .map((name) => `${name} does not get its share of the shards`);
     }, 150);
   }
 
   /** The name of the node that has the home of an account, as soon as one has. */
   async homeOf(account: string): Promise<string> {
     let home = '';
-    await until(async () => ((home = (await this.#owners()).get(shardOf(account, this.#shards)) ?? '') === '' ? [`${account} has no home`] : []), 150);
+    await until(
+      async () =>
+        (home = (await this.#owners()).get(shardOf(account, this.#shards)) ?? '') === ''
+          ? [`${account} has no home`]
+          : [],
+      150,
+    );
     return home;
   }
 
   /** At a signal during this work, nothing is left behind and the process ends. */
   async unlessInterrupted<T>(work: Promise<T>): Promise<T> {
-    const signalled = new Promise<undefined>((resolve) => ['SIGINT', 'SIGTERM'].forEach((signal) => process.on(signal, () => resolve(undefined))));
+    const signalled = new Promise<undefined>((resolve) =>
+      ['SIGINT', 'SIGTERM'].forEach((signal) => process.on(signal, () => resolve(undefined))),
+    );
     const done = await Promise.race([work.then((result) => ({ result })), signalled]);
     if (done !== undefined) return done.result;
     await this.dispose();
@@ -115,7 +156,9 @@ export class Site {
   }
 
   async #owners(): Promise<ReadonlyMap<number, string>> {
-    const rows = await this.database.primary.sql('SELECT shard, life.node AS name FROM home JOIN life ON life.id = home.life');
+    const rows = await this.database.primary.sql(
+      'SELECT shard, life.node AS name FROM home JOIN life ON life.id = home.life',
+    );
     return new Map(rows.map(({ shard, name }) => [Number(shard), String(name)]));
   }
 }

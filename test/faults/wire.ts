@@ -38,7 +38,10 @@ export class Wire {
 
   /** Asks for an account (XEP-0077). */
   register(name: string, password: string): Promise<Element> {
-    return this.ask(`<iq type='set' id='register'><query xmlns='jabber:iq:register'><username>${name}</username><password>${password}</password></query></iq>`);
+    return this.ask(
+      `<iq type='set' id='register'><query xmlns='jabber:iq:register'>`
+        + `<username>${name}</username><password>${password}</password></query></iq>`,
+    );
   }
 
   /** @throws (rejects) Lost */

@@ -56,14 +56,22 @@ export async function steppedServer(limits: Partial<Limits>) {
   const core = createCore({ ...defaultConfig, domain: 'localhost' }, standardFeatures);
   const driver = createDriver({ ...shared, core, store, deriveCredentials }, clock);
   const listeners = await startListeners({
-    ...shared, driver, domain: 'localhost', insecurePlain: true, identity: new Identity(undefined, new Authorities()),
-    limits: { ...defaultLimits, ...limits }, listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }],
+    ...shared,
+    driver,
+    domain: 'localhost',
+    insecurePlain: true,
+    identity: new Identity(undefined, new Authorities()),
+    limits: { ...defaultLimits, ...limits },
+    listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }],
   });
   const clients: StreamClient[] = [];
   onTestFinished(async () => {
     for (const client of clients) client.socket.resetAndDestroy();
     const ticking = setInterval(() => clock.advance(1_000), 5);
-    await driver.stop(0).then(() => listeners.close()).finally(() => clearInterval(ticking));
+    await driver
+      .stop(0)
+      .then(() => listeners.close())
+      .finally(() => clearInterval(ticking));
   });
   async function logIn(name: string): Promise<StreamClient> {
     const credentials = await deriveCredentials('secret');

@@ -10,12 +10,27 @@ test('a scene is played again and again while somebody looks: people come, lose 
   try {
     const demo = new Demo(Date.now);
     const heard: { readonly list: List }[] = [];
-    const line: Line = { isBehind: false, tell: (text) => void heard.push(JSON.parse(text) as { list: List }), breathe: () => {}, end: () => {}, whenLeft: () => {} };
+    const line: Line = {
+      isBehind: false,
+      tell: (text) => void heard.push(JSON.parse(text) as { list: List }),
+      breathe: () => {},
+      end: () => {},
+      whenLeft: () => {},
+    };
     demo.feed.join(line, queryOf(new URLSearchParams({ kind: 'session' })));
     demo.go();
     await vi.advanceTimersByTimeAsync(60_000);
-    const states = heard.flatMap(({ list }) => list.rows.map((row) => `${row.name.split('/')[0]} ${row.states['route']}`));
-    expect(states).toEqual(expect.arrayContaining(['juliet@localhost open', 'juliet@localhost detached', 'romeo@localhost closed', 'nurse@localhost open']));
+    const states = heard.flatMap(({ list }) =>
+      list.rows.map((row) => `${row.name.split('/')[0]} ${row.states['route']}`),
+    );
+    expect(states).toEqual(
+      expect.arrayContaining([
+        'juliet@localhost open',
+        'juliet@localhost detached',
+        'romeo@localhost closed',
+        'nurse@localhost open',
+      ]),
+    );
     expect(heard.at(-1)?.list.dropped.faults).toBe(0);
     demo.stop();
     expect(vi.getTimerCount()).toBe(0);

@@ -62,12 +62,14 @@ describe('order', () => {
     expect(judge.read('r', 'a1')).toBe('r reads message a1 after message a2, which was sent later');
   });
 
-  test.each([['used again', Infinity, ['1', '2', '1']], ['beyond the limit', 2, ['1', '2', '3']]])(
-    'an id that is %s is not judged', (_, limit, ids) => {
-      const judge = new OrderJudge(limit);
-      for (const id of ids) judge.sent('a', id);
-      expect([judge.read('r', '2'), judge.read('r', '1')]).toEqual([undefined, undefined]);
-    });
+  test.each([
+    ['used again', Infinity, ['1', '2', '1']],
+    ['beyond the limit', 2, ['1', '2', '3']],
+  ])('an id that is %s is not judged', (_, limit, ids) => {
+    const judge = new OrderJudge(limit);
+    for (const id of ids) judge.sent('a', id);
+    expect([judge.read('r', '2'), judge.read('r', '1')]).toEqual([undefined, undefined]);
+  });
 });
 
 describe('told', () => {
@@ -97,15 +99,23 @@ describe('reach', () => {
   const connected = [BALCONY, CHAMBER, ROMEO].map((jid) => ({ jid, hasOptedOut: jid === CHAMBER }));
 
   test.each([
-    [JULIET, 'chat', [BALCONY]], [JULIET, undefined, [BALCONY]], [JULIET, 'headline', [BALCONY]],
-    [JULIET, 'groupchat', []], [JULIET, 'error', []], [CHAMBER, 'groupchat', [CHAMBER]],
-    [`${JULIET}/gone`, 'chat', [BALCONY]], [`${JULIET}/gone`, 'normal', []], ['nurse@x', 'chat', []],
+    [JULIET, 'chat', [BALCONY]],
+    [JULIET, undefined, [BALCONY]],
+    [JULIET, 'headline', [BALCONY]],
+    [JULIET, 'groupchat', []],
+    [JULIET, 'error', []],
+    [CHAMBER, 'groupchat', [CHAMBER]],
+    [`${JULIET}/gone`, 'chat', [BALCONY]],
+    [`${JULIET}/gone`, 'normal', []],
+    ['nurse@x', 'chat', []],
   ])('a message to %s of type %s is due to %j', (to, type, due) => {
     expect(dueTo({ to, type }, connected)).toEqual(due);
   });
 
   test.each([
-    [JULIET, [], 'by nobody'], [JULIET, [CHAMBER], 'opted out'], [CHAMBER, [CHAMBER, BALCONY], `by ${BALCONY}`],
+    [JULIET, [], 'by nobody'],
+    [JULIET, [CHAMBER], 'opted out'],
+    [CHAMBER, [CHAMBER, BALCONY], `by ${BALCONY}`],
   ])('a chat to %s must not be read by %j', (to, readers, fault) => {
     expect(reachFault({ id: '1', to, type: 'chat' }, connected, readers)).toContain(fault);
     expect(reachFault({ id: '1', to, type: 'chat' }, connected, [to === JULIET ? BALCONY : to])).toBeUndefined();

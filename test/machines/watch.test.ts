@@ -1,18 +1,43 @@
-/** Theorems over running actors: those that keep them break none, a program with a wrong wire is told, and nothing that goes wrong here reaches it.
- *  Spec: THEOREMS T2.a, T2.c. @module */
+/** Theorems over running actors: those that keep them break none, a program with a wrong wire is told, and nothing that
+ *  goes wrong here reaches it. Spec: THEOREMS T2.a, T2.c. @module */
 import { createActor } from 'xstate';
 import { expect, test } from 'vitest';
-import { farewellMachine, presenceMachine, routeMachine, routeStaysOpen, routeWaitsForRoom, sessionMachine, watch, wires } from '../../machines/index.ts';
+import {
+  farewellMachine,
+  presenceMachine,
+  routeMachine,
+  routeStaysOpen,
+  routeWaitsForRoom,
+  sessionMachine,
+  watch,
+  wires,
+} from '../../machines/index.ts';
 import type { ActorViolation } from '../../machines/index.ts';
 
 /** A resource whose machines are joined by a program. */
 function resource({ closesWithPresence = false, forgetsRooms = false } = {}) {
   const route = createActor(routeMachine).start();
-  const session = createActor(sessionMachine.provide({ actions: { drainRoute: () => route.send(wires.session.drainRoute.event), closeRoute: () => route.send(wires.session.closeRoute.event) } })).start();
-  const presence = createActor(presenceMachine.provide({ actions: { broadcastUnavailable: () => closesWithPresence && route.send({ type: 'route.abandoned' }) } })).start();
-  const farewell = createActor(farewellMachine.provide({ actions: {
-    oweAnswer: () => forgetsRooms || route.send(wires.farewell.oweAnswer.event), settleAnswer: () => route.send(wires.farewell.settleAnswer.event),
-  } })).start();
+  const session = createActor(
+    sessionMachine.provide({
+      actions: {
+        drainRoute: () => route.send(wires.session.drainRoute.event),
+        closeRoute: () => route.send(wires.session.closeRoute.event),
+      },
+    }),
+  ).start();
+  const presence = createActor(
+    presenceMachine.provide({
+      actions: { broadcastUnavailable: () => closesWithPresence && route.send({ type: 'route.abandoned' }) },
+    }),
+  ).start();
+  const farewell = createActor(
+    farewellMachine.provide({
+      actions: {
+        oweAnswer: () => forgetsRooms || route.send(wires.farewell.oweAnswer.event),
+        settleAnswer: () => route.send(wires.farewell.settleAnswer.event),
+      },
+    }),
+  ).start();
   const broken: ActorViolation[] = [];
   watch({ session, route }, routeStaysOpen, (violation) => broken.push(violation));
   watch({ farewell, route }, routeWaitsForRoom, (violation) => broken.push(violation));
@@ -40,7 +65,9 @@ test('a program with the right wires breaks neither', () => {
 test('a program whose presence closes the route is told so, with the steps (THEOREMS T2.a)', () => {
   const all = resource({ closesWithPresence: true });
   live(all);
-  expect(all.broken).toEqual([{ statement: routeStaysOpen.statement, steps: ['route: open → closed (route.abandoned)'] }]);
+  expect(all.broken).toEqual([
+    { statement: routeStaysOpen.statement, steps: ['route: open → closed (route.abandoned)'] },
+  ]);
 });
 
 test('a program that does not wait for a room is told so (THEOREMS T2.c)', () => {
@@ -49,11 +76,18 @@ test('a program that does not wait for a room is told so (THEOREMS T2.c)', () =>
   expect(all.broken.map(({ statement }) => statement)).toEqual([routeWaitsForRoom.statement]);
 });
 
-test('a theorem of a program\'s own may remember something, and hears nothing after it was left', () => {
+test("a theorem of a program's own may remember something, and hears nothing after it was left", () => {
   const presence = createActor(presenceMachine).start();
   let times = 0;
   const broken: string[] = [];
-  const leave = watch({ presence }, { statement: 'Nobody is available twice.', holds: ({ event }) => event.type !== 'presence.available' || (times += 1) < 2 }, ({ statement }) => broken.push(statement));
+  const leave = watch(
+    { presence },
+    {
+      statement: 'Nobody is available twice.',
+      holds: ({ event }) => event.type !== 'presence.available' || (times += 1) < 2,
+    },
+    ({ statement }) => broken.push(statement),
+  );
   for (let i = 0; i < 3; i += 1) presence.send({ type: 'presence.available', priority: i });
   leave();
   presence.send({ type: 'presence.available' });
@@ -64,10 +98,19 @@ test('neither a theorem that fails nor a callback that does reaches the actors',
   const presence = createActor(presenceMachine).start();
   const errors: unknown[] = [];
   const fault = new Error('a fault of the theorem');
-  watch({ presence }, { statement: 'This one fails.', holds: () => { throw fault; } }, ({ error }) => {
-    errors.push(error);
-    throw new Error('and so does the callback');
-  });
+  watch(
+    { presence },
+    {
+      statement: 'This one fails.',
+      holds: () => {
+        throw fault;
+      },
+    },
+    ({ error }) => {
+      errors.push(error);
+      throw new Error('and so does the callback');
+    },
+  );
   for (const type of ['presence.available', 'presence.unavailable'] as const) presence.send({ type });
   expect(presence.getSnapshot().value).toBe('connected');
   expect(errors).toEqual([fault]);

@@ -1,5 +1,5 @@
-/** Theorems held against a running core: ours breaks none, and wrong ones light the right lamp. Spec: THEOREMS T1 to T8. Not here: the same over all histories
- *  (test/properties/theorems.test.ts). @module */
+/** Theorems held against a running core: ours breaks none, and wrong ones light the right lamp. Spec: THEOREMS T1 to
+ *  T8. Not here: the same over all histories (test/properties/theorems.test.ts). @module */
 import { expect, test } from 'vitest';
 import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
 import type { Effect } from '../../src/core/effect.ts';
@@ -15,15 +15,22 @@ import { InProcess } from '../world/in-process.ts';
  *  @param tamper what is wrong with the core */
 async function meet(tamper: (core: Core) => Core = (core) => core): Promise<Monitors> {
   let monitors: Monitors | undefined;
-  const world = new InProcess({ config: { archive: {} }, around: (core) => (monitors = new Monitors(tamper(core))).core });
+  const world = new InProcess({
+    config: { archive: {} },
+    around: (core) => (monitors = new Monitors(tamper(core))).core,
+  });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   const romeo = await world.connect('romeo', 'orchard');
   for (const sm of ['', '<enable xmlns="urn:xmpp:sm:3" resume="true"/>']) {
     const juliet = await world.connect('juliet', 'balcony');
-    juliet.send(`${sm}<presence/><presence to="hall@rooms.localhost/jules"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
+    juliet.send(
+      `${sm}<presence/><presence to="hall@rooms.localhost/jules">`
+        + '<x xmlns="http://jabber.org/protocol/muc"/></presence>',
+    );
     romeo.send('<presence/>');
     await world.settle();
-    for (const id of ['1', '1', '2']) romeo.send(`<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body></message>`);
+    for (const id of ['1', '1', '2'])
+      romeo.send(`<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body></message>`);
     romeo.send('<message id="3" to="juliet@localhost/balcony" type="chat"><body>3</body></message>');
     await world.settle();
     juliet.send('<presence type="unavailable"/>');
@@ -42,12 +49,19 @@ async function meet(tamper: (core: Core) => Core = (core) => core): Promise<Moni
   return monitors;
 }
 
-const broken = ({ violations }: Monitors): string[] => [...new Set(violations.map(({ theorem }: Violation) => theorem))];
+const broken = ({ violations }: Monitors): string[] => [
+  ...new Set(violations.map(({ theorem }: Violation) => theorem)),
+];
 
 test('our core breaks none of them, and puts them to the test', async () => {
   const monitors = await meet();
   expect(monitors.violations).toEqual([]);
-  expect(monitors.lights().filter(({ premises }) => premises === 0).map(({ name }) => name)).toEqual([]);
+  expect(
+    monitors
+      .lights()
+      .filter(({ premises }) => premises === 0)
+      .map(({ name }) => name),
+  ).toEqual([]);
 });
 
 test('a message that was on its way to the store before its recipient came breaks nothing (THEOREMS T1.a)', async () => {
@@ -66,14 +80,24 @@ test('a message that was on its way to the store before its recipient came break
 });
 
 test('a core that says no goodbye is found, with the steps of whom it concerns (THEOREMS T2.b)', async () => {
-  const monitors = await meet((core) => ({ ...core, step: (input, at) => core.step(input, at).filter((effect) => !(effect.type === 'send' && /^<presence[^>]*type="unavailable"/.test(effect.xml))) }));
-  expect(broken(monitors)).toEqual(['a stream ends with the resource\'s own goodbye', 'a route waits for its rooms']);
-  expect(monitors.violations[0]).toMatchObject({ of: 'juliet@localhost/balcony', steps: expect.arrayContaining([expect.stringContaining('presence: connected → available')]) });
+  const monitors = await meet((core) => ({
+    ...core,
+    step: (input, at) =>
+      core
+        .step(input, at)
+        .filter((effect) => !(effect.type === 'send' && /^<presence[^>]*type="unavailable"/.test(effect.xml))),
+  }));
+  expect(broken(monitors)).toEqual(["a stream ends with the resource's own goodbye", 'a route waits for its rooms']);
+  expect(monitors.violations[0]).toMatchObject({
+    of: 'juliet@localhost/balcony',
+    steps: expect.arrayContaining([expect.stringContaining('presence: connected → available')]),
+  });
 });
 
 /** A core whose effects are changed. */
-const writing = (change: (effect: Effect) => Effect[]) => (core: Core): Core =>
-  ({ ...core, step: (input, at) => core.step(input, at).flatMap(change) });
+const writing =
+  (change: (effect: Effect) => Effect[]) =>
+  (core: Core): Core => ({ ...core, step: (input, at) => core.step(input, at).flatMap(change) });
 
 const isMessage = (effect: Effect, id: string): effect is Extract<Effect, { type: 'send' }> =>
   effect.type === 'send' && new RegExp(`^<message[^>]* id="${id}"`).test(effect.xml);
@@ -85,21 +109,28 @@ test('a core that writes a message twice is found (THEOREMS T3)', async () => {
 
 test('a core that reports a delivery and writes nothing is found (THEOREMS T1.a)', async () => {
   const monitors = await meet(writing((effect) => (isMessage(effect, '4') ? [] : [effect])));
-  expect(monitors.violations).toMatchObject([{
-    theorem: 'a connected resource is reached',
-    sentence: 'message 4 to juliet@localhost/balcony is read by nobody, though juliet@localhost/balcony is connected',
-  }]);
+  expect(monitors.violations).toMatchObject([
+    {
+      theorem: 'a connected resource is reached',
+      sentence: 'message 4 to juliet@localhost/balcony is read by nobody, though juliet@localhost/balcony is connected',
+    },
+  ]);
 });
 
 test('a core that writes after the closing tag is found (THEOREMS T2.d)', async () => {
-  const monitors = await meet(writing((effect) =>
-    (effect.type === 'close' ? [effect, { type: 'send', stream: effect.stream, xml: '<iq/>' }] : [effect])));
-  expect(broken(monitors)).toEqual(['a stream ends with the resource\'s own goodbye']);
+  const monitors = await meet(
+    writing((effect) =>
+      effect.type === 'close' ? [effect, { type: 'send', stream: effect.stream, xml: '<iq/>' }] : [effect],
+    ),
+  );
+  expect(broken(monitors)).toEqual(["a stream ends with the resource's own goodbye"]);
 });
 
 /** Romeo writes to Juliet's phone, and `then` says what becomes of it. */
 async function write(
-  then: (world: InProcess, phone: string) => void, tamper = (core: Core): Core => core, options = {},
+  then: (world: InProcess, phone: string) => void,
+  tamper = (core: Core): Core => core,
+  options = {},
 ): Promise<string[]> {
   let monitors: Monitors | undefined;
   const world = new InProcess({ ...options, around: (core) => (monitors = new Monitors(tamper(core))).core });
@@ -124,20 +155,24 @@ test('a core that forgets what never left the process is found (THEOREMS T3)', a
     world.lose(stream);
   };
   expect(await write(reset)).toEqual([]);
-  expect(await write(reset, (core) => ({ ...core, order: () => [] })))
-    .toEqual(['message 1 of romeo@localhost/orchard is neither written to a client, nor stored, nor bounced']);
+  expect(await write(reset, (core) => ({ ...core, order: () => [] }))).toEqual([
+    'message 1 of romeo@localhost/orchard is neither written to a client, nor stored, nor bounced',
+  ]);
 });
 
 test('what is held for nobody is found, but not what waits for a slow reader (THEOREMS T3)', async () => {
   const holding = (core: Core): Core => ({ ...core, census: () => ({ ...core.census(), held: isHeld ? 2 : 0 }) });
   let isHeld = false;
-  expect(await write((world, stream) => {
-    world.feed({ type: 'stream.congested', stream });
-    isHeld = true;
-  }, holding)).toEqual([]);
+  expect(
+    await write((world, stream) => {
+      world.feed({ type: 'stream.congested', stream });
+      isHeld = true;
+    }, holding),
+  ).toEqual([]);
   isHeld = false;
-  expect(await write(() => (isHeld = true), holding))
-    .toEqual(['2 stanzas are held, and nothing is under way that releases them']);
+  expect(await write(() => (isHeld = true), holding)).toEqual([
+    '2 stanzas are held, and nothing is under way that releases them',
+  ]);
 });
 
 test('a message that an extension takes is not missed', async () => {
@@ -146,20 +181,30 @@ test('a message that an extension takes is not missed', async () => {
 });
 
 test('a core whose presence closes routes is found (THEOREMS T2.a)', async () => {
-  const monitors = await meet((core) => ({ ...core, observe: (observer) => core.observe({
-    ...observer,
-    ...(observer.onTransition && { onTransition: (transition) => {
-      observer.onTransition?.(transition);
-      if (transition.machine === 'presence' && transition.event.type === 'presence.unavailable') observer.onTransition?.({ ...transition, machine: 'route', from: 'open', to: 'closed' });
-    } }),
-  }) }));
+  const monitors = await meet((core) => ({
+    ...core,
+    observe: (observer) =>
+      core.observe({
+        ...observer,
+        ...(observer.onTransition && {
+          onTransition: (transition) => {
+            observer.onTransition?.(transition);
+            if (transition.machine === 'presence' && transition.event.type === 'presence.unavailable')
+              observer.onTransition?.({ ...transition, machine: 'route', from: 'open', to: 'closed' });
+          },
+        }),
+      }),
+  }));
   expect(broken(monitors)).toEqual(['presence never closes a route']);
 });
 
 /** A client that is in a room of a component, which has not said goodbye when the client closes its stream. */
 async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undefined> {
   let monitors: Monitors | undefined;
-  const world = new InProcess({ config: { components: [{ domain: 'gate.localhost', secret: 'open sesame' }] }, around: (core) => (monitors = new Monitors(wrong?.(core) ?? core)).core });
+  const world = new InProcess({
+    config: { components: [{ domain: 'gate.localhost', secret: 'open sesame' }] },
+    around: (core) => (monitors = new Monitors(wrong?.(core) ?? core)).core,
+  });
   await world.account('juliet');
   const gate = new Component(world, 'gate.localhost', 'open sesame');
   const juliet = await world.connect('juliet', 'balcony');
@@ -167,7 +212,10 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
   gate.say(`<presence from="hall@gate.localhost/jules" to="juliet@localhost/balcony">
     <x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>`);
   juliet.close();
-  gate.say('<presence from="hall@gate.localhost/jules" to="juliet@localhost/balcony" type="unavailable"><x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>');
+  gate.say(
+    '<presence from="hall@gate.localhost/jules" to="juliet@localhost/balcony" type="unavailable">'
+      + '<x xmlns="http://jabber.org/protocol/muc#user"><status code="110"/></x></presence>',
+  );
   await world.settle();
   await world.dispose();
   return monitors;
@@ -176,35 +224,55 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
 test('a core that does not wait for a room is found in the step in which the route closes (THEOREMS T2.c)', async () => {
   const wrong = wrongWires.find(({ name }) => name === 'closes a route whatever is owed to it');
   expect((await leaveRoom())?.violations).toEqual([]);
-  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([{ theorem: 'a route waits for its rooms', sentence: 'juliet@localhost/balcony is closed without waiting for hall@gate.localhost' }]);
-  const mute = wrongWires.find(({ name }) => name === 'keeps a room\'s goodbye to itself');
-  expect((await leaveRoom(mute?.around))?.violations.map(({ sentence }) => sentence))
-    .toEqual(['juliet@localhost/balcony is closed without having heard the goodbye of hall@gate.localhost']);
+  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([
+    {
+      theorem: 'a route waits for its rooms',
+      sentence: 'juliet@localhost/balcony is closed without waiting for hall@gate.localhost',
+    },
+  ]);
+  const mute = wrongWires.find(({ name }) => name === "keeps a room's goodbye to itself");
+  expect((await leaveRoom(mute?.around))?.violations.map(({ sentence }) => sentence)).toEqual([
+    'juliet@localhost/balcony is closed without having heard the goodbye of hall@gate.localhost',
+  ]);
 });
 
 test('a core that lets a message overtake another is found as it does (THEOREMS T4)', async () => {
   const late = (core: Core): Core => {
     let held: Effect[] = [];
     const isFirst = (effect: Effect): boolean => effect.type === 'send' && /^<message[^>]* id="1"/.test(effect.xml);
-    return { ...core, step: (input, at) => {
-      const effects = core.step(input, at);
-      const released = effects.some((effect) => effect.type === 'send' && /^<message[^>]* id="2"/.test(effect.xml)) ? held : [];
-      held = [...(released === held ? [] : held), ...effects.filter(isFirst)];
-      return [...effects.filter((effect) => !isFirst(effect)), ...released];
-    } };
+    return {
+      ...core,
+      step: (input, at) => {
+        const effects = core.step(input, at);
+        const released = effects.some((effect) => effect.type === 'send' && /^<message[^>]* id="2"/.test(effect.xml))
+          ? held
+          : [];
+        held = [...(released === held ? [] : held), ...effects.filter(isFirst)];
+        return [...effects.filter((effect) => !isFirst(effect)), ...released];
+      },
+    };
   };
   let monitors: Monitors | undefined;
   const world = new InProcess({ around: (core) => (monitors = new Monitors(late(core))).core });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   const [romeo] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'balcony')];
-  for (const id of [1, 2]) romeo.send(`<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body></message>`);
+  for (const id of [1, 2])
+    romeo.send(`<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body></message>`);
   await world.settle();
   expect(monitors?.violations.map(({ theorem }) => theorem)).toEqual(['what one sends to another arrives in order']);
   await world.dispose();
 });
 
 test('a monitor that fails is taken out, and nobody else notices', () => {
-  const failing = { ...watchedTheorems[0], begin: () => ({ premises: 0, stepped: () => { throw new Error('a fault of the monitor'); } }) };
+  const failing = {
+    ...watchedTheorems[0],
+    begin: () => ({
+      premises: 0,
+      stepped: () => {
+        throw new Error('a fault of the monitor');
+      },
+    }),
+  };
   const world = new InProcess({ around: (core) => new Monitors(core, { theorems: [failing as never] }).core });
   world.open();
   expect(world.effects.length).toBeGreaterThan(0);
@@ -215,7 +283,8 @@ test('on a busy server messages are let pass for the rest of the second, and non
   const world = new InProcess({ config: {}, around: (core) => (monitors = new Monitors(core)).core });
   await world.account('juliet');
   const juliet = await world.connect('juliet', 'balcony');
-  for (let id = 0; id < 1_000; id += 1) juliet.send(`<message id="${id % 10}" to="juliet@localhost/balcony" type="chat"><body>${id}</body></message>`);
+  for (let id = 0; id < 1_000; id += 1)
+    juliet.send(`<message id="${id % 10}" to="juliet@localhost/balcony" type="chat"><body>${id}</body></message>`);
   await world.settle();
   await world.dispose();
   const light = monitors?.lights().find(({ name }) => name === 'every message has one fate');

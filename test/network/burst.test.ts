@@ -1,5 +1,5 @@
-/** Two clients write to each other while their lines break: everything arrives, once and in its order. Spec: XEP-0198 §4, §5. Not here: clients
- *  that others have written (test/clients). @module */
+/** Two clients write to each other while their lines break: everything arrives, once and in its order. Spec:
+ *  XEP-0198 §4, §5. Not here: clients that others have written (test/clients). @module */
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { isFull } from '../effort.ts';
@@ -19,11 +19,11 @@ afterEach(async () => {
 });
 
 const ways = {
-  'TCP': async () => {
+  TCP: async () => {
     const { port } = await lineTo('c2s');
     return () => connectTcp(port);
   },
-  'WebSocket': async () => {
+  WebSocket: async () => {
     const { port } = await lineTo('http');
     return () => connectWebSocket(`ws://127.0.0.1:${port}/xmpp-websocket`);
   },
@@ -47,7 +47,8 @@ async function arrive(name: string, over: readonly (keyof typeof ways)[]): Promi
 
 describe('burst', () => {
   it.each([[['TCP']], [['WebSocket']], [['TCP', 'WebSocket']]] as const)(
-    'burst: what two write to each other over %s arrives once and in order, however often their lines break (XEP-0198 §5)', async (over) => {
+    'burst: what two write to each other over %s arrives once and in order, however often their lines break (XEP-0198 §5)',
+    async (over) => {
       const [mallory, tybalt] = [await arrive('mallory', over), await arrive('tybalt', over)];
       for (const [seed, line] of lines.entries()) line.wear({ seed, times: times / over.length, after: [0, 4_000] });
       const said = Array.from({ length: count }, (_, n) => String(n));
@@ -61,5 +62,6 @@ describe('burst', () => {
       expect(lines.map(({ left }) => left)).toEqual(lines.map(() => 0));
       // Neither had to begin anew.
       expect([mallory, tybalt].map(({ comings }) => comings.bound)).toEqual([1, 1]);
-    });
+    },
+  );
 });

@@ -1,5 +1,6 @@
-/** A line between a client and a server that breaks, again and again, after a random number of bytes: amid a handshake, a tag, a character. Half of
- *  the times the server hears nothing of it, as when a telephone changes networks. @module */
+/** A line between a client and a server that breaks, again and again, after a random number of bytes: amid a handshake,
+ *  a tag, a character. Half of the times the server hears nothing of it, as when a telephone changes networks.
+ *  @module */
 import type { Socket } from 'node:net';
 import { Random } from '../../properties/world/random.ts';
 import { startRelay } from './relay.ts';
@@ -52,16 +53,19 @@ export class Line {
   #carry(near: Socket, far: Socket): void {
     let isWhole = true;
     const pass = (from: Socket, to: Socket): void => {
-      from.on('data', (data) => {
-        if (!isWhole) return;
-        isWhole = data.length <= this.#bytes;
-        if (!to.write(isWhole ? data : data.subarray(0, this.#bytes))) from.pause();
-        this.#bytes -= data.length;
-        if (!isWhole) this.#break(near, far);
-      }).on('drain', () => to.resume()).once('close', () => {
-        // After a break the server is not told that the client has gone.
-        if (isWhole || from === far) to.destroy();
-      });
+      from
+        .on('data', (data) => {
+          if (!isWhole) return;
+          isWhole = data.length <= this.#bytes;
+          if (!to.write(isWhole ? data : data.subarray(0, this.#bytes))) from.pause();
+          this.#bytes -= data.length;
+          if (!isWhole) this.#break(near, far);
+        })
+        .on('drain', () => to.resume())
+        .once('close', () => {
+          // After a break the server is not told that the client has gone.
+          if (isWhole || from === far) to.destroy();
+        });
     };
     pass(near, far);
     pass(far, near);

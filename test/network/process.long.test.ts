@@ -1,5 +1,5 @@
-/** The server's process is stopped, or ends and is started anew, while two clients write to each other. Spec: XEP-0198 §5. Not here: one that is
- *  killed (test/runtime/kill.test.ts). @module */
+/** The server's process is stopped, or ends and is started anew, while two clients write to each other. Spec:
+ *  XEP-0198 §5. Not here: one that is killed (test/runtime/kill.test.ts). @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,8 +26,23 @@ let ended: Promise<unknown>;
 let port = 0;
 
 async function start(): Promise<void> {
-  const options = ['--data', directory, '--host', '127.0.0.1', '--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off'];
-  const child = spawn(process.execPath, [main, 'serve', ...options, '--open-registration', '--insecure-plain'], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const options = [
+    '--data',
+    directory,
+    '--host',
+    '127.0.0.1',
+    '--c2s-port',
+    '0',
+    '--c2s-tls-port',
+    'off',
+    '--http-port',
+    'off',
+    '--https-port',
+    'off',
+  ];
+  const child = spawn(process.execPath, [main, 'serve', ...options, '--open-registration', '--insecure-plain'], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   [server, ended] = [child, once(child, 'exit')];
   const { c2s } = await serving(createInterface(child.stderr), []);
   port = Number(c2s?.split(':').at(-1));
@@ -41,7 +56,8 @@ async function stop(): Promise<void> {
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'waystate-process-'));
   await start();
-  for (const name of ['juliet', 'romeo']) await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
+  for (const name of ['juliet', 'romeo'])
+    await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
 });
 afterAll(async () => {
   await stop();
@@ -53,7 +69,9 @@ afterAll(async () => {
  *  @returns how often they had to begin */
 async function converse(times: number, happens: (lines: readonly Line[]) => Promise<void>): Promise<readonly number[]> {
   const lines = [await Line.open(() => port), await Line.open(() => port)];
-  const clients = lines.map((line, n) => new ReturningClient(['juliet', 'romeo'][n] ?? '', () => connectTcp(line.port)));
+  const clients = lines.map(
+    (line, n) => new ReturningClient(['juliet', 'romeo'][n] ?? '', () => connectTcp(line.port)),
+  );
   const [juliet, romeo] = clients as [ReturningClient, ReturningClient];
   await Promise.all(clients.map((client) => client.isHere()));
   for (const [n, body] of said.entries()) {
@@ -82,10 +100,14 @@ it('process: one that is stopped and goes on loses nothing, also if the clients 
   expect(bound).toEqual([1, 1]);
 });
 
-it('process: after a restart the clients learn what was handled, and nothing is lost or comes twice (XEP-0198 §5)', { timeout: 120_000 }, async () => {
-  const bound = await converse(restarts, async () => {
-    await stop();
-    await start();
-  });
-  expect(bound).toEqual([1 + restarts, 1 + restarts]);
-});
+it(
+  'process: after a restart the clients learn what was handled, and nothing is lost or comes twice (XEP-0198 §5)',
+  { timeout: 120_000 },
+  async () => {
+    const bound = await converse(restarts, async () => {
+      await stop();
+      await start();
+    });
+    expect(bound).toEqual([1 + restarts, 1 + restarts]);
+  },
+);

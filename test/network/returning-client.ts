@@ -1,5 +1,6 @@
-/** A client that keeps to the letter of XEP-0198: it acknowledges what it gets, keeps what it has sent until that is acknowledged, and when its
- *  connection breaks it comes back, to its session or, where that has ended, with a new one. Not here: libraries that do so (test/clients). @module */
+/** A client that keeps to the letter of XEP-0198: it acknowledges what it gets, keeps what it has sent until that is
+ *  acknowledged, and when its connection breaks it comes back, to its session or, where that has ended, with a new one.
+ *  Not here: libraries that do so (test/clients). @module */
 import { setTimeout } from 'node:timers/promises';
 import type { Element } from 'ltx';
 import { NS } from '../../src/core/xml/namespaces.ts';
@@ -75,7 +76,9 @@ export class ReturningClient {
   async #live(): Promise<void> {
     while (!this.#isOver) {
       // It may be cut before anything is agreed.
-      const connection = await this.#connect().then((made) => authenticated(made, this.#name)).catch(() => undefined);
+      const connection = await this.#connect()
+        .then((made) => authenticated(made, this.#name))
+        .catch(() => undefined);
       if (connection !== undefined) await this.#stay(connection);
       else await setTimeout(20); // A server that is down is not to cost every port of the machine.
       this.#isCounting = false;
@@ -131,7 +134,8 @@ export class ReturningClient {
   }
 
   #forget(h: number): void {
-    if (h < this.#acked || h - this.#acked > this.#unacked.length) throw new RangeError(`the server has handled ${h}, of ${this.#acked} to ${this.#acked + this.#unacked.length}`);
+    if (h < this.#acked || h - this.#acked > this.#unacked.length)
+      throw new RangeError(`the server has handled ${h}, of ${this.#acked} to ${this.#acked + this.#unacked.length}`);
     this.#unacked.splice(0, h - this.#acked);
     this.#acked = h;
   }

@@ -19,10 +19,10 @@ const backlog = 1_300;
 const enable = `<enable xmlns='${NS.streamManagement}'/>`;
 
 const flowOf = (client: RawClient) =>
-  (client instanceof FrameClient ? client.webSocket : (client as StreamClient).socket);
+  client instanceof FrameClient ? client.webSocket : (client as StreamClient).socket;
 const closeOf = (client: RawClient) => (client instanceof FrameClient ? `<close xmlns='${NS.framing}'/>` : closingTag);
 const socketOf = (client: RawClient): Socket =>
-  (client instanceof FrameClient ? Reflect.get(client.webSocket, '_socket') : (client as StreamClient).socket);
+  client instanceof FrameClient ? Reflect.get(client.webSocket, '_socket') : (client as StreamClient).socket;
 const upTo = (count: number) => Array.from({ length: count }, (_, n) => n);
 
 /** The numbers of the whole messages that a client has read, errors or others. */
@@ -138,8 +138,9 @@ function expectGoodbyes(phone: RawClient, name: string, errors: readonly string[
 /** Each way in, with and without XEP-0198. */
 const phones = ways.flatMap((row) => [false, true].map((acks) => ({ ...row, acks })));
 const desktops = ways.flatMap((row) => [false, true].map((isAvailable) => ({ ...row, isAvailable })));
-const endings = [[], ['conflict'], ['unsupported-stanza-type']]
-  .flatMap((errors) => phones.map((row) => ({ ...row, errors })));
+const endings = [[], ['conflict'], ['unsupported-stanza-type']].flatMap((errors) =>
+  phones.map((row) => ({ ...row, errors })),
+);
 
 describe.each([1, 2])('with %i workers', (workers) => {
   const processes = workers > 1 ? { workers } : {};
@@ -212,12 +213,14 @@ describe.each([1, 2])('with %i workers', (workers) => {
     });
 
     test('at SIGTERM slow phones read their goodbyes, and no message is lost', patience, async () => {
-      const scenes = await Promise.all(phones.map(async ({ way, acks }) => {
-        const couple = await site.couple(way);
-        const phone = await couple.frozenPhone(acks);
-        await couple.write(backlog);
-        return { ...couple, phone };
-      }));
+      const scenes = await Promise.all(
+        phones.map(async ({ way, acks }) => {
+          const couple = await site.couple(way);
+          const phone = await couple.frozenPhone(acks);
+          await couple.write(backlog);
+          return { ...couple, phone };
+        }),
+      );
       const readers = scenes.map(({ phone }) => readSlowly(phone, () => phone.send('<presence/>')));
       await Promise.all([site.server.restart(), ...readers]);
       for (const { name, phone, available, expectFates } of scenes) {

@@ -1,4 +1,5 @@
-/** The inspector of one node shows what the homes of all nodes do. Not here: the page (browser.long.test.ts). @module */
+/** The inspector of one node shows what the homes of all nodes do. Not here: the page (browser.long.test.ts).
+ *  @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createCore } from '../../src/core/server.ts';
 import { HomeInspector } from '../../src/inspector/cluster/home-inspector.ts';
@@ -34,36 +35,56 @@ async function browserAt({ server: { inspector = '' } }: Seat): Promise<Browser>
 }
 
 const lastOf = ({ events }: Listening): Told => events.at(-1) as Told;
-const rowsOf = (page: Listening): readonly string[] => lastOf(page).list.rows.map(({ name, place }) => `${name}, ${place}`);
+const rowsOf = (page: Listening): readonly string[] =>
+  lastOf(page).list.rows.map(({ name, place }) => `${name}, ${place}`);
 
-test('sessions, rooms and messages of all nodes are listed with their homes, and can be opened', { timeout: 60_000 }, async () => {
-  const { east, west } = await pair();
-  const browser = await browserAt(east);
-  const sessions = await browser.listen({ sort: 'oldest' });
-  const [she, he] = [await person(west.server, juliet, 'balcony'), await person(east.server, romeo, 'orchard')];
-  await expect.poll(() => rowsOf(sessions), patience).toEqual([`${juliet}@localhost/balcony, shard 0 on east`, `${romeo}@localhost/orchard, shard 1 on west`]);
-  expect(rowsOf(await browser.listen({ sort: 'oldest', offset: '1', limit: '1' }))).toEqual(rowsOf(sessions).slice(1));
+test(
+  'sessions, rooms and messages of all nodes are listed with their homes, and can be opened',
+  { timeout: 60_000 },
+  async () => {
+    const { east, west } = await pair();
+    const browser = await browserAt(east);
+    const sessions = await browser.listen({ sort: 'oldest' });
+    const [she, he] = [await person(west.server, juliet, 'balcony'), await person(east.server, romeo, 'orchard')];
+    await expect
+      .poll(() => rowsOf(sessions), patience)
+      .toEqual([`${juliet}@localhost/balcony, shard 0 on east`, `${romeo}@localhost/orchard, shard 1 on west`]);
+    expect(rowsOf(await browser.listen({ sort: 'oldest', offset: '1', limit: '1' }))).toEqual(
+      rowsOf(sessions).slice(1),
+    );
 
-  const key = lastOf(sessions).list.rows[1]?.key ?? '';
-  const opened = await browser.listen({ open: key, kind: 'message' });
-  he.send(`<message to='${juliet}@localhost' type='chat' id='m1'><body>It is the east</body></message>`);
-  await she.hears('It is the east');
-  await expect.poll(() => lastOf(opened).opened?.messages, patience).toMatchObject([{ id: 'm1', fate: 'delivered', place: 'shard 0 on east' }]);
-  await opened.tells('<body>..............</body>');
-  expect(opened.text).not.toContain('It is the east');
-  expect(lastOf(await browser.listen({ open: `message ${lastOf(opened).list.messages[0]?.n}` })).list.message?.id).toBe('m1');
-  for (const path of ['/scenario?open=', '/traces/session%3A']) expect(await browser.get(path + encodeURIComponent(key))).toContain('<message');
+    const key = lastOf(sessions).list.rows[1]?.key ?? '';
+    const opened = await browser.listen({ open: key, kind: 'message' });
+    he.send(`<message to='${juliet}@localhost' type='chat' id='m1'><body>It is the east</body></message>`);
+    await she.hears('It is the east');
+    await expect
+      .poll(() => lastOf(opened).opened?.messages, patience)
+      .toMatchObject([{ id: 'm1', fate: 'delivered', place: 'shard 0 on east' }]);
+    await opened.tells('<body>..............</body>');
+    expect(opened.text).not.toContain('It is the east');
+    expect(
+      lastOf(await browser.listen({ open: `message ${lastOf(opened).list.messages[0]?.n}` })).list.message?.id,
+    ).toBe('m1');
+    for (const path of ['/scenario?open=', '/traces/session%3A'])
+      expect(await browser.get(path + encodeURIComponent(key))).toContain('<message');
 
-  const hall = `${nameAt(1, 'hall', 'rooms.localhost')}@rooms.localhost`;
-  await she.send(`<presence to='${hall}/jules'><x xmlns='http://jabber.org/protocol/muc'/></presence>`).hears('code="110"');
-  expect(rowsOf(await browser.listen({ kind: 'room' }))).toEqual([`${hall}, shard 1 on west`]);
-  expect(JSON.parse(await browser.get(`/cluster?address=${hall}`))).toMatchObject({ sought: 1 });
-  expect(JSON.parse(await browser.get('/monitors'))).toMatchObject({ violations: [], lights: expect.arrayContaining([expect.objectContaining({ name: 'every message has one fate', premises: 1 })]) });
-  for (const path of ['/cluster', '/live']) expect((await ask(east.server.inspector ?? '', { path })).status).toBe(401);
+    const hall = `${nameAt(1, 'hall', 'rooms.localhost')}@rooms.localhost`;
+    await she
+      .send(`<presence to='${hall}/jules'><x xmlns='http://jabber.org/protocol/muc'/></presence>`)
+      .hears('code="110"');
+    expect(rowsOf(await browser.listen({ kind: 'room' }))).toEqual([`${hall}, shard 1 on west`]);
+    expect(JSON.parse(await browser.get(`/cluster?address=${hall}`))).toMatchObject({ sought: 1 });
+    expect(JSON.parse(await browser.get('/monitors'))).toMatchObject({
+      violations: [],
+      lights: expect.arrayContaining([expect.objectContaining({ name: 'every message has one fate', premises: 1 })]),
+    });
+    for (const path of ['/cluster', '/live'])
+      expect((await ask(east.server.inspector ?? '', { path })).status).toBe(401);
 
-  east.cluster.send = () => {};
-  await expect.poll(() => lastOf(sessions), patience).toMatchObject({ silent: ['west'], list: { matched: 1 } });
-});
+    east.cluster.send = () => {};
+    await expect.poll(() => lastOf(sessions), patience).toMatchObject({ silent: ['west'], list: { matched: 1 } });
+  },
+);
 
 test('a page follows a shard that moves, and finds the resumed session at its new home', async () => {
   const { east, west } = await pair();
@@ -77,7 +98,13 @@ test('a page follows a shard that moves, and finds the resumed session at its ne
   const again = await Connection.open(west.server.addresses.c2s, 'plain');
   onTestFinished(() => again.drop());
   await again.authenticate(romeo, password);
-  expect((await again.ask(`<resume xmlns='urn:xmpp:sm:3' h='0' previd='${/<enabled[^>]* id="([^"]+)/.exec(he.text)?.[1]}'/>`)).name).toBe('resumed');
+  expect(
+    (
+      await again.ask(
+        `<resume xmlns='urn:xmpp:sm:3' h='0' previd='${/<enabled[^>]* id="([^"]+)/.exec(he.text)?.[1]}'/>`,
+      )
+    ).name,
+  ).toBe('resumed');
   await expect.poll(() => rowsOf(sessions), patience).toEqual([`${romeo}@localhost/orchard, shard 1 on east`]);
 });
 
@@ -85,13 +112,19 @@ test('why one sees another is answered from the homes of both', async () => {
   const { east, west } = await pair();
   const browser = await browserAt(west);
   const [she, he] = [await person(east.server, juliet, 'balcony'), await person(west.server, romeo, 'orchard')];
-  const why = (watcher = `${juliet}@localhost`): Promise<string> => browser.get(`/why?watcher=${watcher}&contact=${romeo}@localhost`);
+  const why = (watcher = `${juliet}@localhost`): Promise<string> =>
+    browser.get(`/why?watcher=${watcher}&contact=${romeo}@localhost`);
   for (const client of [she, he]) await client.send('<presence/>').hears('<presence');
   expect(await why()).toMatch(/"answer":"no".*is not subscribed/);
   he.send(`<presence to='${juliet}@localhost'/>`);
   await she.hears('orchard');
   for (const answer of [await why(), await why('')]) expect(answer).toContain('"answer":"yes"');
-  await she.send(`<iq type='set' id='block'><block xmlns='urn:xmpp:blocking'><item jid='${romeo}@localhost/orchard'/></block></iq>`).hears('id="block"');
+  await she
+    .send(
+      `<iq type='set' id='block'><block xmlns='urn:xmpp:blocking'>`
+        + `<item jid='${romeo}@localhost/orchard'/></block></iq>`,
+    )
+    .hears('id="block"');
   expect(await why()).toMatch(/"answer":"no".*the block list blocks/);
   expect(await why('@')).toContain('Give two addresses');
   expect(JSON.parse(await browser.get('/people?part='))).toEqual([`${juliet}@localhost`, `${romeo}@localhost`]);
@@ -104,7 +137,11 @@ test('a home records only while some page asks', () => {
   const recorder = new Recorder(createCore({ ...worldConfig, home }, []), { keepBodies: false });
   const inspector = new HomeInspector(recorder, home, 'west');
   expect(recorder.isLooking).toBe(false);
-  for (const [ms, isLooking] of [[9_000, true], [9_000, true], [10_000, false]] as const) {
+  for (const [ms, isLooking] of [
+    [9_000, true],
+    [9_000, true],
+    [10_000, false],
+  ] as const) {
     inspector.view({ query: queryOf(new URLSearchParams()), about: undefined });
     vi.advanceTimersByTime(ms);
     expect(recorder.isLooking).toBe(isLooking);

@@ -1,4 +1,5 @@
-/** Two members in this process, each with its ports and its data directory, whose leases, shards and frames a test decides about. @module */
+/** Two members in this process, each with its ports and its data directory, whose leases, shards and frames a test
+ *  decides about. @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,8 +29,15 @@ export function configIn(settings: JsonObject = {}): Config {
   const data = mkdtempSync(join(tmpdir(), 'waystate-'));
   onTestFinished(() => rmSync(data, { recursive: true }));
   const options = {
-    data, host: '127.0.0.1', ports: { c2s: 0, c2sTls: false, http: false, https: false }, health: { port: 0 }, insecurePlain: true, openRegistration: true,
-    drainTimeoutMs: 50, limits: { closeTimeoutMs: 20 }, ...settings,
+    data,
+    host: '127.0.0.1',
+    ports: { c2s: 0, c2sTls: false, http: false, https: false },
+    health: { port: 0 },
+    insecurePlain: true,
+    openRegistration: true,
+    drainTimeoutMs: 50,
+    limits: { closeTimeoutMs: 20 },
+    ...settings,
   };
   return loadConfig({ options, flags: new Map() });
 }
@@ -43,12 +51,23 @@ export interface Seat {
 }
 
 /** Both stop when the test ends, and must have logged no error. */
-export async function pair(settings: JsonObject = {}, westServesOperators = true): Promise<{ readonly east: Seat; readonly west: Seat }> {
-  const [log, members, { perform }] = [new KeptLog(), new Map<string, Member>(), withNotes(memoryStore(), new MemoryNotes())];
+export async function pair(
+  settings: JsonObject = {},
+  westServesOperators = true,
+): Promise<{ readonly east: Seat; readonly west: Seat }> {
+  const [log, members, { perform }] = [
+    new KeptLog(),
+    new Map<string, Member>(),
+    withNotes(memoryStore(), new MemoryNotes()),
+  ];
   const start = async (name: string, shard: number, servesOperators: boolean): Promise<Seat> => {
     const config = configIn(settings);
     const cluster: Cluster = {
-      shards: 2, secret: 'what both of them know', hasLease: () => true, leave: async () => {}, end: async () => {},
+      shards: 2,
+      secret: 'what both of them know',
+      hasLease: () => true,
+      leave: async () => {},
+      end: async () => {},
       send: (to, frame) => members.get(to)?.receive(name, frame),
       async begin(member) {
         member.join(name);
@@ -57,7 +76,12 @@ export async function pair(settings: JsonObject = {}, westServesOperators = true
       },
     };
     const disown = own({ directory: config.data, exclusive: true });
-    const server = await startServer(config, { log, cluster, servesOperators, store: Promise.resolve({ perform, domains: async () => [], close: async () => disown() }) });
+    const server = await startServer(config, {
+      log,
+      cluster,
+      servesOperators,
+      store: Promise.resolve({ perform, domains: async () => [], close: async () => disown() }),
+    });
     return { config, server, cluster, member: members.get(name) as Member };
   };
   const seats = { east: await start('east-1', 0, true), west: await start('west-1', 1, westServesOperators) };

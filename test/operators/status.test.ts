@@ -1,4 +1,5 @@
-/** `waystate status`, `waystate account` and the health port, with one process and from either node of a cluster. @module */
+/** `waystate status`, `waystate account` and the health port, with one process and from either node of a cluster.
+ *  @module */
 import { expect, onTestFinished, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Accounts } from '../../src/cli/control/accounts.ts';
@@ -17,23 +18,41 @@ import { configIn, juliet, nameAt, pair, patience, romeo, type Seat } from './pa
 
 const get = ({ addresses }: Pick<RunningServer, 'addresses'>, path: string, method = 'GET'): Promise<string> =>
   ask(`http://${addresses.health}`, { path, method }).then(({ status, text }) => `${status} ${text.trim()}`);
-const statusAt = async ({ config }: Seat): Promise<Status> => JSON.parse((await showStatus(config, true)).output ?? '') as Status;
+const statusAt = async ({ config }: Seat): Promise<Status> =>
+  JSON.parse((await showStatus(config, true)).output ?? '') as Status;
 const through = ({ config }: Seat): Accounts => accountsAt(ownerOf(config.data)?.control ?? '');
 const bare = (name: string): BareJid => `${name}@localhost` as BareJid;
 const credentials = await deriveCredentials('another');
 
 test('one process has a status, health and metrics', async () => {
   const config = configIn();
-  expect(await showStatus(config, false)).toEqual({ exitCode: 1, complaint: expect.stringMatching(/^No server .* Use --data/) });
+  expect(await showStatus(config, false)).toEqual({
+    exitCode: 1,
+    complaint: expect.stringMatching(/^No server .* Use --data/),
+  });
   const server = await startServer(config, { log: new KeptLog() });
   onTestFinished(() => server.stop());
   await person(server, juliet, 'balcony');
-  expect(await showStatus(config, false)).toEqual({ exitCode: 0, output: expect.stringMatching(/^localhost is served: one process, 1 session\./) });
-  expect([await get(server, '/health'), await get(server, '/ready?probe'), await get(server, '/'), await get(server, '/ready', 'POST')])
-    .toEqual(['200 alive', '200 serving', '404 This port has /health, /ready and /metrics.', '405 This port is read-only.']);
+  expect(await showStatus(config, false)).toEqual({
+    exitCode: 0,
+    output: expect.stringMatching(/^localhost is served: one process, 1 session\./),
+  });
+  expect([
+    await get(server, '/health'),
+    await get(server, '/ready?probe'),
+    await get(server, '/'),
+    await get(server, '/ready', 'POST'),
+  ]).toEqual([
+    '200 alive',
+    '200 serving',
+    '404 This port has /health, /ready and /metrics.',
+    '405 This port is read-only.',
+  ]);
   expect(await get(server, '/metrics')).toContain('\nwaystate_logins_total{outcome="succeeded"} 1\n');
   const taken = configIn({ health: { port: Number(server.addresses.health?.split(':')[1]) } });
-  await expect(startServer(taken, { log: new KeptLog() })).rejects.toThrow('is in use by another program. Check the keys health.host and health.port.');
+  await expect(startServer(taken, { log: new KeptLog() })).rejects.toThrow(
+    'is in use by another program. Check the keys health.host and health.port.',
+  );
 });
 
 test('each node names all nodes and shards, and counts a session at its home', async () => {
@@ -41,16 +60,32 @@ test('each node names all nodes and shards, and counts a session at its home', a
   await person(east.server, romeo, 'orchard');
   for (const seat of [east, west]) {
     expect(await statusAt(seat)).toMatchObject({
-      problems: [], silent: [],
-      nodes: [{ name: 'east', release: version, state: 'serving', connections: 1, sessions: 0 }, { name: 'west', connections: 0, sessions: 1 }],
-      shards: [{ shard: 0, node: 'east', state: 'serving', epoch: 7, sessions: 0 }, { shard: 1, node: 'west', sessions: 1 }],
+      problems: [],
+      silent: [],
+      nodes: [
+        { name: 'east', release: version, state: 'serving', connections: 1, sessions: 0 },
+        { name: 'west', connections: 0, sessions: 1 },
+      ],
+      shards: [
+        { shard: 0, node: 'east', state: 'serving', epoch: 7, sessions: 0 },
+        { shard: 1, node: 'west', sessions: 1 },
+      ],
     });
     const lines = (await get(seat.server, '/metrics')).split('\n');
-    expect(lines).toEqual(expect.arrayContaining(['waystate_logins_total{node="east",outcome="succeeded"} 1', 'waystate_resources{node="west"} 1', 'waystate_shard_epoch{node="west",shard="1"} 7']));
+    expect(lines).toEqual(
+      expect.arrayContaining([
+        'waystate_logins_total{node="east",outcome="succeeded"} 1',
+        'waystate_resources{node="west"} 1',
+        'waystate_shard_epoch{node="west",shard="1"} 7',
+      ]),
+    );
     expect(new Set(lines).size).toBe(lines.length);
     expect(lines.join()).not.toContain(romeo);
   }
-  expect(await showStatus(west.config, false)).toEqual({ exitCode: 0, output: expect.stringMatching(/^1 +serving +west +7 +1 /m) });
+  expect(await showStatus(west.config, false)).toEqual({
+    exitCode: 0,
+    output: expect.stringMatching(/^1 +serving +west +7 +1 /m),
+  });
 });
 
 test('a node that does not answer is named, with its shard and what waits for it', { timeout: 60_000 }, async () => {
@@ -61,17 +96,29 @@ test('a node that does not answer is named, with its shard and what waits for it
     client.send(`<message to='${bare(romeo)}' type='chat'><body>Romeo?</body></message>`);
   });
   const [outcome, metrics] = await Promise.all([showStatus(east.config, false), get(east.server, '/metrics')]);
-  expect(outcome).toEqual({ exitCode: 1, complaint: 'Node west does not answer. Shard 1 is not served.', output: expect.stringMatching(/\d frames?\nwest +no answer.*\n1 +unserved[ -]+\d errand/s) });
-  expect(metrics.split('\n')).toEqual(expect.arrayContaining(['waystate_node_up{node="west"} 0', 'waystate_shard_served{shard="1"} 0']));
+  expect(outcome).toEqual({
+    exitCode: 1,
+    complaint: 'Node west does not answer. Shard 1 is not served.',
+    output: expect.stringMatching(/\d frames?\nwest +no answer.*\n1 +unserved[ -]+\d errand/s),
+  });
+  expect(metrics.split('\n')).toEqual(
+    expect.arrayContaining(['waystate_node_up{node="west"} 0', 'waystate_shard_served{shard="1"} 0']),
+  );
   expect(await get(east.server, '/ready')).toBe('200 serving');
 });
 
 test('a node without a lease, or one that stops, is alive and not ready', async () => {
   const { east, west } = await pair();
   east.cluster.hasLease = () => false;
-  expect([await get(east.server, '/health'), await get(east.server, '/ready')]).toEqual(['200 alive', '503 without lease']);
+  expect([await get(east.server, '/health'), await get(east.server, '/ready')]).toEqual([
+    '200 alive',
+    '503 without lease',
+  ]);
   east.member.depose();
-  expect(await showStatus(east.config, true)).toMatchObject({ exitCode: 1, complaint: expect.stringContaining('no lease') });
+  expect(await showStatus(east.config, true)).toMatchObject({
+    exitCode: 1,
+    complaint: expect.stringContaining('no lease'),
+  });
   const heard: string[] = [];
   west.cluster.leave = async () => void heard.push(await get(west.server, '/health'), await get(west.server, '/ready'));
   await west.server.stop();
@@ -86,7 +133,11 @@ test('a server that starts is not ready', async () => {
 
 test('a worker that is not attended opens nothing for operators, and is counted', async () => {
   const { east, west } = await pair({}, false);
-  expect([west.server.addresses.health, west.server.inspector, (await showStatus(west.config, false)).exitCode]).toEqual([undefined, undefined, 1]);
+  expect([
+    west.server.addresses.health,
+    west.server.inspector,
+    (await showStatus(west.config, false)).exitCode,
+  ]).toEqual([undefined, undefined, 1]);
   expect(await get(east.server, '/metrics')).toContain('waystate_streams{node="west"} 0');
 });
 
@@ -110,12 +161,20 @@ test('where an account has no home, the account commands say so instead of waiti
   const { east, west } = await pair();
   await through(east).add(bare(romeo), credentials);
   await west.member.close(1);
-  await expect(through(east).remove(bare(romeo))).rejects.toThrow(`Nothing was removed: shard 1, which has ${bare(romeo)}, is not served.`);
-  await expect(through(east).changePassword(bare(romeo), credentials, true)).rejects.toThrow('The password is changed, but open sessions may go on');
+  await expect(through(east).remove(bare(romeo))).rejects.toThrow(
+    `Nothing was removed: shard 1, which has ${bare(romeo)}, is not served.`,
+  );
+  await expect(through(east).changePassword(bare(romeo), credentials, true)).rejects.toThrow(
+    'The password is changed, but open sessions may go on',
+  );
   east.member.take(1, 8);
-  await expect.poll(async () => (await statusAt(west)).shards[1], patience).toMatchObject({ node: 'east', state: 'serving', epoch: 8, errands: 0 });
+  await expect
+    .poll(async () => (await statusAt(west)).shards[1], patience)
+    .toMatchObject({ node: 'east', state: 'serving', epoch: 8, errands: 0 });
 });
 
 test('a cluster does not record', () => {
-  expect(() => configIn({ workers: 2, record: { directory: 'traces' } })).toThrow('needs one process, and contradicts workers. Keep one of them.');
+  expect(() => configIn({ workers: 2, record: { directory: 'traces' } })).toThrow(
+    'needs one process, and contradicts workers. Keep one of them.',
+  );
 });

@@ -14,7 +14,8 @@ async function meet(around: (core: Core, shard: number) => Core): Promise<void> 
   for (const name of [juliet, romeo]) await world.account(name);
   const [she, he] = [await world.connect(juliet, 'balcony'), await world.connect(romeo, 'orchard')];
   he.send(`<presence to="${juliet}@localhost"><status>nightingale</status></presence>`);
-  for (const id of ['1', '2']) she.send(`<message id="${id}" to="${romeo}@localhost" type="chat"><body>nightingale</body></message>`);
+  for (const id of ['1', '2'])
+    she.send(`<message id="${id}" to="${romeo}@localhost" type="chat"><body>nightingale</body></message>`);
   await world.settle();
   await world.kill('n1');
   await world.dispose();
@@ -24,13 +25,26 @@ test('the trace of a home names requests and notes, and shows nothing that is in
   const steps: unknown[] = [];
   await meet((core) => recorded(core, (step) => steps.push(step) > 0, { keepBodies: false }));
   const text = JSON.stringify(steps).replaceAll('\\', '');
-  for (const kind of ['home.ask', 'home.pass', 'stream.admit', 'stanza.route', 'note.write', 'note.list']) expect(text).toContain(kind);
+  for (const kind of ['home.ask', 'home.pass', 'stream.admit', 'stanza.route', 'note.write', 'note.list'])
+    expect(text).toContain(kind);
   expect(text).not.toMatch(/nightingale|"newcomer":\{|"text":"\{/);
 });
 
 test.each([
-  [{ type: 'errand.arrived', id: 1, errand: { type: 'of.tomorrow', proof: 'lark', pin: 1234, to: ['lark'], more: { type: 'lark' } } }],
-  [{ type: 'store', request: 1, operation: { op: 'home.ask', shard: 1, errand: { type: 'of.tomorrow', proof: 'lark' } } }],
+  [
+    {
+      type: 'errand.arrived',
+      id: 1,
+      errand: { type: 'of.tomorrow', proof: 'lark', pin: 1234, to: ['lark'], more: { type: 'lark' } },
+    },
+  ],
+  [
+    {
+      type: 'store',
+      request: 1,
+      operation: { op: 'home.ask', shard: 1, errand: { type: 'of.tomorrow', proof: 'lark' } },
+    },
+  ],
   [{ type: 'store', request: 0, operation: { op: 'home.tomorrow', reply: 'lark' } }],
   [{ type: 'store', request: 1, operation: { op: 'note.tomorrow', key: 'lark', text: 'lark' } }],
 ])('kinds and fields that a later release adds are hidden, also where bodies are kept: %j', (value) => {
@@ -43,10 +57,17 @@ test('a doubled message from another home is found, and that outlives its home (
   const monitors = new HomeMonitors(() => {});
   const doubled = (effects: readonly Effect[] = []): Effect[] =>
     effects.flatMap((each) => (each.type === 'send' && each.xml.startsWith('<message') ? [each, each] : [each]));
-  const twice = (core: Core): Core =>
-    ({ ...core, step: (input, at) => doubled(core.step(input, at)),
-      order: (order, at) => doubled(core.order?.(order, at)) });
+  const twice = (core: Core): Core => ({
+    ...core,
+    step: (input, at) => doubled(core.step(input, at)),
+    order: (order, at) => doubled(core.order?.(order, at)),
+  });
   await meet((core, shard) => monitors.watch(twice(core), shard));
   expect(monitors.violations[0]?.sentence).toContain(`shard 1: message 1 of ${juliet}@localhost/balcony is read twice`);
-  expect(monitors.lights().filter(({ violations }) => violations > 0).map(({ name }) => name)).toEqual(['every message has one fate']);
+  expect(
+    monitors
+      .lights()
+      .filter(({ violations }) => violations > 0)
+      .map(({ name }) => name),
+  ).toEqual(['every message has one fate']);
 });

@@ -1,5 +1,5 @@
-/** A folder for the built package that all test files of a run share; vitest makes it at the beginning and removes it at the end. Not here: who
- *  builds it (installed.ts). @module */
+/** A folder for the built package that all test files of a run share; vitest makes it at the beginning and removes it
+ *  at the end. Not here: who builds it (installed.ts). @module */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

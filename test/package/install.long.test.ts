@@ -1,5 +1,5 @@
-/** The package from where people get it, a tarball and a git address, installed by npm into an empty folder, and its whole job there.
- *  What it depends on comes from the registry, so this needs the network. @module */
+/** The package from where people get it, a tarball and a git address, installed by npm into an empty folder, and its
+ *  whole job there. What it depends on comes from the registry, so this needs the network. @module */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,12 +19,19 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Runs a program to its end.
  *  @throws (rejects) with what it said when it fails */
-const run = (program: string, args: readonly string[], cwd: string): Promise<string> => new Promise((resolve, reject) => {
-  execFile(program, args, { cwd, maxBuffer: 1 << 26 }, (error, stdout, stderr) => (error === null ? resolve(stdout) : reject(new Error(`${program} ${args.join(' ')}: ${stdout}${stderr}`))));
-});
+const run = (program: string, args: readonly string[], cwd: string): Promise<string> =>
+  new Promise((resolve, reject) => {
+    execFile(program, args, { cwd, maxBuffer: 1 << 26 }, (error, stdout, stderr) =>
+      error === null ? resolve(stdout) : reject(new Error(`${program} ${args.join(' ')}: ${stdout}${stderr}`)),
+    );
+  });
 
 /** Where it can be had from: the checkout as it is, changes that are not committed included. */
-const sources: readonly { readonly from: string; readonly lacks?: string | undefined; make(): Promise<readonly string[]> }[] = [
+const sources: readonly {
+  readonly from: string;
+  readonly lacks?: string | undefined;
+  make(): Promise<readonly string[]>;
+}[] = [
   {
     from: 'a tarball',
     async make() {
@@ -37,7 +44,20 @@ const sources: readonly { readonly from: string; readonly lacks?: string | undef
     lacks: programNamed('git') === undefined ? 'git' : undefined,
     async make() {
       const repository = join(folder, 'waystate.git');
-      const git = (...args: readonly string[]): Promise<string> => run('git', [`--git-dir=${repository}`, `--work-tree=${root}`, '-c', 'user.name=test', '-c', 'user.email=test@localhost', ...args], root);
+      const git = (...args: readonly string[]): Promise<string> =>
+        run(
+          'git',
+          [
+            `--git-dir=${repository}`,
+            `--work-tree=${root}`,
+            '-c',
+            'user.name=test',
+            '-c',
+            'user.email=test@localhost',
+            ...args,
+          ],
+          root,
+        );
       await run('git', ['init', '--quiet', '--bare', repository], folder);
       await git('add', '--all');
       await git('commit', '--quiet', '--message', 'as it is');
@@ -50,13 +70,26 @@ const sources: readonly { readonly from: string; readonly lacks?: string | undef
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly version: string };
 
 for (const [index, { from, lacks, make }] of sources.entries()) {
-  test.skipIf(lacks)(`install: from ${from} come a command that serves, and every entry point${lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`}`, { timeout: 600_000 }, async () => {
-    const project = join(folder, `project-${index}`);
-    mkdirSync(project);
-    writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
-    await run('npm', ['install', ...quietly, ...await make()], project);
-    writeFileSync(join(project, 'import.js'), entryPoints.map((name) => `console.log('${name}', Object.keys(await import('${name}')).length > 0);\n`).join(''));
-    expect(await run(process.execPath, ['import.js'], project)).toBe(entryPoints.map((name) => `${name} true\n`).join(''));
-    expect(await doJob({ words: [join(project, 'node_modules/.bin/waystate')], folder: project, node: process.execPath })).toEqual(wellDone);
-  });
+  test.skipIf(lacks)(
+    `install: from ${from} come a command that serves, and every entry point${lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`}`,
+    { timeout: 600_000 },
+    async () => {
+      const project = join(folder, `project-${index}`);
+      mkdirSync(project);
+      writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+      await run('npm', ['install', ...quietly, ...(await make())], project);
+      writeFileSync(
+        join(project, 'import.js'),
+        entryPoints
+          .map((name) => `console.log('${name}', Object.keys(await import('${name}')).length > 0);\n`)
+          .join(''),
+      );
+      expect(await run(process.execPath, ['import.js'], project)).toBe(
+        entryPoints.map((name) => `${name} true\n`).join(''),
+      );
+      expect(
+        await doJob({ words: [join(project, 'node_modules/.bin/waystate')], folder: project, node: process.execPath }),
+      ).toEqual(wellDone);
+    },
+  );
 }

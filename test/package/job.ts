@@ -1,5 +1,5 @@
-/** What an installed package is for, done by the `waystate` command as an operator does it: two servers with accounts, and clients
- *  that log in and write to each other. The clients are of this checkout. @module */
+/** What an installed package is for, done by the `waystate` command as an operator does it: two servers with accounts,
+ *  and clients that log in and write to each other. The clients are of this checkout. @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -41,7 +41,13 @@ export interface Done {
 
 const password = 'art thou not Romeo';
 /** Statements that make the store refuse one message, as a damaged file or a full disk does. */
-const refusal = ['offline', 'archive'].map((table) => `CREATE TRIGGER refusal_${table} BEFORE INSERT ON ${table} WHEN new.xml LIKE '%refuse me%' BEGIN SELECT RAISE(FAIL, 'refused'); END;`).join('\n');
+const refusal = ['offline', 'archive']
+  .map(
+    (table) =>
+      `CREATE TRIGGER refusal_${table} BEFORE INSERT ON ${table} WHEN `
+      + `new.xml LIKE '%refuse me%' BEGIN SELECT RAISE(FAIL, 'refused'); END;`,
+  )
+  .join('\n');
 
 /** Does the job.
  *  @throws Error of what has not come to pass */
@@ -54,7 +60,13 @@ export async function doJob(command: Command): Promise<Done> {
     const client = startClient(referenceProgram, { NODE_EXTRA_CA_CERTS: join(command.folder, 'authority.pem') });
     clients.push(client);
     // With STARTTLS, under the name of the domain.
-    const { mechanism } = await client.connect({ service: `xmpp://${c2s}`, domain: name, username, password, resource: 'here' });
+    const { mechanism } = await client.connect({
+      service: `xmpp://${c2s}`,
+      domain: name,
+      username,
+      password,
+      resource: 'here',
+    });
     return { ...client, mechanism };
   };
   try {
@@ -77,9 +89,11 @@ export async function doJob(command: Command): Promise<Done> {
     await juliet.message('benvolio@mantua.test', 'far');
     const far = await benvolio.see({ kind: 'message', body: 'far' });
     return {
-      mechanism: juliet.mechanism, refused: refused.from,
+      mechanism: juliet.mechanism,
+      refused: refused.from,
       far: far.from?.replace(/(\/here)\/.*/s, '$1'), // the rest of the resourcepart is the server's (XEP-0386 §3.2.1)
-      isStampedLate: late.body === 'stored' && late.delay !== undefined, isStampedLive: live.delay !== undefined,
+      isStampedLate: late.body === 'stored' && late.delay !== undefined,
+      isStampedLive: live.delay !== undefined,
       ends: await Promise.all([verona, mantua].map((domain) => domain.stop())),
     };
   } finally {
@@ -89,7 +103,12 @@ export async function doJob(command: Command): Promise<Done> {
 
 /** What comes of it when all is well. */
 export const wellDone: Done = {
-  mechanism: 'SCRAM-SHA-1', refused: 'romeo@verona.test', isStampedLate: true, isStampedLive: false, far: 'juliet@verona.test/here', ends: [[0, 'the store failed', 'the store failed'], [0]],
+  mechanism: 'SCRAM-SHA-1',
+  refused: 'romeo@verona.test',
+  isStampedLate: true,
+  isStampedLive: false,
+  far: 'juliet@verona.test/here',
+  ends: [[0, 'the store failed', 'the store failed'], [0]],
 };
 
 /** A server of a domain, as the command has started it. */
@@ -101,7 +120,12 @@ class Domain {
   readonly stop: () => Promise<[number | null, ...string[]]>;
   readonly #directory: string;
 
-  private constructor(name: string, directory: string, { c2s = '', s2s = '' }: Facts, does: Pick<Domain, 'addAccount' | 'stop'>) {
+  private constructor(
+    name: string,
+    directory: string,
+    { c2s = '', s2s = '' }: Facts,
+    does: Pick<Domain, 'addAccount' | 'stop'>,
+  ) {
     this.name = name;
     this.c2s = c2s;
     this.s2s = s2s;
@@ -111,19 +135,35 @@ class Domain {
   }
 
   /** With a certificate by which alone others believe it. */
-  static async start({ words: [program = '', ...words], folder, node }: Command, name: string, authority: Authority, targets: Readonly<Record<string, string>>): Promise<Domain> {
+  static async start(
+    { words: [program = '', ...words], folder, node }: Command,
+    name: string,
+    authority: Authority,
+    targets: Readonly<Record<string, string>>,
+  ): Promise<Domain> {
     const directory = join(folder, name);
     mkdirSync(directory);
     const { key, cert } = await authority.issue([name, `rooms.${name}`]);
     writeFileSync(join(directory, 'key.pem'), key);
     writeFileSync(join(directory, 'cert.pem'), cert);
-    writeFileSync(join(directory, 'waystate.json'), JSON.stringify({
-      domain: name, host: '127.0.0.1', data: 'data', tls: { keyFile: 'key.pem', certFile: 'cert.pem' },
-      ports: { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false },
-      s2s: { ca: '../authority.pem', dialback: false, targets },
-    }));
+    writeFileSync(
+      join(directory, 'waystate.json'),
+      JSON.stringify({
+        domain: name,
+        host: '127.0.0.1',
+        data: 'data',
+        tls: { keyFile: 'key.pem', certFile: 'cert.pem' },
+        ports: { c2s: 0, c2sTls: false, http: false, https: false, s2s: 0, s2sTls: false },
+        s2s: { ca: '../authority.pem', dialback: false, targets },
+      }),
+    );
     const env = { ...process.env, PATH: [dirname(node), process.env['PATH']].join(delimiter) };
-    const run = (...args: readonly string[]) => spawn(program, [...words, ...args, '--config', join(directory, 'waystate.json')], { cwd: folder, env, stdio: ['pipe', 'ignore', 'pipe'] });
+    const run = (...args: readonly string[]) =>
+      spawn(program, [...words, ...args, '--config', join(directory, 'waystate.json')], {
+        cwd: folder,
+        env,
+        stdio: ['pipe', 'ignore', 'pipe'],
+      });
 
     const server = run('serve');
     const ended = once(server, 'exit') as Promise<[number | null]>;
@@ -133,7 +173,7 @@ class Domain {
       async addAccount(username) {
         const adding = run('account', 'add', `${username}@${name}`, '--password-stdin');
         adding.stdin.end(password);
-        const [code] = await once(adding, 'exit') as [number | null];
+        const [code] = (await once(adding, 'exit')) as [number | null];
         if (code !== 0) throw new Error(`no account for ${username}: ${code}`);
       },
       async stop() {

@@ -1,4 +1,5 @@
-/** docs/examples/presence-server.ts, against the installed package, by what its clients hear. docs/guides/presence.md. @module */
+/** docs/examples/presence-server.ts, against the installed package, by what its clients hear. docs/guides/presence.md.
+ *  @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,9 +23,13 @@ beforeAll(() => {
 afterAll(() => project.remove());
 
 async function start(edition: string): Promise<void> {
-  const child = spawn(process.execPath, [`${edition}/presence-server.ts`, '0'], { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, RESUMPTION_MS: '1000' } });
+  const child = spawn(process.execPath, [`${edition}/presence-server.ts`, '0'], {
+    cwd: project.folder,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: { ...process.env, RESUMPTION_MS: '1000' },
+  });
   server = child;
-  const [line] = await once(createInterface(child.stdout), 'line') as [string];
+  const [line] = (await once(createInterface(child.stdout), 'line')) as [string];
   address = line.replace('http', 'ws');
 }
 afterEach(() => {
@@ -50,14 +55,19 @@ async function connect(name: string, key = '', received = 0): Promise<Client> {
     heard.push(rest);
   });
   await once(socket, 'message');
-  const client = { socket, heard, key: given, say: (what: unknown) => socket.send(typeof what === 'string' ? what : JSON.stringify(what)) };
+  const client = {
+    socket,
+    heard,
+    key: given,
+    say: (what: unknown) => socket.send(typeof what === 'string' ? what : JSON.stringify(what)),
+  };
   clients.push(client);
   return client;
 }
 
 const told = (client: Client, ...what: object[]): Promise<void> => expect.poll(() => client.heard).toEqual(what);
 
-describe.each(editions)('$name: presence in a server of one\'s own', ({ name: edition }) => {
+describe.each(editions)("$name: presence in a server of one's own", ({ name: edition }) => {
   beforeEach(() => start(edition));
 
   test('others see who is online and who is away, and a message arrives at who shows nothing (DESIGN D1)', async () => {
@@ -66,7 +76,13 @@ describe.each(editions)('$name: presence in a server of one\'s own', ({ name: ed
     await told(romeo, { people: { juliet: 'online' } });
     romeo.say({ status: 'away' });
     romeo.say({ status: 'hidden' });
-    await told(juliet, { people: {} }, { who: 'romeo', status: 'online' }, { who: 'romeo', status: 'away' }, { who: 'romeo', status: 'gone' });
+    await told(
+      juliet,
+      { people: {} },
+      { who: 'romeo', status: 'online' },
+      { who: 'romeo', status: 'away' },
+      { who: 'romeo', status: 'gone' },
+    );
     juliet.say({ to: 'romeo', text: 'hello' });
     await told(romeo, { people: { juliet: 'online' } }, { from: 'juliet', text: 'hello' });
   });
@@ -80,7 +96,12 @@ describe.each(editions)('$name: presence in a server of one\'s own', ({ name: ed
     romeo.socket.terminate();
     juliet.say({ to: 'romeo', text: '3' });
     const back = await connect('romeo', romeo.key, 1);
-    await told(back, { people: { juliet: 'online', romeo: 'online' } }, { from: 'juliet', text: '2' }, { from: 'juliet', text: '3' });
+    await told(
+      back,
+      { people: { juliet: 'online', romeo: 'online' } },
+      { from: 'juliet', text: '2' },
+      { from: 'juliet', text: '3' },
+    );
     await told(juliet, { people: {} }, { who: 'romeo', status: 'online' });
   });
 
@@ -97,7 +118,8 @@ describe.each(editions)('$name: presence in a server of one\'s own', ({ name: ed
     const juliet = await connect('juliet');
     const [phone, laptop] = [await connect('romeo'), await connect('romeo')];
     juliet.say({ to: 'romeo', text: 'hello' });
-    for (const device of [phone, laptop]) await expect.poll(() => device.heard.at(-1)).toEqual({ from: 'juliet', text: 'hello' });
+    for (const device of [phone, laptop])
+      await expect.poll(() => device.heard.at(-1)).toEqual({ from: 'juliet', text: 'hello' });
     phone.socket.close(1000);
     await once(phone.socket, 'close');
     laptop.say({ to: 'juliet', text: 'still here' });
@@ -109,7 +131,8 @@ describe.each(editions)('$name: presence in a server of one\'s own', ({ name: ed
   test('bad input hurts nobody else', async () => {
     const juliet = await connect('juliet');
     const romeo = await connect('romeo');
-    for (const bad of ['{', 'null', '[]', '7', { status: 'x' }, { to: {} }, { received: -5 }, { received: 1e9 }]) romeo.say(bad);
+    for (const bad of ['{', 'null', '[]', '7', { status: 'x' }, { to: {} }, { received: -5 }, { received: 1e9 }])
+      romeo.say(bad);
     romeo.say({ to: 'juliet', text: 'hello' });
     await expect.poll(() => juliet.heard.at(-1)).toEqual({ from: 'romeo', text: 'hello' });
   });

@@ -1,5 +1,5 @@
-/** `waystate serve` of the built package, which runs from the few files of `dist/serve/`: what it reads besides is found where it was.
- *  @module */
+/** `waystate serve` of the built package, which runs from the few files of `dist/serve/`: what it reads besides is
+ *  found where it was. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
@@ -18,7 +18,19 @@ beforeAll(async () => {
   const ports = ['--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off'];
   // The bundle sets up the tables for such a name only when it meets one.
   const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
-  server = spawn(process.execPath, [join(installed, 'dist/src/cli/main.js'), 'serve', '--config', config, '--data', join(project.folder, 'data'), ...ports], { stdio: ['ignore', 'pipe', 'ignore'] });
+  server = spawn(
+    process.execPath,
+    [
+      join(installed, 'dist/src/cli/main.js'),
+      'serve',
+      '--config',
+      config,
+      '--data',
+      join(project.folder, 'data'),
+      ...ports,
+    ],
+    { stdio: ['ignore', 'pipe', 'ignore'] },
+  );
   if (server.stdout === null) throw new Error('it has none');
   for await (const line of createInterface(server.stdout)) {
     const address = /Inspector +(\S+)/.exec(line)?.[1];

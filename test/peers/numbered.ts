@@ -1,4 +1,5 @@
-/** Numbered messages between two people of two servers, both ways, while the wires between these are cut; and what becomes of each. @module */
+/** Numbered messages between two people of two servers, both ways, while the wires between these are cut; and what
+ *  becomes of each. @module */
 import type { Person } from './person.ts';
 
 const rounds = 5;
@@ -25,14 +26,18 @@ export class Writer {
     this.#person.send(`<message to="${to.#person.jid}" type="chat" id="${number}"><body>${number}</body></message>`);
   }
 
-  /** Asks a server for something, until it is there: what was sent to it before has arrived by then, or has come back. */
+  /** Asks a server for something, until it is there: what was sent to it before has arrived by then, or has come
+   *  back. */
   async reach(other: Writer): Promise<void> {
     for (let type = ''; type !== 'result';) {
       const id = `question-${(this.#questions += 1)}`;
-      this.#person.send(`<iq type="get" id="${id}" to="${other.#domain}"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>`);
+      this.#person.send(
+        `<iq type="get" id="${id}" to="${other.#domain}"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>`,
+      );
       const answer = await this.#person.see((stanza) => {
         const { attrs } = stanza;
-        if (stanza.getName() === 'message' && numbers.includes(String(attrs['id']))) (attrs['type'] === 'error' ? this.returned : this.heard).push(String(attrs['id']));
+        if (stanza.getName() === 'message' && numbers.includes(String(attrs['id'])))
+          (attrs['type'] === 'error' ? this.returned : this.heard).push(String(attrs['id']));
         return attrs['id'] === id;
       });
       type = String(answer.attrs['type']);
@@ -40,8 +45,8 @@ export class Writer {
   }
 }
 
-/** Has two people write to each other. In each round but the last the wires are cut while messages are on their way; the next round begins when the servers have found
- *  each other again. */
+/** Has two people write to each other. In each round but the last the wires are cut while messages are on their way;
+ *  the next round begins when the servers have found each other again. */
 export async function correspond(one: Writer, other: Writer, cut: () => void): Promise<void> {
   await Promise.all([one.reach(other), other.reach(one)]);
   for (let round = 0; round < rounds; round += 1) {

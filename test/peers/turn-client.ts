@@ -8,7 +8,9 @@ export const host = loopback.spare;
 
 const cookie = 0x2112a442;
 const [binding, allocate] = [0x0001, 0x0003];
-const [username, integrity, errorCode, realm, nonce, relayedAddress, requestedTransport] = [0x0006, 0x0008, 0x0009, 0x0014, 0x0015, 0x0016, 0x0019];
+const [username, integrity, errorCode, realm, nonce, relayedAddress, requestedTransport] = [
+  0x0006, 0x0008, 0x0009, 0x0014, 0x0015, 0x0016, 0x0019,
+];
 
 type Attributes = ReadonlyMap<number, Buffer>;
 
@@ -29,7 +31,9 @@ function message(type: number, attributes: Attributes, key?: Buffer): Buffer {
   head.writeUInt32BE(cookie, 4);
   randomBytes(12).copy(head, 8);
   const whole = Buffer.concat([head, body]);
-  return key === undefined ? whole : Buffer.concat([whole, written([integrity, createHmac('sha1', key).update(whole).digest()])]);
+  return key === undefined
+    ? whole
+    : Buffer.concat([whole, written([integrity, createHmac('sha1', key).update(whole).digest()])]);
 }
 
 function attributesOf(answer: Buffer): Attributes {
@@ -45,34 +49,55 @@ function attributesOf(answer: Buffer): Attributes {
 /** Asks until there is an answer: UDP promises none, and the server may not have begun. */
 function exchange(port: number, ...steps: readonly ((before: Attributes) => Buffer)[]): Promise<Attributes> {
   const socket = createSocket('udp4');
-  const ask = (request: Buffer): Promise<Attributes> => new Promise((resolve) => {
-    const send = (): void => socket.send(request, port, host);
-    const again = setInterval(send, 200);
-    const hear = (answer: Buffer): void => {
-      if (!answer.subarray(8, 20).equals(request.subarray(8, 20))) return; // of an earlier request
-      clearInterval(again);
-      socket.off('message', hear);
-      resolve(attributesOf(answer));
-    };
-    socket.on('message', hear);
-    socket.on('error', () => {});
-    send();
-  });
-  return steps.reduce<Promise<Attributes>>(async (before, step) => ask(step(await before)), Promise.resolve(new Map())).finally(() => socket.close());
+  const ask = (request: Buffer): Promise<Attributes> =>
+    new Promise((resolve) => {
+      const send = (): void => socket.send(request, port, host);
+      const again = setInterval(send, 200);
+      const hear = (answer: Buffer): void => {
+        if (!answer.subarray(8, 20).equals(request.subarray(8, 20))) return; // of an earlier request
+        clearInterval(again);
+        socket.off('message', hear);
+        resolve(attributesOf(answer));
+      };
+      socket.on('message', hear);
+      socket.on('error', () => {});
+      send();
+    });
+  return steps
+    .reduce<Promise<Attributes>>(async (before, step) => ask(step(await before)), Promise.resolve(new Map()))
+    .finally(() => socket.close());
 }
 
 /** Waits until a STUN server on loopback answers. */
-export const isThere = async (port: number): Promise<void> => void (await exchange(port, () => message(binding, new Map())));
+export const isThere = async (port: number): Promise<void> =>
+  void (await exchange(port, () => message(binding, new Map())));
 
 /** Asks a TURN server on loopback for a relay.
  *  @returns `relay`, or the code of the error */
 export async function relayFrom(port: number, user: string, password: string): Promise<string> {
   const transport: readonly [number, Buffer] = [requestedTransport, Buffer.from([17, 0, 0, 0])];
-  const answer = await exchange(port, () => message(allocate, new Map([transport])), (challenge) => {
-    const asked = challenge.get(realm) ?? Buffer.alloc(0);
-    const key = createHash('md5').update(`${user}:${asked.toString()}:${password}`).digest();
-    return message(allocate, new Map([transport, [username, Buffer.from(user)], [realm, asked], [nonce, challenge.get(nonce) ?? Buffer.alloc(0)]]), key);
-  });
+  const answer = await exchange(
+    port,
+    () => message(allocate, new Map([transport])),
+    (challenge) => {
+      const asked = challenge.get(realm) ?? Buffer.alloc(0);
+      const key = createHash('md5').update(`${user}:${asked.toString()}:${password}`).digest();
+      return message(
+        allocate,
+        new Map([
+          transport,
+          [username, Buffer.from(user)],
+          [realm, asked],
+          [nonce, challenge.get(nonce) ?? Buffer.alloc(0)],
+        ]),
+        key,
+      );
+    },
+  );
   const error = answer.get(errorCode);
-  return error === undefined ? (answer.has(relayedAddress) ? 'relay' : 'nothing') : String((error[2] ?? 0) * 100 + (error[3] ?? 0));
+  return error === undefined
+    ? answer.has(relayedAddress)
+      ? 'relay'
+      : 'nothing'
+    : String((error[2] ?? 0) * 100 + (error[3] ?? 0));
 }

@@ -1,4 +1,5 @@
-/** T11 by its commands, with more seeds than cluster.test.ts has. Not here: every place of a fault, which is part of `npm run explore` (checks.long.test.ts). @module */
+/** T11 by its commands, with more seeds than cluster.test.ts has. Not here: every place of a fault, which is part of
+ *  `npm run explore` (checks.long.test.ts). @module */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,9 +7,19 @@ import { expect, test } from 'vitest';
 const root = join(import.meta.dirname, '..', '..');
 
 test.each([
-  { what: 'C1 to C8 hold in clusters that fail', args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', '50'] },
-  { what: 'C9: the other theorems hold with homes apart', args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', '25'] },
+  {
+    what: 'C1 to C8 hold in clusters that fail',
+    args: ['properties/simulate.ts', '--cluster', '--seed', '1', '--runs', '50'],
+  },
+  {
+    what: 'C9: the other theorems hold with homes apart',
+    args: ['properties/run.ts', '--core', 'cluster', '--seed', '1', '--runs', '25'],
+  },
 ])('$what', { timeout: 600_000 }, async ({ args }) => {
-  const said = await new Promise<string>((resolve) => execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (_, stdout, stderr) => resolve(stdout + stderr)));
+  const said = await new Promise<string>((resolve) =>
+    execFile(process.execPath, args, { cwd: root, maxBuffer: 1 << 26 }, (_, stdout, stderr) =>
+      resolve(stdout + stderr),
+    ),
+  );
   expect(said).toContain('All theorems hold');
 });

@@ -1,4 +1,5 @@
-/** T11 over real nodes in a simulated world, and that its checks notice wrong clusters. Not here: more seeds (cluster.long.test.ts). @module */
+/** T11 over real nodes in a simulated world, and that its checks notice wrong clusters. Not here: more seeds
+ *  (cluster.long.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { homesApart } from '../../properties/cluster/apart.ts';
 import { simulateCluster } from '../../properties/cluster/commands.ts';

@@ -36,14 +36,20 @@ test('a run loads the changed module, and only a line that begins with FAILED fi
     if (output.takeBack().length === 0) { console.log('FAILED T3'); process.exitCode = 1; }`;
   const run = (applied: CodeFault | undefined, script: string) =>
     runWith(applied, ['--input-type=module', '--eval', script], 60_000);
-  expect(await Promise.all([run(fault, check), run(undefined, check), run(fault, '0'), run(fault, 'missing()')]))
-    .toMatchObject([{ result: 'found', line: 'FAILED T3' }, { result: 'missed' }, { result: 'not loaded' },
-      { result: 'crashed', line: 'ReferenceError: missing is not defined' }]);
+  expect(
+    await Promise.all([run(fault, check), run(undefined, check), run(fault, '0'), run(fault, 'missing()')]),
+  ).toMatchObject([
+    { result: 'found', line: 'FAILED T3' },
+    { result: 'missed' },
+    { result: 'not loaded' },
+    { result: 'crashed', line: 'ReferenceError: missing is not defined' },
+  ]);
   expect(readFileSync(pathOf(fault), 'utf8')).toBe(before);
 });
 
 test.each([
-  [{ jobs: '0' }, '--jobs is a whole number from 1'], [{ judge: 'nobody' }, '--judge is properties or monitors'],
+  [{ jobs: '0' }, '--jobs is a whole number from 1'],
+  [{ judge: 'nobody' }, '--judge is properties or monitors'],
   [{ only: 'nothing like it' }, 'no fault has "nothing like it" in its name'],
 ])('the option %j is refused', async (options, message) => {
   await expect(campaign(options)).rejects.toThrow(message);

@@ -1,5 +1,5 @@
-/** Two ends of one stream that acknowledge each other's stanzas, and the wrong ones that must be refuted. Checked up to the bounds of each scope, not
- *  beyond them; `npm run explore` has the larger ones. @module */
+/** Two ends of one stream that acknowledge each other's stanzas, and the wrong ones that must be refuted. Checked up to
+ *  the bounds of each scope, not beyond them; `npm run explore` has the larger ones. @module */
 import { describe, expect, test } from 'vitest';
 import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { Ends, endsStatements } from '../../properties/checker/ends/ends.ts';
@@ -19,16 +19,26 @@ describe('two ends of a stream (XEP-0198 §4, §5)', () => {
   test('what the statements are about happens, so none holds for want of it', () => {
     const ends = new Ends({ modulus: 4, unacknowledged: [2, 0], answersEarly: true });
     explore(ends);
-    expect([...ends.seen.keys()].sort()).toEqual(['answered early', 'counts begin anew', 'dealt out', 'handled without a stream', 'sent again', 'thrown away']);
+    expect([...ends.seen.keys()].sort()).toEqual([
+      'answered early',
+      'counts begin anew',
+      'dealt out',
+      'handled without a stream',
+      'sent again',
+      'thrown away',
+    ]);
   });
 
   test('no two moves out of one state have the same label', () => {
     const ends = new Ends({ modulus: 4, unacknowledged: [1, 1], answersEarly: true });
-    explore(ends, { limit: 2_000, visit: (state) => {
-      const labels: string[] = [];
-      ends.moves(state, ({ label }) => labels.push(label));
-      if (new Set(labels).size < labels.length) throw new Error(labels.join(', '));
-    } });
+    explore(ends, {
+      limit: 2_000,
+      visit: (state) => {
+        const labels: string[] = [];
+        ends.moves(state, ({ label }) => labels.push(label));
+        if (new Set(labels).size < labels.length) throw new Error(labels.join(', '));
+      },
+    });
   });
 });
 

@@ -35,13 +35,28 @@ test('the proof succeeds after a replacement that changes nothing', () => {
 });
 
 test.each([
-  ['the shared view takes no presence for opting out', 'machines/view.ts',
-    'hasOptedOut = isNegative', 'hasOptedOut = !isAvailable', theorem],
-  ['the explorer\'s view takes no presence for opting out', 'properties/checker/view.ts',
-    'hasOptedOut, isAvailable, priority', 'hasOptedOut: !isAvailable, isAvailable, priority', theorem],
+  [
+    'the shared view takes no presence for opting out',
+    'machines/view.ts',
+    'hasOptedOut = isNegative',
+    'hasOptedOut = !isAvailable',
+    theorem,
+  ],
+  [
+    "the explorer's view takes no presence for opting out",
+    'properties/checker/view.ts',
+    'hasOptedOut, isAvailable, priority',
+    'hasOptedOut: !isAvailable, isAvailable, priority',
+    theorem,
+  ],
   ['nobody is eligible', 'machines/whether.ts', isEligible, 'false', theorem],
-  ['only the first route can be eligible', 'machines/whether.ts',
-    'const route of routes', 'const route of [...routes].slice(0, 1)', lemma],
+  [
+    'only the first route can be eligible',
+    'machines/whether.ts',
+    'const route of routes',
+    'const route of [...routes].slice(0, 1)',
+    lemma,
+  ],
   ['nobody is chosen among several routes', 'machines/which.ts', 'chosen = [route]', 'return []', lemma],
 ])('the proof fails when %s', (_fault, file, right, wrong, failure) => {
   const { status, stdout } = proveWith(file, right, wrong);

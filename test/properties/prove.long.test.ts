@@ -1,5 +1,5 @@
-/** The proofs by induction against every wrong server and every mutant that breaks one of these theorems within bounds, and against the states
- *  that the explorer reaches. @module */
+/** The proofs by induction against every wrong server and every mutant that breaks one of these theorems within bounds,
+ *  and against the states that the explorer reaches. @module */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';
@@ -22,9 +22,10 @@ beforeAll(async () => {
 });
 
 /** The theorem that a statement of the explorer is a part of, such as T8 of `T8 eof`. */
-const theoremOf = (statement: string): ProvedTheorem | undefined => provedTheorems.find(({ name }) => statement.split(' ')[0] === name);
+const theoremOf = (statement: string): ProvedTheorem | undefined =>
+  provedTheorems.find(({ name }) => statement.split(' ')[0] === name);
 
-describe('what is wrong can\'t be proved', () => {
+describe("what is wrong can't be proved", () => {
   const controls = negativeControls.flatMap(({ name, refutes }) => {
     const theorem = theoremOf(refutes);
     return theorem === undefined ? [] : [{ name, theorem }];
@@ -33,22 +34,38 @@ describe('what is wrong can\'t be proved', () => {
     expect((await prove(ask, theorem, wrongServer(name))).failing).toBeDefined();
   });
 
-  const { machines, statements } = JSON.parse(readFileSync(new URL('../../src/inspector/page/mutants.json', import.meta.url), 'utf8')) as MutantList;
-  /** The mutants of a machine that the composed system notices by one of the theorems. A negated guard has no expression, so no formula. */
-  const mutantsOf = (machine: string): readonly { readonly mutant: string; readonly theorem: ProvedTheorem }[] => Object.entries(machines[machine] ?? {}).flatMap(([where, all]) => all.flatMap(([operator, , , ...killers]) => {
-    const theorems = new Set(killers.flatMap((killer) => {
-      const [check, statement = ''] = statements[Number(killer)] ?? [];
-      return check === composedCheck.name ? theoremOf(statement) ?? [] : [];
-    }));
-    return operator.startsWith('negate') ? [] : [...theorems].map((theorem) => ({ mutant: `${machine}: ${where}: ${operator}`, theorem }));
-  }));
-  test.each(['stream', 'session', 'farewell', 'route'])('no mutant of the %s that breaks a theorem within bounds', { timeout: 600_000 }, async (machine) => {
-    const mutants = mutantsOf(machine);
-    const missed: string[] = [];
-    for (const { mutant, theorem } of mutants) if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined) missed.push(`${theorem.name} of ${mutant}`);
-    expect(mutants.length).toBeGreaterThan(20);
-    expect(missed).toEqual([]);
-  });
+  const { machines, statements } = JSON.parse(
+    readFileSync(new URL('../../src/inspector/page/mutants.json', import.meta.url), 'utf8'),
+  ) as MutantList;
+  /** The mutants of a machine that the composed system notices by one of the theorems. A negated guard has no
+   *  expression, so no formula. */
+  const mutantsOf = (machine: string): readonly { readonly mutant: string; readonly theorem: ProvedTheorem }[] =>
+    Object.entries(machines[machine] ?? {}).flatMap(([where, all]) =>
+      all.flatMap(([operator, , , ...killers]) => {
+        const theorems = new Set(
+          killers.flatMap((killer) => {
+            const [check, statement = ''] = statements[Number(killer)] ?? [];
+            return check === composedCheck.name ? (theoremOf(statement) ?? []) : [];
+          }),
+        );
+        return operator.startsWith('negate')
+          ? []
+          : [...theorems].map((theorem) => ({ mutant: `${machine}: ${where}: ${operator}`, theorem }));
+      }),
+    );
+  test.each(['stream', 'session', 'farewell', 'route'])(
+    'no mutant of the %s that breaks a theorem within bounds',
+    { timeout: 600_000 },
+    async (machine) => {
+      const mutants = mutantsOf(machine);
+      const missed: string[] = [];
+      for (const { mutant, theorem } of mutants)
+        if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined)
+          missed.push(`${theorem.name} of ${mutant}`);
+      expect(mutants.length).toBeGreaterThan(20);
+      expect(missed).toEqual([]);
+    },
+  );
 });
 
 describe('the proofs are about what happens', () => {
@@ -57,13 +74,31 @@ describe('the proofs are about what happens', () => {
   });
 
   test('every state that the explorer reaches in the scopes of the tests has the invariants', async () => {
-    const states = composedScopes.filter(({ run }) => run === 'test').flatMap(({ scope }) => statesOf(new Composed(scope)));
+    const states = composedScopes
+      .filter(({ run }) => run === 'test')
+      .flatMap(({ scope }) => statesOf(new Composed(scope)));
     const distinct = [...new Map(states.map((state) => [JSON.stringify(state), state])).values()];
     expect(distinct.length).toBeGreaterThan(30);
-    const invariant = `(and ${[...new Set(provedTheorems.flatMap(({ invariants }) => invariants.map(({ formula }) => formula)))].join(' ')})`;
-    const names = new Set([...(invariant.match(/[^\s()]+/g) ?? []), ...distinct.flatMap((state) => Object.values(state))]);
-    const machines = ['stream', 'session', 'presence', 'route', 'farewell'].map((machine) => `(declare-datatype ${machine}.states (${[...names].filter((name) => name.startsWith(`${machine}.`) && !(name in (distinct[0] ?? {}))).map((name) => `(${name})`).join(' ')}))`);
-    const claims = distinct.map((state) => `(let (${Object.entries(state).map(([name, value]) => `(${name} ${value})`).join(' ')}) ${invariant})`);
+    const invariant = `(and ${[
+      ...new Set(provedTheorems.flatMap(({ invariants }) => invariants.map(({ formula }) => formula))),
+    ].join(' ')})`;
+    const names = new Set([
+      ...(invariant.match(/[^\s()]+/g) ?? []),
+      ...distinct.flatMap((state) => Object.values(state)),
+    ]);
+    const machines = ['stream', 'session', 'presence', 'route', 'farewell'].map(
+      (machine) =>
+        `(declare-datatype ${machine}.states (${[...names]
+          .filter((name) => name.startsWith(`${machine}.`) && !(name in (distinct[0] ?? {})))
+          .map((name) => `(${name})`)
+          .join(' ')}))`,
+    );
+    const claims = distinct.map(
+      (state) =>
+        `(let (${Object.entries(state)
+          .map(([name, value]) => `(${name} ${value})`)
+          .join(' ')}) ${invariant})`,
+    );
     expect(await ask(`${machines.join('')}(assert (not (and ${claims.join('\n')})))`)).toBeUndefined();
   });
 });
@@ -72,20 +107,39 @@ describe('the proofs are about what happens', () => {
 function statesOf(system: Composed): readonly Readonly<Record<string, string>>[] {
   explore(system);
   const { tables } = system.resources.generations;
-  const valuesOf = (machine: string, { value, context }: { readonly value: unknown; readonly context: unknown }): Record<string, string> => ({
+  const valuesOf = (
+    machine: string,
+    { value, context }: { readonly value: unknown; readonly context: unknown },
+  ): Record<string, string> => ({
     [machine]: `${machine}.${String(value)}`,
-    ...Object.fromEntries(Object.entries(context ?? {}).map(([key, each]) => [`${machine}.${key}`, textOf(typeof each === 'object' ? each !== null : each as Value)])),
+    ...Object.fromEntries(
+      Object.entries(context ?? {}).map(([key, each]) => [
+        `${machine}.${key}`,
+        textOf(typeof each === 'object' ? each !== null : (each as Value)),
+      ]),
+    ),
   });
-  return Array.from({ length: system.resources.size }, (_, number) => system.resources.state(number)).flatMap(({ generation, told, isThere }) => {
-    const rooms = generation?.farewell.map((farewell) => tables.farewell.state(farewell)) ?? [];
-    return generation === null ? [] : rooms.map((farewell, room) => ({
-      ...valuesOf('stream', tables.stream.state(generation.stream)), ...valuesOf('session', tables.session.state(generation.session)), ...valuesOf('presence', tables.presence.state(generation.presence)),
-      ...valuesOf('route', tables.route.state(generation.route)), ...valuesOf('farewell', farewell), routed: String(generation.isRouted), timer: String(generation.timer),
-      others: String(rooms.filter((other, index) => index !== room && other.context.visits > 0).length), there: String(isThere[room]),
-      // An observer hears no goodbye once the route is gone.
-      visits: String(generation.isRouted ? told[room] : farewell.context.visits),
-      // The explorer keeps these in the room, or not at all.
-      formerly: String(farewell.context.former), inside: String(farewell.value === 'present'),
-    }));
-  });
+  return Array.from({ length: system.resources.size }, (_, number) => system.resources.state(number)).flatMap(
+    ({ generation, told, isThere }) => {
+      const rooms = generation?.farewell.map((farewell) => tables.farewell.state(farewell)) ?? [];
+      return generation === null
+        ? []
+        : rooms.map((farewell, room) => ({
+            ...valuesOf('stream', tables.stream.state(generation.stream)),
+            ...valuesOf('session', tables.session.state(generation.session)),
+            ...valuesOf('presence', tables.presence.state(generation.presence)),
+            ...valuesOf('route', tables.route.state(generation.route)),
+            ...valuesOf('farewell', farewell),
+            routed: String(generation.isRouted),
+            timer: String(generation.timer),
+            others: String(rooms.filter((other, index) => index !== room && other.context.visits > 0).length),
+            there: String(isThere[room]),
+            // An observer hears no goodbye once the route is gone.
+            visits: String(generation.isRouted ? told[room] : farewell.context.visits),
+            // The explorer keeps these in the room, or not at all.
+            formerly: String(farewell.context.former),
+            inside: String(farewell.value === 'present'),
+          }));
+    },
+  );
 }

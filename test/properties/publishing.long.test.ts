@@ -1,5 +1,5 @@
-/** The theorems about what people publish, over as many histories as it takes to meet what is rare: a store that is slow while somebody is approved, blocked or removed. In short
- *  they are in theorems.test.ts. @module */
+/** The theorems about what people publish, over as many histories as it takes to meet what is rare: a store that is
+ *  slow while somebody is approved, blocked or removed. In short they are in theorems.test.ts. @module */
 import { expect, test } from 'vitest';
 import { check } from '../../properties/theorem.ts';
 import { nodeTheorems } from '../../properties/theorems.ts';

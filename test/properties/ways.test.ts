@@ -1,5 +1,5 @@
-/** Trace validation: what the real core does in every scenario, in simulated worlds and over sockets is one of the ways of the composed system that the
- *  explorer checks, and a core with a wrong wire has none. @module */
+/** Trace validation: what the real core does in every scenario, in simulated worlds and over sockets is one of the ways
+ *  of the composed system that the explorer checks, and a core with a wrong wire has none. @module */
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,13 +20,16 @@ import { Sockets } from '../world/sockets.ts';
 
 const directory = join(import.meta.dirname, '../scenarios');
 const scenarios = readdirSync(directory).filter((name) => name.endsWith('.txt'));
-const linesOf = (file: string): ReturnType<typeof readScenario>['lines'] => readScenario(readFileSync(join(directory, file), 'utf8')).lines;
+const linesOf = (file: string): ReturnType<typeof readScenario>['lines'] =>
+  readScenario(readFileSync(join(directory, file), 'utf8')).lines;
 
 /** Plays a scenario, and follows what the core does in it.
  *  @param around stands in for the core; a wrong one may end the dialogue early */
 async function acceptScenario(file: string, around?: (core: Core) => Core): Promise<Accepted> {
   const steps: TraceStep[] = [];
-  const world = new InProcess({ around: (core) => recorded(around?.(core) ?? core, (step) => steps.push(step) > 0, { keepBodies: true }) });
+  const world = new InProcess({
+    around: (core) => recorded(around?.(core) ?? core, (step) => steps.push(step) > 0, { keepBodies: true }),
+  });
   world.tolerant = around !== undefined;
   const played = runScenario(linesOf(file), world);
   await (around === undefined ? played : played.catch(() => {}));
@@ -61,28 +64,39 @@ describe('ways of the composed system', () => {
     expectMostIsExplored(sum);
   });
 
-  test.each(['rooms-last-word.txt', 'directed-presence.txt', 'resource-conflict.txt'])('what a server has recorded of its sockets is one: %s', async (file) => {
-    const records = mkdtempSync(join(tmpdir(), 'waystate-ways-'));
-    try {
-      const world = await Sockets.start({ record: { directory: records } });
-      await runScenario(linesOf(file), world);
-      await world.dispose();
-      const [record = ''] = readdirSync(records);
-      const sum = sumOf(acceptTrace(decodeTrace(readFileSync(join(records, record), 'utf8'))));
-      expect(sum.refused, wordsOf(sum)).toBeUndefined();
-      expect(sum.resources).toBeGreaterThan(1);
-    } finally {
-      rmSync(records, { recursive: true });
-    }
-  });
+  test.each(['rooms-last-word.txt', 'directed-presence.txt', 'resource-conflict.txt'])(
+    'what a server has recorded of its sockets is one: %s',
+    async (file) => {
+      const records = mkdtempSync(join(tmpdir(), 'waystate-ways-'));
+      try {
+        const world = await Sockets.start({ record: { directory: records } });
+        await runScenario(linesOf(file), world);
+        await world.dispose();
+        const [record = ''] = readdirSync(records);
+        const sum = sumOf(acceptTrace(decodeTrace(readFileSync(join(records, record), 'utf8'))));
+        expect(sum.refused, wordsOf(sum)).toBeUndefined();
+        expect(sum.resources).toBeGreaterThan(1);
+      } finally {
+        rmSync(records, { recursive: true });
+      }
+    },
+  );
 
   test.each(wrongWires)('a core that $name has none', async ({ around }) => {
-    const found = sumOf([await acceptScenario('rooms-last-word.txt', around), await acceptScenario('blocking-and-the-end.txt', around)]);
+    const found = sumOf([
+      await acceptScenario('rooms-last-word.txt', around),
+      await acceptScenario('blocking-and-the-end.txt', around),
+    ]);
     expect(found.refused).toBeDefined();
     expect(wordsOf(found)).toMatch(/no way is left at step \d+ .*\n {4}the core: .+\n {4}the composed system: .+/);
   });
 
   test('a trace that is not of one core from its start is not followed', () => {
-    expect(() => acceptTrace({ header: { waystate: 'trace', version: 1, kind: 'watched', title: 'A part', replay: {} }, steps: [] })).toThrow('of kind watched');
+    expect(() =>
+      acceptTrace({
+        header: { waystate: 'trace', version: 1, kind: 'watched', title: 'A part', replay: {} },
+        steps: [],
+      }),
+    ).toThrow('of kind watched');
   });
 });

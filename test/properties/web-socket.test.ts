@@ -12,9 +12,13 @@ afterAll(() => server.stop());
 
 const reached = serverTheorems.find(({ name }) => name === 'a connected resource is reached at its full JID');
 
-test('a server behind a WebSocket is checked without an adapter of one\'s own (RFC 7395)', async () => {
+test("a server behind a WebSocket is checked without an adapter of one's own (RFC 7395)", async () => {
   if (reached === undefined) throw new Error('there is no such theorem');
-  const { failure, premises } = await checkServer(reached, webSocketServer(server.webSocketUrl, { password: 'secret', quietMs: 10 }), { runs: 12, seed: 3, acts: 12 });
+  const { failure, premises } = await checkServer(
+    reached,
+    webSocketServer(server.webSocketUrl, { password: 'secret', quietMs: 10 }),
+    { runs: 12, seed: 3, acts: 12 },
+  );
   expect(failure).toBeUndefined();
   expect(premises).toBeGreaterThan(0);
 });
@@ -34,9 +38,13 @@ test('what one history leaves behind is not there in the next', async () => {
   await second.stop?.();
 });
 
-test('a server that can\'t be reached, or refuses the log-in, is named', async () => {
-  await expect(webSocketServer(server.webSocketUrl, { password: 'wrong' })()).rejects.toThrow(/answers <auth> with <failure/);
-  await expect(webSocketServer(`${server.webSocketUrl}/elsewhere`, { password: 'secret' })()).rejects.toThrow('does not take a WebSocket for XMPP');
+test("a server that can't be reached, or refuses the log-in, is named", async () => {
+  await expect(webSocketServer(server.webSocketUrl, { password: 'wrong' })()).rejects.toThrow(
+    /answers <auth> with <failure/,
+  );
+  await expect(webSocketServer(`${server.webSocketUrl}/elsewhere`, { password: 'secret' })()).rejects.toThrow(
+    'does not take a WebSocket for XMPP',
+  );
 });
 
 test('each theorem says what a server has to do for it to be judged', () => {

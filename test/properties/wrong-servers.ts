@@ -18,7 +18,9 @@ const without = (pattern: RegExp) => changed((effects) => effects.filter((effect
 const twice = (pattern: RegExp) =>
   changed((effects) => effects.flatMap((effect) => (matches(pattern)(effect) ? [effect, effect] : [effect])));
 const rewritten = (pattern: RegExp, by: (...groups: string[]) => string) =>
-  changed((effects) => effects.map((each) => (each.type === 'send' ? { ...each, xml: each.xml.replace(pattern, by) } : each)));
+  changed((effects) =>
+    effects.map((each) => (each.type === 'send' ? { ...each, xml: each.xml.replace(pattern, by) } : each)),
+  );
 const backwards = (pattern: RegExp) =>
   changed((effects) => {
     const reversed = effects.filter(matches(pattern)).reverse();
@@ -32,7 +34,9 @@ const deafAfterUnavailable = tampered(() => {
     if (input.type === 'stream.element' && input.element.name === 'presence' && input.element.attrs.to === undefined) {
       deaf[input.element.attrs.type === 'unavailable' ? 'add' : 'delete'](input.stream);
     }
-    return effects.filter((effect) => !(effect.type === 'send' && deaf.has(effect.stream) && /^<message/.test(effect.xml)));
+    return effects.filter(
+      (effect) => !(effect.type === 'send' && deaf.has(effect.stream) && /^<message/.test(effect.xml)),
+    );
   };
 });
 
@@ -40,8 +44,11 @@ const deafAfterUnavailable = tampered(() => {
 const gossip = tampered(() => {
   const streams = new Set<string>();
   return (effects) => {
-    for (const effect of effects) if (effect.type === 'send' && effect.xml.includes('<jid>')) streams.add(effect.stream);
-    const copies = effects.filter(matches(/<priority>/)).flatMap((effect) => [...streams].map((stream) => ({ ...effect, stream })));
+    for (const effect of effects)
+      if (effect.type === 'send' && effect.xml.includes('<jid>')) streams.add(effect.stream);
+    const copies = effects
+      .filter(matches(/<priority>/))
+      .flatMap((effect) => [...streams].map((stream) => ({ ...effect, stream })));
     return [...effects, ...copies];
   };
 });
@@ -67,7 +74,10 @@ const withoutOrder = (type: string): CheckOptions => ({
   wrapCore: (core) => ({ ...core, order: (order, at) => (order.type === type ? [] : core.order!(order, at)) }),
 });
 
-const wrongStore = (op: string, answer: (request: never, perform: (request: never) => unknown) => unknown): CheckOptions => ({
+const wrongStore = (
+  op: string,
+  answer: (request: never, perform: (request: never) => unknown) => unknown,
+): CheckOptions => ({
   wrapStore: (store) => ({
     ...store,
     perform: (async (request: never) =>
@@ -82,34 +92,112 @@ const afterResumed = changed((effects) => {
 });
 
 export const wrongServers: readonly (readonly [about: string, wrong: CheckOptions, refutedBy: string])[] = [
-  ['takes the route away with unavailable presence', deafAfterUnavailable, 'presence never decides whether a message is delivered'],
+  [
+    'takes the route away with unavailable presence',
+    deafAfterUnavailable,
+    'presence never decides whether a message is delivered',
+  ],
   ['does so, judged without a model', deafAfterUnavailable, 'other presence, the same messages'],
-  ['keeps the goodbye of a room to itself', without(new RegExp(`${ofRoom}.*code="110"`)), 'nobody’s route closes before they have been told that they left'],
-  ['keeps a resource’s own goodbye to itself', without(/^<presence to="(\w+@\w+\.test)"(?=[^>]* type="unavailable")[^>]* from="\1\//), 'unavailable presence is echoed, and rooms say goodbye'],
-  ['sends no closing tag', changed((effects) => effects.filter(({ type }) => type !== 'close')), 'nobody’s route closes before they have been told that they left'],
+  [
+    'keeps the goodbye of a room to itself',
+    without(new RegExp(`${ofRoom}.*code="110"`)),
+    'nobody’s route closes before they have been told that they left',
+  ],
+  [
+    'keeps a resource’s own goodbye to itself',
+    without(/^<presence to="(\w+@\w+\.test)"(?=[^>]* type="unavailable")[^>]* from="\1\//),
+    'unavailable presence is echoed, and rooms say goodbye',
+  ],
+  [
+    'sends no closing tag',
+    changed((effects) => effects.filter(({ type }) => type !== 'close')),
+    'nobody’s route closes before they have been told that they left',
+  ],
   ['drains without a deadline', deafTo(/^route /), 'a route drains for a bounded time'],
   ['forgets what has not left the process', withoutOrder('stream.unsent'), 'every accepted message is read or bounced'],
   ['forgets what a returning client has missed', afterResumed, 'every accepted message is read or bounced'],
   ['never learns that a socket has drained', withoutOrder('stream.relieved'), 'nothing is stranded'],
-  ['has a store that forgets a message', wrongStore('offline.append', () => 'stored'), 'every accepted message is read or bounced'],
-  ['has a store that keeps what was delivered', wrongStore('offline.remove', () => null), 'no message is read twice, or read and bounced'],
-  ['sends a message twice', twice(/^<message to="[^"]*" type="normal"/), 'no message is read twice, or read and bounced'],
+  [
+    'has a store that forgets a message',
+    wrongStore('offline.append', () => 'stored'),
+    'every accepted message is read or bounced',
+  ],
+  [
+    'has a store that keeps what was delivered',
+    wrongStore('offline.remove', () => null),
+    'no message is read twice, or read and bounced',
+  ],
+  [
+    'sends a message twice',
+    twice(/^<message to="[^"]*" type="normal"/),
+    'no message is read twice, or read and bounced',
+  ],
   ['bounces twice', twice(/^<message[^>]* type="error"/), 'no message is read twice, or read and bounced'],
-  ['sets nothing aside', wrongStore('offline.append', (request: { aside?: unknown }, perform) => (request.aside ? 'stored' : perform(request as never))), 'a client without presence takes nothing away'],
+  [
+    'sets nothing aside',
+    wrongStore('offline.append', (request: { aside?: unknown }, perform) =>
+      request.aside ? 'stored' : perform(request as never),
+    ),
+    'a client without presence takes nothing away',
+  ],
   ['sends what was stored backwards', backwards(/urn:xmpp:delay/), 'what one sends to another arrives in order'],
-  ['drops a part of what is said in a room', changed((effects) => effects.filter((effect) => effect !== effects.filter(matches(/type="groupchat".*<body/))[1])), 'what is said in a room comes to all, in one order'],
+  [
+    'drops a part of what is said in a room',
+    changed((effects) => effects.filter((effect) => effect !== effects.filter(matches(/type="groupchat".*<body/))[1])),
+    'what is said in a room comes to all, in one order',
+  ],
   ['lets everyone hear of everyone', gossip, 'a stranger hears nothing of anyone’s presence'],
   ['believes any certificate', credulous, 'nobody speaks for an address that is not theirs'],
-  ['says twice that a resource has gone', twice(/^<presence[^>]* type="unavailable"/), 'nobody is told twice that a resource has gone'],
-  ['tells no contact that a resource has gone', without(/^<presence to="(\w+)@[^"/]*"(?=[^>]* type="unavailable")[^>]* from="(?!\1@)/), 'what is believed of presence is the truth'],
-  ['tells no other occupant that one has left', without(new RegExp(`${ofRoom}(?!.*code="110")`)), 'the occupants of a room are those who believe to be in it'],
-  ['pushes an item without its name', rewritten(/^(<iq id="server-.*) name="[^"]*"/, (_, before) => before!), 'every client has the roster that is stored'],
+  [
+    'says twice that a resource has gone',
+    twice(/^<presence[^>]* type="unavailable"/),
+    'nobody is told twice that a resource has gone',
+  ],
+  [
+    'tells no contact that a resource has gone',
+    without(/^<presence to="(\w+)@[^"/]*"(?=[^>]* type="unavailable")[^>]* from="(?!\1@)/),
+    'what is believed of presence is the truth',
+  ],
+  [
+    'tells no other occupant that one has left',
+    without(new RegExp(`${ofRoom}(?!.*code="110")`)),
+    'the occupants of a room are those who believe to be in it',
+  ],
+  [
+    'pushes an item without its name',
+    rewritten(/^(<iq id="server-.*) name="[^"]*"/, (_, before) => before!),
+    'every client has the roster that is stored',
+  ],
   ['answers twice', twice(/^<iq type="result" id="q/), 'every request is answered once'],
   ['does not answer', without(/^<iq type="error" id="q/), 'every request is answered once'],
-  ['says that it has handled one stanza more', rewritten(/^(<a [^>]*h=")(\d+)/, (_, before, h) => `${before}${Number(h) + 1}`), 'a client that comes back goes on where it was'],
-  ['lets a session outlive its password', withoutOrder('password.changed'), 'a session ends when it must, and at no other time'],
-  ['forgets to cancel timers', changed((effects) => effects.map((each) => (each.type === 'startTimer' && /^departed|^link/.test(each.timer) ? { ...each, delayMs: 1e9 } : each))), 'nothing is left of those who have gone'],
-  ['breaks an invariant', changed((effects, { type }) => (type === 'timer.fired' ? [...effects, { type: 'report', stream: undefined, error: new Error('broken') }] : effects)), 'no invariant of the server is broken'],
+  [
+    'says that it has handled one stanza more',
+    rewritten(/^(<a [^>]*h=")(\d+)/, (_, before, h) => `${before}${Number(h) + 1}`),
+    'a client that comes back goes on where it was',
+  ],
+  [
+    'lets a session outlive its password',
+    withoutOrder('password.changed'),
+    'a session ends when it must, and at no other time',
+  ],
+  [
+    'forgets to cancel timers',
+    changed((effects) =>
+      effects.map((each) =>
+        each.type === 'startTimer' && /^departed|^link/.test(each.timer) ? { ...each, delayMs: 1e9 } : each,
+      ),
+    ),
+    'nothing is left of those who have gone',
+  ],
+  [
+    'breaks an invariant',
+    changed((effects, { type }) =>
+      type === 'timer.fired'
+        ? [...effects, { type: 'report', stream: undefined, error: new Error('broken') }]
+        : effects,
+    ),
+    'no invariant of the server is broken',
+  ],
   ['sends no copies', without(/<received xmlns="urn:xmpp:carbons/), 'each device that wants copies has one'],
   ['leaves the archive identifier out', rewritten(/<stanza-id [^>]*\/>/, () => ''), 'every device has every message'],
 ];

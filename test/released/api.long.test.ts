@@ -1,5 +1,6 @@
-/** Whoever has used what the released package exported can go on using it: every export is there, takes what it took, and gives what it gave. The
- *  compiler judges it by the declarations of the installed package, and compiles the programs of then. README.md says what to do about a fault. @module */
+/** Whoever has used what the released package exported can go on using it: every export is there, takes what it took,
+ *  and gives what it gave. The compiler judges it by the declarations of the installed package, and compiles the
+ *  programs of then. README.md says what to do about a fault. @module */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -16,23 +17,63 @@ const corrected: Readonly<Record<string, string>> = {};
 const breaks: readonly (readonly [what: string, before: string, after: string, where: string])[] = [
   ['an export that is gone', 'function systemResolver(', 'function anotherResolver(', 'server/systemResolver'],
   ['an argument that has to be given', 'function register(limit?: ', 'function register(limit: ', 'core/register'],
-  ['an option that has to be given', 'readonly anonymous?: boolean;', 'readonly anonymous: boolean;', 'server/saslAuthenticator'],
-  ['an option that takes less', "readonly synchronous?: 'full' | 'normal';", "readonly synchronous?: 'full';", 'server/sqliteStore'],
+  [
+    'an option that has to be given',
+    'readonly anonymous?: boolean;',
+    'readonly anonymous: boolean;',
+    'server/saslAuthenticator',
+  ],
+  [
+    'an option that takes less',
+    "readonly synchronous?: 'full' | 'normal';",
+    "readonly synchronous?: 'full';",
+    'server/sqliteStore',
+  ],
   ['an input that is not taken', "readonly type: 'connect.failed';", "readonly type: 'connect.refused';", 'core/Core'],
-  ['an effect more, for a loop that has to know all', "    readonly type: 'abort';", "    readonly type: 'sing';\n} | {\n    readonly type: 'abort';", 'core/Effect'],
-  ['an operation more, for a store that has to know all', "    'room.list': {", "    'song.read': { request: {}; reply: null };\n    'room.list': {", 'core/StoreOperations'],
+  [
+    'an effect more, for a loop that has to know all',
+    "    readonly type: 'abort';",
+    "    readonly type: 'sing';\n} | {\n    readonly type: 'abort';",
+    'core/Effect',
+  ],
+  [
+    'an operation more, for a store that has to know all',
+    "    'room.list': {",
+    "    'song.read': { request: {}; reply: null };\n    'room.list': {",
+    'core/StoreOperations',
+  ],
   ['a result that lacks something', '    readonly farewells: number;\n', '', 'core/Census'],
-  ['a machine that does not know an event', "readonly type: 'route.abandoned';", "readonly type: 'route.left';", 'machines/RouteEvent'],
-  ['a state that is gone', '"closed" | "open" | "draining" | "detached"', '"closed" | "open" | "detached"', 'machines/routeMachine'],
+  [
+    'a machine that does not know an event',
+    "readonly type: 'route.abandoned';",
+    "readonly type: 'route.left';",
+    'machines/RouteEvent',
+  ],
+  [
+    'a state that is gone',
+    '"closed" | "open" | "draining" | "detached"',
+    '"closed" | "open" | "detached"',
+    'machines/routeMachine',
+  ],
 ];
 
 /** Changes that break nobody's: this is how the package may grow. */
 const growth: readonly (readonly [before: string, after: string])[] = [
-  ['    census(): Census;\n}', '    census(): Census;\n    sing?(stream: StreamId, at: number): readonly (Effect | { readonly type: "sing" })[];\n}'],
-  ['    close(): Promise<void>;\n}', '    close(): Promise<void>;\n    sing?(song: { readonly title: string }): Promise<null>;\n}'],
+  [
+    '    census(): Census;\n}',
+    '    census(): Census;\n    sing?(stream: StreamId, at: '
+      + 'number): readonly (Effect | { readonly type: "sing" })[];\n}',
+  ],
+  [
+    '    close(): Promise<void>;\n}',
+    '    close(): Promise<void>;\n    sing?(song: { readonly title: string }): Promise<null>;\n}',
+  ],
   ['    readonly drainingLimit: number;\n', '    readonly drainingLimit: number;\n    readonly songLimit?: number;\n'],
   ['    submit(stanza: Element): void;\n', '    submit(stanza: Element): void;\n    sing?(): void;\n'],
-  ['createCore(config: CoreConfig, features: readonly Feature[])', 'createCore(config: CoreConfig, features: readonly Feature[], songs?: number)'],
+  [
+    'createCore(config: CoreConfig, features: readonly Feature[])',
+    'createCore(config: CoreConfig, features: readonly Feature[], songs?: number)',
+  ],
   ["readonly synchronous?: 'full' | 'normal';", "readonly synchronous?: 'full' | 'normal' | 'off';"],
   ['    renew(pair: KeyAndCertificate', '    sing(): void;\n    renew(pair: KeyAndCertificate'],
   ["readonly type: 'route.abandoned';", "readonly type: 'song.begun';\n} | {\n    readonly type: 'route.abandoned';"],
@@ -51,19 +92,35 @@ let programs: readonly string[];
 let faults: ReadonlyMap<string, readonly string[]>;
 beforeAll(() => {
   project = projectOfThen();
-  programs = readdirSync(join(project.folder, 'programs'), { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts')).map((name) => join(project.folder, 'programs', name));
-  faults = judge(project.folder, [
-    { name: 'today', exports: released },
-    { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
-    { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
-    { name: 'grown', exports: released, module: changed(growth) },
-  ], programs);
+  programs = readdirSync(join(project.folder, 'programs'), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.ts'))
+    .map((name) => join(project.folder, 'programs', name));
+  faults = judge(
+    project.folder,
+    [
+      { name: 'today', exports: released },
+      { name: 'second', exports: secondRelease.exports, against: secondRelease.module },
+      { name: 'broken', exports: released, module: changed(breaks.map(([, before, after]) => [before, after])) },
+      { name: 'grown', exports: released, module: changed(growth) },
+    ],
+    programs,
+  );
 }, 300_000);
 afterAll(() => project.remove());
 
 describe('api', () => {
   test('the package has the entry points and the command of the release', () => {
-    expect(Object.keys(packageFile.exports)).toEqual(expect.arrayContaining(['.', './machines', './core', './server', './inspector', './properties', './package.json']));
+    expect(Object.keys(packageFile.exports)).toEqual(
+      expect.arrayContaining([
+        '.',
+        './machines',
+        './core',
+        './server',
+        './inspector',
+        './properties',
+        './package.json',
+      ]),
+    );
     expect(Object.keys(packageFile.bin)).toContain('waystate');
   });
 
@@ -80,12 +137,19 @@ describe('api', () => {
   });
 
   test('every program of then compiles under strict options', () => {
-    expect(programs.flatMap((file) => (faults.get(file) ?? []).map((fault) => `${file.slice(project.folder.length + 1)}, ${fault}`))).toEqual([]);
+    expect(
+      programs.flatMap((file) =>
+        (faults.get(file) ?? []).map((fault) => `${file.slice(project.folder.length + 1)}, ${fault}`),
+      ),
+    ).toEqual([]);
     expect(programs.length).toBeGreaterThan(40);
   });
 
   test.each(breaks)('%s is found', (_what, _before, _after, where) => {
-    expect(faults.get('broken')?.some((fault) => fault.split(': ')[0]?.split(', ').includes(where)), faults.get('broken')?.join('\n')).toBe(true);
+    expect(
+      faults.get('broken')?.some((fault) => fault.split(': ')[0]?.split(', ').includes(where)),
+      faults.get('broken')?.join('\n'),
+    ).toBe(true);
   });
 
   test('what README.md says of new things holds: they break nothing', () => {

@@ -1,5 +1,6 @@
-/** A configuration file of the release is taken as it was: every key, every value that it allowed, and the same default where it says nothing.
- *  Not here: the server that runs with it, and the options (command-line.long.test.ts). @module */
+/** A configuration file of the release is taken as it was: every key, every value that it allowed, and the same default
+ *  where it says nothing. Not here: the server that runs with it, and the options (command-line.long.test.ts).
+ *  @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'jsonc-parser';
@@ -24,7 +25,11 @@ interface Node {
 
 /** The keys that hold a value, such as `ports.c2s`. */
 function keysOf({ properties }: Node, before = ''): ReadonlyMap<string, Node> {
-  return new Map(Object.entries(properties ?? {}).flatMap(([name, node]) => (node.properties === undefined ? [[`${before}${name}`, node] as const] : [...keysOf(node, `${before}${name}.`)])));
+  return new Map(
+    Object.entries(properties ?? {}).flatMap(([name, node]) =>
+      node.properties === undefined ? [[`${before}${name}`, node] as const] : [...keysOf(node, `${before}${name}.`)],
+    ),
+  );
 }
 
 const keys = keysOf(released as Node);
@@ -32,47 +37,83 @@ const port = released.$defs.port as Node;
 
 /** Values at the bounds of what a key allowed. */
 function valuesOf(node: Node): readonly unknown[] {
-  const own = [...(node.examples ?? []), ...('default' in node ? [node.default] : []), ...('const' in node ? [node.const] : []), ...(node.enum ?? []), ...(node.type === 'boolean' ? [true, false] : [])];
+  const own = [
+    ...(node.examples ?? []),
+    ...('default' in node ? [node.default] : []),
+    ...('const' in node ? [node.const] : []),
+    ...(node.enum ?? []),
+    ...(node.type === 'boolean' ? [true, false] : []),
+  ];
   const bounds = [node.minimum, node.maximum].filter((bound) => bound !== undefined);
   const inList = node.items === undefined ? [] : valuesOf(node.items).map((value) => [value]);
-  return [...own, ...bounds, ...inList, ...(node.anyOf ?? []).flatMap(valuesOf), ...(node.$ref === undefined ? [] : valuesOf(port))];
+  return [
+    ...own,
+    ...bounds,
+    ...inList,
+    ...(node.anyOf ?? []).flatMap(valuesOf),
+    ...(node.$ref === undefined ? [] : valuesOf(port)),
+  ];
 }
 
 /** Beside what a key may have to stand. */
 const companions: Readonly<Record<string, object>> = {
-  'tls.keyFile': { tls: { certFile: 'a.crt' } }, 'tls.certFile': { tls: { keyFile: 'a.key' } },
-  'ports.component': { components: [{ domain: 'gateway.example.org', secret: 'secret' }] }, 'components': { ports: { component: 5347 } },
+  'tls.keyFile': { tls: { certFile: 'a.crt' } },
+  'tls.certFile': { tls: { keyFile: 'a.key' } },
+  'ports.component': { components: [{ domain: 'gateway.example.org', secret: 'secret' }] },
+  components: { ports: { component: 5347 } },
 };
 
-const nested = (path: readonly string[], value: unknown): unknown => path.reduceRight((inner, name) => ({ [name]: inner }), value);
+const nested = (path: readonly string[], value: unknown): unknown =>
+  path.reduceRight((inner, name) => ({ [name]: inner }), value);
 function merged(one: unknown, other: unknown): unknown {
-  if (typeof one !== 'object' || one === null || Array.isArray(one) || typeof other !== 'object' || other === null || Array.isArray(other)) return other;
-  return { ...one, ...Object.fromEntries(Object.entries(other).map(([name, value]) => [name, merged((one as Record<string, unknown>)[name], value)])) };
+  if (
+    typeof one !== 'object'
+    || one === null
+    || Array.isArray(one)
+    || typeof other !== 'object'
+    || other === null
+    || Array.isArray(other)
+  )
+    return other;
+  return {
+    ...one,
+    ...Object.fromEntries(
+      Object.entries(other).map(([name, value]) => [name, merged((one as Record<string, unknown>)[name], value)]),
+    ),
+  };
 }
 
 describe('configuration of the release', () => {
   test('everything.jsonc has every key, and is taken', () => {
     const text = readFileSync(join(import.meta.dirname, 'configuration/everything.jsonc'), 'utf8');
     const file = parse(text) as unknown;
-    const has = (path: readonly string[]): boolean => path.reduce<unknown>((inner, name) => (inner as Record<string, unknown> | undefined)?.[name], file) !== undefined;
+    const has = (path: readonly string[]): boolean =>
+      path.reduce<unknown>((inner, name) => (inner as Record<string, unknown> | undefined)?.[name], file) !== undefined;
     expect([...keys.keys()].filter((key) => !has(key.split('.')))).toEqual([]);
     expect(parseConfig(text, 'everything.jsonc').domain).toBe('localhost');
   });
 
   test.each([...keys])('%s takes what it took', (key, node) => {
-    const isTaken = (value: unknown): boolean => [{}, companions[key] ?? {}].some((beside) => {
-      try {
-        return parseConfig(JSON.stringify(merged(beside, nested(key.split('.'), value))), 'config.json').domain !== '';
-      } catch {
-        return false;
-      }
-    });
+    const isTaken = (value: unknown): boolean =>
+      [{}, companions[key] ?? {}].some((beside) => {
+        try {
+          return (
+            parseConfig(JSON.stringify(merged(beside, nested(key.split('.'), value))), 'config.json').domain !== ''
+          );
+        } catch {
+          return false;
+        }
+      });
     expect(valuesOf(node).filter((value) => !isTaken(value))).toEqual([]);
     expect(isTaken([{ never: 'taken' }])).toBe(false);
   });
 
   test('every default is what it was', () => {
     const now = keysOf(today as Node);
-    expect([...keys].filter(([key, node]) => JSON.stringify(node.default) !== JSON.stringify(now.get(key)?.default)).map(([key]) => key)).toEqual([]);
+    expect(
+      [...keys]
+        .filter(([key, node]) => JSON.stringify(node.default) !== JSON.stringify(now.get(key)?.default))
+        .map(([key]) => key),
+    ).toEqual([]);
   });
 });

@@ -12,8 +12,20 @@ type Kind = 'sqlite' | 'postgres';
 
 const released = join(import.meta.dirname, 'data-schema-6');
 const tables = [
-  'account', 'archive', 'aside', 'credentials', 'document', 'item', 'node', 'offline', 'owner', 'peer', 'privacy',
-  'retired', 'room', 'roster',
+  'account',
+  'archive',
+  'aside',
+  'credentials',
+  'document',
+  'item',
+  'node',
+  'offline',
+  'owner',
+  'peer',
+  'privacy',
+  'retired',
+  'room',
+  'roster',
 ];
 
 /** A copy of the data directory, since a server writes to what it opens. */

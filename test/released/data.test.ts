@@ -1,5 +1,6 @@
-/** A data directory that the released server has written opens whole: everything in it is read back through the protocol. How it was
- *  made: data-schema-3/fill.ts. Not here: what a newer schema or another program's file leads to (test/stores/sqlite/schema.test.ts). @module */
+/** A data directory that the released server has written opens whole: everything in it is read back through the
+ *  protocol. How it was made: data-schema-3/fill.ts. Not here: what a newer schema or another program's file leads to
+ *  (test/stores/sqlite/schema.test.ts). @module */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -27,9 +28,17 @@ function copied(name: string): string {
 
 test('data: the directory has something in every table of schema 3', () => {
   const database = new DatabaseSync(join(copied('looked at'), 'waystate.db'));
-  const tables = database.prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name").all().map(({ name }) => String(name));
-  expect([database.prepare('PRAGMA user_version').get()?.['user_version'], tables]).toEqual([3, ['account', 'credentials', 'document', 'offline', 'privacy', 'retired', 'room', 'roster']]);
-  expect(tables.filter((table) => database.prepare(`SELECT count(*) AS rows FROM ${table}`).get()?.['rows'] === 0)).toEqual([]);
+  const tables = database
+    .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name")
+    .all()
+    .map(({ name }) => String(name));
+  expect([database.prepare('PRAGMA user_version').get()?.['user_version'], tables]).toEqual([
+    3,
+    ['account', 'credentials', 'document', 'offline', 'privacy', 'retired', 'room', 'roster'],
+  ]);
+  expect(
+    tables.filter((table) => database.prepare(`SELECT count(*) AS rows FROM ${table}`).get()?.['rows'] === 0),
+  ).toEqual([]);
   database.close();
 });
 
@@ -53,18 +62,30 @@ test('data: accounts, rosters, requests, messages, lists, documents and rooms ar
 test('data: what waited before there were archives goes on waiting, and everybody who was there gets an archive, and nodes', async () => {
   const store = await sqliteStore({ directory: copied('archiving') });
   const owners = [...Object.keys(people).map((name) => `${name}@localhost`), ...Object.keys(rooms)] as BareJid[];
-  const waiting = async (account: BareJid) => (await store.perform({ op: 'offline.read', account, maxBytes: Infinity })).messages;
+  const waiting = async (account: BareJid) =>
+    (await store.perform({ op: 'offline.read', account, maxBytes: Infinity })).messages;
   for (const owner of owners) {
     const before = await waiting(owner);
-    const [outcome] = await store.perform({ op: 'archive.append', entries: [{ owner, peer: owner, at: Date.now(), xml: '<message/>', offline: { limit: 99, screened: true } }] });
+    const [outcome] = await store.perform({
+      op: 'archive.append',
+      entries: [{ owner, peer: owner, at: Date.now(), xml: '<message/>', offline: { limit: 99, screened: true } }],
+    });
     const id = typeof outcome === 'object' ? outcome.id : NaN;
-    expect(await waiting(owner)).toMatchObject([...before, ...(owner in rooms ? [] : [{ xml: '<message/>', archived: id }])]);
-    expect(await store.perform({ op: 'archive.read', owner, isLast: false, limit: 9, maxLength: 99 })).toMatchObject({ messages: [{ id, xml: '<message/>' }], more: false });
+    expect(await waiting(owner)).toMatchObject([
+      ...before,
+      ...(owner in rooms ? [] : [{ xml: '<message/>', archived: id }]),
+    ]);
+    expect(await store.perform({ op: 'archive.read', owner, isLast: false, limit: 9, maxLength: 99 })).toMatchObject({
+      messages: [{ id, xml: '<message/>' }],
+      more: false,
+    });
     if (owner in rooms) continue;
     const item = { id: '1', publisher: owner, at: 1, xml: '<motto/>' };
     await store.perform({ op: 'node.write', owner, node: 'motto', record: { options: {} }, most: 1 });
     await store.perform({ op: 'item.write', owner, node: 'motto', item, most: 1 });
-    expect(await store.perform({ op: 'item.last', owners: [owner], nodes: ['motto'] })).toEqual([{ owner, node: 'motto', record: { options: {} }, item }]);
+    expect(await store.perform({ op: 'item.last', owners: [owner], nodes: ['motto'] })).toEqual([
+      { owner, node: 'motto', record: { options: {} }, item },
+    ]);
   }
   await store.close();
 });

@@ -1,5 +1,6 @@
-/** What the release exported: the report of then (api-report.md) as a module, and for each export the statements that a program can make of today's
- *  when it could make them of that. Not here: the compiler, who judges them (judge.ts). @module */
+/** What the release exported: the report of then (api-report.md) as a module, and for each export the statements that a
+ *  program can make of today's when it could make them of that. Not here: the compiler, who judges them (judge.ts).
+ *  @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
@@ -26,17 +27,24 @@ export interface Release {
 /** @param unnamed what this report speaks of beside unnamed.d.ts */
 function releaseOf(file: string, unnamed = ''): Release {
   const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
-  const sections = [...read(file).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)]
-    .map(([, from = '', text = '']) => ({ from, text }));
+  const sections = [...read(file).matchAll(/^## (\S+)\n[\s\S]*?^```text\n([\s\S]*?)^```/gm)].map(
+    ([, from = '', text = '']) => ({ from, text }),
+  );
   const exports = sections.flatMap(({ from, text }) =>
     [...text.matchAll(/^(\w+) (\w+)/gm)].map(([, keyword = '', name = '']) => {
       const kind = keyword === 'class' ? 'class' : keyword === 'function' || keyword === 'const' ? 'value' : 'type';
       return { from, name, kind } as const;
-    }));
-  const classes = exports.filter(({ kind }) => kind === 'class')
+    }),
+  );
+  const classes = exports
+    .filter(({ kind }) => kind === 'class')
     .map(({ from, name }) => `import { ${name} } from '${from}';\nexport { ${name} };`);
-  const declarations = sections.map(({ text }) => text.replaceAll('import("./step.ts").', '')
-    .replace(/^class (\w+)/gm, 'class $1Then').replace(/^(?=\w)/gm, 'export declare '));
+  const declarations = sections.map(({ text }) =>
+    text
+      .replaceAll('import("./step.ts").', '')
+      .replace(/^class (\w+)/gm, 'class $1Then')
+      .replace(/^(?=\w)/gm, 'export declare '),
+  );
   const texts = [read('unnamed.d.ts'), unnamed, 'declare const brand: unique symbol;', ...classes, ...declarations];
   return { exports, module: withoutIdentity(texts.join('\n')) };
 }
@@ -51,49 +59,118 @@ export const secondRelease = releaseOf(
 
 /** Declarations without what makes two of one class, or of one brand, differ. */
 export function withoutIdentity(text: string): string {
-  return text.replace(/^\s*#private;\n/gm, '').replace('declare const brand: unique symbol;', "declare const brand: 'brand';");
+  return text
+    .replace(/^\s*#private;\n/gm, '')
+    .replace('declare const brand: unique symbol;', "declare const brand: 'brand';");
 }
 
-/** The same to be compared with, where each method is a property: of a method's parameters the compiler asks no more than that either fits the
- *  other, so that one that takes less would do. */
+/** The same to be compared with, where each method is a property: of a method's parameters the compiler asks no more
+ *  than that either fits the other, so that one that takes less would do. */
 export function comparable(text: string): string {
-  const change = (context: ts.TransformationContext) => (file: ts.SourceFile): ts.SourceFile => {
-    const visit = (before: ts.Node): ts.Node | undefined => {
-      const node = ts.visitEachChild(before, visit, context);
-      if (ts.isClassElement(node) && isProtected(node)) return undefined;
-      if (ts.isMethodSignature(node)) return factory.createPropertySignature(node.modifiers, node.name, node.questionToken, typeOf(node));
-      if (ts.isMethodDeclaration(node)) return factory.createPropertyDeclaration(node.modifiers, node.name, node.questionToken, typeOf(node), undefined);
-      return node;
+  const change =
+    (context: ts.TransformationContext) =>
+    (file: ts.SourceFile): ts.SourceFile => {
+      const visit = (before: ts.Node): ts.Node | undefined => {
+        const node = ts.visitEachChild(before, visit, context);
+        if (ts.isClassElement(node) && isProtected(node)) return undefined;
+        if (ts.isMethodSignature(node))
+          return factory.createPropertySignature(node.modifiers, node.name, node.questionToken, typeOf(node));
+        if (ts.isMethodDeclaration(node))
+          return factory.createPropertyDeclaration(
+            node.modifiers,
+            node.name,
+            node.questionToken,
+            typeOf(node),
+            undefined,
+          );
+        return node;
+      };
+      return ts.visitEachChild(file, visit, context);
     };
-    return ts.visitEachChild(file, visit, context);
-  };
-  const { transformed } = ts.transform(ts.createSourceFile('released.d.ts', text, ts.ScriptTarget.ESNext, true), [change]);
+  const { transformed } = ts.transform(ts.createSourceFile('released.d.ts', text, ts.ScriptTarget.ESNext, true), [
+    change,
+  ]);
   return transformed.map((file) => ts.createPrinter().printFile(file)).join('');
 }
 
 function typeOf({ typeParameters, parameters, type }: ts.MethodSignature | ts.MethodDeclaration): ts.FunctionTypeNode {
-  return factory.createFunctionTypeNode(typeParameters, parameters, type ?? factory.createKeywordTypeNode(SyntaxKind.VoidKeyword));
+  return factory.createFunctionTypeNode(
+    typeParameters,
+    parameters,
+    type ?? factory.createKeywordTypeNode(SyntaxKind.VoidKeyword),
+  );
 }
 
 function isProtected(member: ts.ClassElement): boolean {
-  return (member as { readonly modifiers?: readonly ts.ModifierLike[] }).modifiers?.some(({ kind }) => kind === SyntaxKind.ProtectedKeyword) === true;
+  return (
+    (member as { readonly modifiers?: readonly ts.ModifierLike[] }).modifiers?.some(
+      ({ kind }) => kind === SyntaxKind.ProtectedKeyword,
+    ) === true
+  );
 }
 
 /** Types that programs make and hand over, and nothing hands back: these may take more than they did. */
 const made: readonly string[] = [
-  'ComponentEvent', 'DirectedPresenceEvent', 'FarewellEvent', 'IqEvent', 'LinkEvent', 'OccupantEvent', 'PeerEvent', 'PresenceEvent', 'RoomEvent', 'RosterEvent', 'RouteEvent', 'SessionEvent',
-  'StreamEvent', 'SubscriptionEvent', 'Wire',
-  'CheckOptions', 'DriverOptions', 'ExploreOptions', 'HistoryOptions', 'InspectorOptions', 'Interference', 'PasswordCheck', 'PasswordOptions', 'Redaction', 'RegistrationLimit', 'S2sOptions',
-  'SaslOptions', 'ServerCheckOptions', 'ServerOptions', 'SessionMaking', 'SharedInspectorOptions', 'SqliteStoreOptions', 'StoreCheckOptions', 'TestServerOptions', 'WebSocketOptions',
+  'ComponentEvent',
+  'DirectedPresenceEvent',
+  'FarewellEvent',
+  'IqEvent',
+  'LinkEvent',
+  'OccupantEvent',
+  'PeerEvent',
+  'PresenceEvent',
+  'RoomEvent',
+  'RosterEvent',
+  'RouteEvent',
+  'SessionEvent',
+  'StreamEvent',
+  'SubscriptionEvent',
+  'Wire',
+  'CheckOptions',
+  'DriverOptions',
+  'ExploreOptions',
+  'HistoryOptions',
+  'InspectorOptions',
+  'Interference',
+  'PasswordCheck',
+  'PasswordOptions',
+  'Redaction',
+  'RegistrationLimit',
+  'S2sOptions',
+  'SaslOptions',
+  'ServerCheckOptions',
+  'ServerOptions',
+  'SessionMaking',
+  'SharedInspectorOptions',
+  'SqliteStoreOptions',
+  'StoreCheckOptions',
+  'TestServerOptions',
+  'WebSocketOptions',
 ];
 /** Types of what the package alone makes: these may have more than they had. */
-const given: readonly string[] = ['EmbeddedStore', 'Inspector', 'RunningServer', 'SharedInspector', 'TestClient', 'TestClock', 'TestLogins', 'TestServer', 'TestStore'];
+const given: readonly string[] = [
+  'EmbeddedStore',
+  'Inspector',
+  'RunningServer',
+  'SharedInspector',
+  'TestClient',
+  'TestClock',
+  'TestLogins',
+  'TestServer',
+  'TestStore',
+];
 /** What generic types are looked at with. */
 const instances: Readonly<Record<string, string>> = {
-  Awaitable: '<string>', NonEmpty: '<string>', Reach: '<string>', EffectOf: '<typeof machines.routeMachine>', Step: '<typeof machines.routeMachine>', Stepper: '<typeof machines.routeMachine>',
+  Awaitable: '<string>',
+  NonEmpty: '<string>',
+  Reach: '<string>',
+  EffectOf: '<typeof machines.routeMachine>',
+  Step: '<typeof machines.routeMachine>',
+  Stepper: '<typeof machines.routeMachine>',
   ActorStep: '<{ route: ActorRefFrom<typeof machines.routeMachine> }>',
   ActorTheorem: '<{ route: ActorRefFrom<typeof machines.routeMachine> }>',
-  Connection: '<string, string>', ConnectionCalls: '<string, string>',
+  Connection: '<string, string>',
+  ConnectionCalls: '<string, string>',
 };
 
 /** What the statements need beside `was`, the release, and the entry points by their short names. */
@@ -108,13 +185,21 @@ type Parts<M> = M extends StateMachine<
  *  @param now the module that has it today */
 export function statementsOf({ name, kind }: Released, now: string): readonly string[] {
   const machine = /^step(?!Of$)(\w)(\w+)$/.exec(name);
-  if (machine !== null) return [`(): machines.Stepper<typeof ${now}.${machine[1]?.toLowerCase()}${machine[2]}Machine> => ${now}.${name}`];
+  if (machine !== null)
+    return [`(): machines.Stepper<typeof ${now}.${machine[1]?.toLowerCase()}${machine[2]}Machine> => ${now}.${name}`];
   if (name.endsWith('Machine')) return statementsOfMachine(`Parts<typeof was.${name}>`, `Parts<typeof ${now}.${name}>`);
   const instance = instances[name] ?? '';
   const [before, after] = [`was.${name}${instance}`, `${now}.${name}${instance}`];
   if (kind === 'value') return [`(): typeof was.${name} => ${now}.${name}`];
-  if (kind === 'class') return [`(x: ${after}): ${before}Then => x`, `(...x: ConstructorParameters<typeof was.${name}Then>) => new ${now}.${name}(...x)`];
-  return [...(made.includes(name) ? [] : [`(x: ${after}): ${before} => x`]), ...(given.includes(name) ? [] : [`(x: ${before}): ${after} => x`])];
+  if (kind === 'class')
+    return [
+      `(x: ${after}): ${before}Then => x`,
+      `(...x: ConstructorParameters<typeof was.${name}Then>) => new ${now}.${name}(...x)`,
+    ];
+  return [
+    ...(made.includes(name) ? [] : [`(x: ${after}): ${before} => x`]),
+    ...(given.includes(name) ? [] : [`(x: ${before}): ${after} => x`]),
+  ];
 }
 
 /** A machine may learn events, and answer these with effects and in states that it did not have. What it had stays. */

@@ -12,10 +12,12 @@ const today: Edition = { name: 'today', folder: join(import.meta.dirname, '../..
 const release: Edition = { name: 'the release', folder: join(import.meta.dirname, 'programs/examples') };
 
 // Declarations don't run.
-const isSame = readdirSync(release.folder).filter((name) => !name.endsWith('.d.ts')).every((name) => {
-  const file = join(today.folder, name);
-  return existsSync(file) && readFileSync(file).equals(readFileSync(join(release.folder, name)));
-});
+const isSame = readdirSync(release.folder)
+  .filter((name) => !name.endsWith('.d.ts'))
+  .every((name) => {
+    const file = join(today.folder, name);
+    return existsSync(file) && readFileSync(file).equals(readFileSync(join(release.folder, name)));
+  });
 
 /** Today's, and those of the release where they are others. */
 export const editions: readonly Edition[] = isSame ? [today] : [today, release];

@@ -1,16 +1,16 @@
-/** Who lives in the data directory of schema 3: localparts in several scripts (RFC 8265 §3), and passwords that have to be prepared
- *  (RFC 8265 §4). @module */
+/** Who lives in the data directory of schema 3: localparts in several scripts (RFC 8265 §3), and passwords that have to
+ *  be prepared (RFC 8265 §4). @module */
 
 /** Passwords by localpart. */
 export const people = {
   juliet: 'art thou not Romeo, and a Montague?',
   romeo: 'neither, fair saint <&">',
   nurse: 'susan',
-  'mércutio': 'a plague o’ both your houses',
-  'татьяна': 'я к вам пишу — чего же боле?',
-  'ليلى': 'أمر على الديار',
-  '林黛玉': '花謝花飛花滿天',
-  'शकुंतला': 'अभिज्ञान',
+  mércutio: 'a plague o’ both your houses',
+  татьяна: 'я к вам пишу — чего же боле?',
+  ليلى: 'أمر على الديار',
+  林黛玉: '花謝花飛花滿天',
+  शकुंतला: 'अभिज्ञान',
   tybalt: 'peace? I hate the word 🗡',
   benvolio: 'part, fools!',
 } as const;

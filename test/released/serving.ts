@@ -17,16 +17,21 @@ export interface Serving {
 /** Starts a server.
  *  @param main the command's file; that of this checkout unless given
  *  @throws (rejects) with what it has said, when it does not start */
-export async function serve(options: readonly string[], { main = join(import.meta.dirname, '../../src/cli/main.ts'), cwd = import.meta.dirname } = {}): Promise<Serving> {
+export async function serve(
+  options: readonly string[],
+  { main = join(import.meta.dirname, '../../src/cli/main.ts'), cwd = import.meta.dirname } = {},
+): Promise<Serving> {
   const child = spawn(process.execPath, [main, 'serve', ...options], { cwd, stdio: ['ignore', 'ignore', 'pipe'] });
   const ended = once(child, 'exit') as Promise<[number | null]>;
   const complaints: string[] = [];
   const { promise, resolve, reject } = Promise.withResolvers<Readonly<Record<string, string>>>();
-  createInterface(child.stderr).on('line', (line) => {
-    const facts = line.startsWith('{') ? JSON.parse(line) as Readonly<Record<string, string>> : { level: 'fatal' };
-    if (!['debug', 'info', 'warn'].includes(facts['level'] ?? '')) complaints.push(line);
-    if (facts['msg'] === 'serving') resolve(facts);
-  }).on('close', () => reject(new Error(`the server did not start: ${complaints.join('\n')}`)));
+  createInterface(child.stderr)
+    .on('line', (line) => {
+      const facts = line.startsWith('{') ? (JSON.parse(line) as Readonly<Record<string, string>>) : { level: 'fatal' };
+      if (!['debug', 'info', 'warn'].includes(facts['level'] ?? '')) complaints.push(line);
+      if (facts['msg'] === 'serving') resolve(facts);
+    })
+    .on('close', () => reject(new Error(`the server did not start: ${complaints.join('\n')}`)));
   return {
     addresses: await promise,
     complaints,
@@ -41,9 +46,28 @@ export async function serve(options: readonly string[], { main = join(import.met
  *  @param more further options, which override these
  *  @returns where clients connect besides, with TLS from the start */
 export async function serveData(
-  data: string, more: readonly string[] = [], main?: string,
+  data: string,
+  more: readonly string[] = [],
+  main?: string,
 ): Promise<Serving & { readonly address: string }> {
-  const serving = await serve(['--data', data, '--c2s-tls-port', '0', '--c2s-port', 'off', '--http-port', 'off', '--https-port', 'off', '--inspector-port', 'off', '--open-registration',
-    ...more], main === undefined ? {} : { main });
+  const serving = await serve(
+    [
+      '--data',
+      data,
+      '--c2s-tls-port',
+      '0',
+      '--c2s-port',
+      'off',
+      '--http-port',
+      'off',
+      '--https-port',
+      'off',
+      '--inspector-port',
+      'off',
+      '--open-registration',
+      ...more,
+    ],
+    main === undefined ? {} : { main },
+  );
   return { ...serving, address: serving.addresses['c2sTls'] ?? '' };
 }

@@ -15,11 +15,15 @@ test('an extension reads addresses, account, presence, machine states and flags 
   juliet.send('<iq id="d" type="get"><describe xmlns="urn:example:describe"/></iq>');
   let answer = await juliet.next();
   while (answer !== 'closed' && answer.attrs.id !== 'd') answer = await juliet.next();
-  expect(JSON.parse(answer === 'closed' ? '' : answer.getChildText('describe') ?? '')).toEqual({
+  expect(JSON.parse(answer === 'closed' ? '' : (answer.getChildText('describe') ?? ''))).toEqual({
     addresses: ['juliet@localhost/balcony', 'balcony', null, 2],
     account: {
-      jid: 'juliet@localhost', flags: [true, false], names: ['chamber', 'balcony'],
-      groups: [['chamber', 'balcony'], ['balcony'], ['balcony']], contacts: [0, []], lists: [null, []],
+      jid: 'juliet@localhost',
+      flags: [true, false],
+      names: ['chamber', 'balcony'],
+      groups: [['chamber', 'balcony'], ['balcony'], ['balcony']],
+      contacts: [0, []],
+      lists: [null, []],
     },
     presence: ['away', 3, null, ['romeo@localhost']],
     machines: ['resumable', 'available', 'connected', 'open', 0, 'bound', 'due', null, 0, null],

@@ -6,7 +6,8 @@ import { Connection } from '../world/connection.ts';
 const sasl = 'xmlns="urn:ietf:params:xml:ns:xmpp-sasl"';
 
 /** Text as an attribute or an element can hold it. */
-export const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
+export const escaped = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
 
 /** One client of an account. */
 export class Visitor {
@@ -31,16 +32,29 @@ export class Visitor {
   }
 
   /** Logs in and binds a resource (RFC 5802 §5, RFC 6120 §7). */
-  static async logIn(address: string, name: string, password: string, { hash = 'sha256', resource = 'visit' }: { readonly hash?: 'sha1' | 'sha256'; readonly resource?: string } = {}): Promise<Visitor> {
+  static async logIn(
+    address: string,
+    name: string,
+    password: string,
+    { hash = 'sha256', resource = 'visit' }: { readonly hash?: 'sha1' | 'sha256'; readonly resource?: string } = {},
+  ): Promise<Visitor> {
     const connection = await Connection.open(address, 'tls');
     const scram = scramClient({ hash, username: name, password });
     await connection.openStream();
-    const challenge = await connection.ask(`<auth ${sasl} mechanism="SCRAM-SHA-${hash === 'sha1' ? '1' : '256'}">${encode(scram.first)}</auth>`);
+    const challenge = await connection.ask(
+      `<auth ${sasl} mechanism="SCRAM-SHA-${hash === 'sha1' ? '1' : '256'}">${encode(scram.first)}</auth>`,
+    );
     if (!challenge.is('challenge')) throw new Error(`${name}: ${challenge.toString()}`);
-    const success = await connection.ask(`<response ${sasl}>${encode(scram.final(decode(challenge.getText())))}</response>`);
-    if (!success.is('success') || !scram.accepts(decode(success.getText()))) throw new Error(`${name}: ${success.toString()}`);
+    const success = await connection.ask(
+      `<response ${sasl}>${encode(scram.final(decode(challenge.getText())))}</response>`,
+    );
+    if (!success.is('success') || !scram.accepts(decode(success.getText())))
+      throw new Error(`${name}: ${success.toString()}`);
     await connection.openStream();
-    const bound = await connection.ask(`<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>${resource}</resource></bind></iq>`);
+    const bound = await connection.ask(
+      '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
+        + `<resource>${resource}</resource></bind></iq>`,
+    );
     return new Visitor(connection, bound.getChild('bind')?.getChildText('jid') ?? '');
   }
 
@@ -80,7 +94,7 @@ export class Visitor {
   /** Closes the stream, and waits for the server to have done so. */
   async leave(): Promise<void> {
     this.send('</stream:stream>');
-    while (await this.#connection.next() !== 'closed');
+    while ((await this.#connection.next()) !== 'closed');
     this.#connection.drop();
   }
 }

@@ -2,15 +2,37 @@
  *  @module */
 import { expect, test } from 'vitest';
 import type { ArchiveEntry, ArchiveOutcome, ArchiveQuery } from '../../src/core/store/archive-operations.ts';
-import { create, credentials, jid, juliet, listing, nothing, contentOf, romeo, roomRecord, verona } from './fixtures.ts';
+import {
+  create,
+  credentials,
+  jid,
+  juliet,
+  listing,
+  nothing,
+  contentOf,
+  romeo,
+  roomRecord,
+  verona,
+} from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
 /** What a test asks most: messages in, and a page out. */
 function archiveOf(perform: Perform) {
   const append = (...entries: readonly Partial<ArchiveEntry>[]): Promise<readonly ArchiveOutcome[]> =>
-    perform({ op: 'archive.append', entries: entries.map((entry, index) => ({ owner: juliet, peer: romeo, at: index + 1, xml: `${index + 1}`, ...entry })) });
-  const read = (query: Partial<ArchiveQuery> = {}) => perform({ op: 'archive.read', owner: juliet, isLast: false, limit: 100, maxLength: Infinity, ...query });
-  const texts = async (query: Partial<ArchiveQuery> = {}): Promise<readonly string[] | undefined> => (await read(query))?.messages.map(({ xml }) => xml);
+    perform({
+      op: 'archive.append',
+      entries: entries.map((entry, index) => ({
+        owner: juliet,
+        peer: romeo,
+        at: index + 1,
+        xml: `${index + 1}`,
+        ...entry,
+      })),
+    });
+  const read = (query: Partial<ArchiveQuery> = {}) =>
+    perform({ op: 'archive.read', owner: juliet, isLast: false, limit: 100, maxLength: Infinity, ...query });
+  const texts = async (query: Partial<ArchiveQuery> = {}): Promise<readonly string[] | undefined> =>
+    (await read(query))?.messages.map(({ xml }) => xml);
   const fill = async (...entries: readonly Partial<ArchiveEntry>[]): Promise<readonly number[]> => {
     await create(perform);
     return (await append(...entries)).map((outcome) => (typeof outcome === 'string' ? NaN : outcome.id));
@@ -31,7 +53,13 @@ export function archiveContract(perform: Perform): void {
     const outcomes = await append(first, { ...said, owner: romeo }, { ...said, owner: verona }, last);
     const ids = outcomes.flatMap((outcome) => (typeof outcome === 'string' ? [] : [outcome.id]));
     expect(outcomes).toStrictEqual([{ id: ids[0] }, 'no-owner', { id: ids[1] }, { id: ids[2] }]);
-    expect(await read()).toStrictEqual({ messages: [{ id: ids[0], ...first }, { id: ids[2], ...last }], more: false });
+    expect(await read()).toStrictEqual({
+      messages: [
+        { id: ids[0], ...first },
+        { id: ids[2], ...last },
+      ],
+      more: false,
+    });
     expect(await read({ owner: verona })).toStrictEqual({ messages: [{ id: ids[1], ...said }], more: false });
     expect(await read({ owner: romeo, countTo: 5 })).toStrictEqual({ messages: [], more: false, count: 0 });
   });
@@ -41,7 +69,13 @@ export function archiveContract(perform: Perform): void {
     await fill(...all.map(() => ({})));
     for (const isLast of [false, true]) {
       const pages: (readonly string[])[] = [];
-      for (let page = await read({ limit: 3, isLast }); page !== null; page = page.more ? await read({ limit: 3, isLast, [isLast ? 'before' : 'after']: page.messages.at(isLast ? 0 : -1)?.id }) : null) {
+      for (
+        let page = await read({ limit: 3, isLast });
+        page !== null;
+        page = page.more
+          ? await read({ limit: 3, isLast, [isLast ? 'before' : 'after']: page.messages.at(isLast ? 0 : -1)?.id })
+          : null
+      ) {
         pages.push(page.messages.map(({ xml }) => xml));
       }
       expect((isLast ? pages.toReversed() : pages).flat()).toEqual(all);
@@ -64,19 +98,43 @@ export function archiveContract(perform: Perform): void {
 
   test('archive: all conditions hold together', async () => {
     const [orchard, tybalt] = ['romeo@montague.example/orchard', 'tybalt@capulet.example'];
-    const ids = await fill({ peer: orchard }, { peer: romeo }, { peer: tybalt }, { peer: orchard, at: 3 }, { peer: juliet });
+    const ids = await fill(
+      { peer: orchard },
+      { peer: romeo },
+      { peer: tybalt },
+      { peer: orchard, at: 3 },
+      { peer: juliet },
+    );
     await create(perform, romeo);
     await append({ owner: romeo, peer: juliet, at: 9, xml: 'of another' });
     const [first = 0, second = 0, third = 0, , fifth = 0] = ids;
     const cases: readonly (readonly [query: Partial<ArchiveQuery>, found: string])[] = [
-      [{ with: romeo }, '124'], [{ with: orchard }, '14'], [{ with: 'romeo@montague.example/hall' }, ''], [{ with: 'paris@verona.example' }, ''], [{ with: juliet }, '5'],
-      [{ start: 3 }, '345'], [{ end: 3 }, '1234'], [{ start: 2, end: 2 }, '2'], [{ start: 4, end: 2 }, ''], [{ start: -1e300, end: 1e300 }, '12345'],
-      [{ after: second }, '345'], [{ before: third }, '12'], [{ after: first, before: fifth }, '234'], [{ after: third, before: second }, ''],
-      [{ with: romeo, after: third }, '4'], [{ with: orchard, start: 2, end: 3 }, '4'], [{ with: romeo, before: third, end: 1 }, '1'],
-      [{ ids: [fifth, first, first] }, '15'], [{ ids: [first, third], with: romeo }, '1'], [{ ids: [first, second], with: orchard }, '1'], [{ ids: [first, third], start: 2 }, '3'], [{ ids: [] }, ''],
+      [{ with: romeo }, '124'],
+      [{ with: orchard }, '14'],
+      [{ with: 'romeo@montague.example/hall' }, ''],
+      [{ with: 'paris@verona.example' }, ''],
+      [{ with: juliet }, '5'],
+      [{ start: 3 }, '345'],
+      [{ end: 3 }, '1234'],
+      [{ start: 2, end: 2 }, '2'],
+      [{ start: 4, end: 2 }, ''],
+      [{ start: -1e300, end: 1e300 }, '12345'],
+      [{ after: second }, '345'],
+      [{ before: third }, '12'],
+      [{ after: first, before: fifth }, '234'],
+      [{ after: third, before: second }, ''],
+      [{ with: romeo, after: third }, '4'],
+      [{ with: orchard, start: 2, end: 3 }, '4'],
+      [{ with: romeo, before: third, end: 1 }, '1'],
+      [{ ids: [fifth, first, first] }, '15'],
+      [{ ids: [first, third], with: romeo }, '1'],
+      [{ ids: [first, second], with: orchard }, '1'],
+      [{ ids: [first, third], start: 2 }, '3'],
+      [{ ids: [] }, ''],
     ];
     for (const [query, found] of cases) {
-      for (const isLast of [false, true]) expect([query, (await texts({ ...query, isLast }))?.join('')]).toEqual([query, found]);
+      for (const isLast of [false, true])
+        expect([query, (await texts({ ...query, isLast }))?.join('')]).toEqual([query, found]);
       expect([query, (await read({ ...query, limit: 0, countTo: 9 }))?.count]).toEqual([query, found.length]);
     }
   });
@@ -84,7 +142,7 @@ export function archiveContract(perform: Perform): void {
   test('archive: a number that it does not have is told from an empty page (XEP-0313 §4.1.3, §4.3.2)', async () => {
     const [mine = 0] = await fill({});
     await create(perform, romeo);
-    const [other] = await append({ owner: romeo }) as [{ id: number }];
+    const [other] = (await append({ owner: romeo })) as [{ id: number }];
     for (const id of [other.id, other.id + 1, 0]) {
       for (const query of [{ after: id }, { before: id }, { ids: [mine, id] }]) expect(await read(query)).toBeNull();
     }
@@ -102,11 +160,18 @@ export function archiveContract(perform: Perform): void {
   test('archive: another text takes the place of a message (XEP-0424 §4)', async () => {
     const [first = 0] = await fill({}, { offline: { limit: 9 } });
     const [, second] = (await read())?.messages ?? [];
-    expect(await perform({ op: 'archive.replace', owner: juliet, id: second?.id ?? 0, xml: '<retracted/>' })).toBe(true);
+    expect(await perform({ op: 'archive.replace', owner: juliet, id: second?.id ?? 0, xml: '<retracted/>' })).toBe(
+      true,
+    );
     expect(await perform({ op: 'archive.replace', owner: romeo, id: first, xml: '<retracted/>' })).toBe(false);
     expect(await perform({ op: 'archive.replace', owner: juliet, id: first + 1e6, xml: '<retracted/>' })).toBe(false);
-    expect((await read())?.messages).toEqual([{ id: first, peer: romeo, at: 1, xml: '1' }, { ...second, xml: '<retracted/>' }]);
-    expect((await perform({ op: 'offline.read', account: juliet, maxBytes: 99 })).messages).toMatchObject([{ xml: '<retracted/>' }]);
+    expect((await read())?.messages).toEqual([
+      { id: first, peer: romeo, at: 1, xml: '1' },
+      { ...second, xml: '<retracted/>' },
+    ]);
+    expect((await perform({ op: 'offline.read', account: juliet, maxBytes: 99 })).messages).toMatchObject([
+      { xml: '<retracted/>' },
+    ]);
   });
 }
 
@@ -125,7 +190,7 @@ export function retentionContract(perform: Perform): void {
   });
 
   test('retention: numbers grow when the clock goes back, and none comes again (XEP-0313 §3.2)', async () => {
-    const ids = [...await fill({ at: 7 }, { at: 7 }, { at: 3 }, { at: 8 })];
+    const ids = [...(await fill({ at: 7 }, { at: 7 }, { at: 3 }, { at: 8 }))];
     const add = async (): Promise<void> => {
       for (const outcome of await append({ at: 1 })) ids.push(typeof outcome === 'string' ? NaN : outcome.id);
     };
@@ -152,14 +217,25 @@ export function retentionContract(perform: Perform): void {
     expect(await contentOf(perform)).toEqual(nothing);
     await create(perform);
     await perform({ op: 'room.write', record: roomRecord(verona), listing: listing(verona) });
-    expect([await texts(), await texts({ owner: verona }), await texts({ with: juliet, owner: romeo }), await read({ after: old })]).toEqual([[], [], ['2'], null]);
+    expect([
+      await texts(),
+      await texts({ owner: verona }),
+      await texts({ with: juliet, owner: romeo }),
+      await read({ after: old }),
+    ]).toEqual([[], [], ['2'], null]);
   });
 
   test('retention: what waits for an account goes on waiting, with its text', async () => {
     const [first, second] = await fill({ offline: { limit: 9 } }, { offline: { limit: 9 } });
-    expect(await waiting()).toMatchObject([{ xml: '1', archived: first }, { xml: '2', archived: second }]);
+    expect(await waiting()).toMatchObject([
+      { xml: '1', archived: first },
+      { xml: '2', archived: second },
+    ]);
     expect(await expire(2)).toBe(1);
-    expect((await waiting()).map(({ xml, archived }) => [xml, archived])).toEqual([['1', undefined], ['2', second]]);
+    expect((await waiting()).map(({ xml, archived }) => [xml, archived])).toEqual([
+      ['1', undefined],
+      ['2', second],
+    ]);
     expect(await texts()).toEqual(['2']);
   });
 }
@@ -167,7 +243,9 @@ export function retentionContract(perform: Perform): void {
 /** A message may wait for an account and be in its archive. */
 export function waitingContract(perform: Perform): void {
   const { append, read, texts, fill } = archiveOf(perform);
-  const waiting = async (after?: number) => (await perform({ op: 'offline.read', account: juliet, maxBytes: 3, ...(after !== undefined && { after }) })).messages;
+  const waiting = async (after?: number) =>
+    (await perform({ op: 'offline.read', account: juliet, maxBytes: 3, ...(after !== undefined && { after }) }))
+      .messages;
 
   test('archive and offline: a message that waits has its number, and is forgotten apart (XEP-0160; XEP-0313 §5.1.1)', async () => {
     const [first = 0, second = 0] = await fill({ offline: { limit: 2 } }, { offline: { limit: 2 } });
@@ -175,7 +253,10 @@ export function waitingContract(perform: Perform): void {
     expect(outcomes).toEqual([{ id: expect.any(Number), waits: false }, { id: expect.any(Number) }]);
     expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 2, aside: 0 });
     const messages = await waiting();
-    expect(messages).toStrictEqual([{ sequence: messages[0]?.sequence, at: 1, xml: '1', archived: first }, { sequence: messages[1]?.sequence, at: 2, xml: '2', archived: second }]);
+    expect(messages).toStrictEqual([
+      { sequence: messages[0]?.sequence, at: 1, xml: '1', archived: first },
+      { sequence: messages[1]?.sequence, at: 2, xml: '2', archived: second },
+    ]);
     await perform({ op: 'offline.remove', account: juliet, upTo: messages[0]?.sequence ?? 0 });
     expect([(await waiting()).map(({ xml }) => xml), await texts()]).toEqual([['2'], ['1', '2', '3', '4']]);
   });
@@ -190,7 +271,8 @@ export function waitingContract(perform: Perform): void {
 
   test('archive and offline: a message is archived first and waits afterwards', async () => {
     const [id = 0] = await fill({ xml: '<message/>' });
-    const wait = (archived: number, account = juliet) => perform({ op: 'offline.append', account, at: 5, xml: '', limit: 9, archived });
+    const wait = (archived: number, account = juliet) =>
+      perform({ op: 'offline.append', account, at: 5, xml: '', limit: 9, archived });
     expect(await wait(id)).toBe('stored');
     await create(perform, romeo);
     await expect(wait(id, romeo)).rejects.toThrow(/has no message/);
@@ -202,13 +284,20 @@ export function waitingContract(perform: Perform): void {
   test('archive and offline: a message can be set aside from the beginning', async () => {
     const [id] = await fill({ offline: { limit: 0, aside: { had: ['script'], at: 3, since: 0, limit: 9 } } });
     expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0, aside: 1 });
-    expect([await waiting(), await waiting(0)]).toMatchObject([[], [{ xml: '1', archived: id, aside: { had: ['script'], at: 3 } }]]);
+    expect([await waiting(), await waiting(0)]).toMatchObject([
+      [],
+      [{ xml: '1', archived: id, aside: { had: ['script'], at: 3 } }],
+    ]);
   });
 
   test('archive and offline: a guarded account archives nothing that waits and was not screened (XEP-0016 §2)', async () => {
     await create(perform);
     await perform({ op: 'privacy.write', account: juliet, xml: '<a/>' });
-    expect(await append({ offline: { limit: 9 } }, { offline: { limit: 9, screened: true } }, {})).toEqual(['guarded', { id: expect.any(Number), waits: true }, { id: expect.any(Number) }]);
+    expect(await append({ offline: { limit: 9 } }, { offline: { limit: 9, screened: true } }, {})).toEqual([
+      'guarded',
+      { id: expect.any(Number), waits: true },
+      { id: expect.any(Number) },
+    ]);
     expect([await texts(), (await waiting()).map(({ xml }) => xml)]).toEqual([['2', '3'], ['2']]);
   });
 
@@ -219,12 +308,19 @@ export function waitingContract(perform: Perform): void {
   });
 
   test('archive and offline: messages are archived in the order in which they were asked for, whatever else is asked', async () => {
-    const replies = [perform({ op: 'account.create', account: juliet, credentials: credentials() }), ...Array.from({ length: 300 }, (_, index) => (index % 3 === 0
-      ? perform({ op: 'offline.append', account: juliet, at: index, xml: `${index}`, limit: 999 })
-      : append({ at: index, xml: `${index}`, offline: { limit: 999 } })))];
+    const replies = [
+      perform({ op: 'account.create', account: juliet, credentials: credentials() }),
+      ...Array.from({ length: 300 }, (_, index) =>
+        index % 3 === 0
+          ? perform({ op: 'offline.append', account: juliet, at: index, xml: `${index}`, limit: 999 })
+          : append({ at: index, xml: `${index}`, offline: { limit: 999 } }),
+      ),
+    ];
     await Promise.all(replies);
     const all = Array.from({ length: 300 }, (_, index) => `${index}`);
-    expect((await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity })).messages.map(({ xml }) => xml)).toEqual(all);
+    expect(
+      (await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity })).messages.map(({ xml }) => xml),
+    ).toEqual(all);
     expect(await texts({ limit: 999 })).toEqual(all.filter((_, index) => index % 3 !== 0));
   });
 }

@@ -12,14 +12,26 @@ const item = (id: string, xml = id): ItemRecord => ({ id, publisher: juliet, at:
 
 /** What a test asks most: a node with items, and which of them are there. */
 function nodesOf(perform: Perform) {
-  const write = (owner: BareJid = service, node = 'motto', rest: { readonly record?: NodeRecord; readonly most?: number } = {}) =>
-    perform({ op: 'node.write', owner, node, record: record(), most: Infinity, ...rest });
+  const write = (
+    owner: BareJid = service,
+    node = 'motto',
+    rest: { readonly record?: NodeRecord; readonly most?: number } = {},
+  ) => perform({ op: 'node.write', owner, node, record: record(), most: Infinity, ...rest });
   const publish = async (ids: string, owner: BareJid = service, most = Infinity): Promise<void> => {
     for (const id of ids) await perform({ op: 'item.write', owner, node: 'motto', item: item(id), most });
   };
   const read = (query: Partial<NodeOperations['item.read']['request']> = {}) =>
-    perform({ op: 'item.read', owner: service, node: 'motto', isLast: false, limit: Infinity, maxLength: Infinity, ...query });
-  const ids = async (query: Partial<NodeOperations['item.read']['request']> = {}): Promise<string | undefined> => (await read(query))?.items.map(({ id }) => id).join('');
+    perform({
+      op: 'item.read',
+      owner: service,
+      node: 'motto',
+      isLast: false,
+      limit: Infinity,
+      maxLength: Infinity,
+      ...query,
+    });
+  const ids = async (query: Partial<NodeOperations['item.read']['request']> = {}): Promise<string | undefined> =>
+    (await read(query))?.items.map(({ id }) => id).join('');
   return { write, publish, read, ids };
 }
 
@@ -30,20 +42,48 @@ export function nodeContract(perform: Perform): void {
 
   test('nodes: those of an owner are listed as they were written, by their names, and without those of another', async () => {
     await create(perform);
-    const full: NodeRecord = { ...record('Ω𝒳'), affiliations: [{ jid: romeo, affiliation: 'publish-only' }], subscriptions: [romeo, `${romeo}/orchard`] };
+    const full: NodeRecord = {
+      ...record('Ω𝒳'),
+      affiliations: [{ jid: romeo, affiliation: 'publish-only' }],
+      subscriptions: [romeo, `${romeo}/orchard`],
+    };
     await write(juliet, 'urn:xmpp:b', { record: record('old') });
-    for (const [node, kept] of [['urn:xmpp:b', record('b')], ['urn:xmpp:a', full], ['urn:xmpp:bé', record()]] as const) await write(juliet, node, { record: kept });
+    for (const [node, kept] of [
+      ['urn:xmpp:b', record('b')],
+      ['urn:xmpp:a', full],
+      ['urn:xmpp:bé', record()],
+    ] as const)
+      await write(juliet, node, { record: kept });
     await write(service, 'urn:xmpp:a', { record: record('of the service') });
-    expect(await list(juliet)).toStrictEqual([{ node: 'urn:xmpp:a', record: full }, { node: 'urn:xmpp:b', record: record('b') }, { node: 'urn:xmpp:bé', record: record() }]);
-    expect([await list(service), await list(romeo)]).toStrictEqual([[{ node: 'urn:xmpp:a', record: record('of the service') }], []]);
+    expect(await list(juliet)).toStrictEqual([
+      { node: 'urn:xmpp:a', record: full },
+      { node: 'urn:xmpp:b', record: record('b') },
+      { node: 'urn:xmpp:bé', record: record() },
+    ]);
+    expect([await list(service), await list(romeo)]).toStrictEqual([
+      [{ node: 'urn:xmpp:a', record: record('of the service') }],
+      [],
+    ]);
   });
 
   test('nodes: whoever takes the name of an account that is gone is a stranger to the nodes of others (XEP-0077 §3.2)', async () => {
     await create(perform);
-    const known: NodeRecord = { ...record(), affiliations: [{ jid: juliet, affiliation: 'member' }, { jid: romeo, affiliation: 'owner' }], subscriptions: [`${juliet}/balcony`, romeo] };
+    const known: NodeRecord = {
+      ...record(),
+      affiliations: [
+        { jid: juliet, affiliation: 'member' },
+        { jid: romeo, affiliation: 'owner' },
+      ],
+      subscriptions: [`${juliet}/balcony`, romeo],
+    };
     await write(service, 'motto', { record: known });
     await perform({ op: 'account.remove', account: juliet });
-    expect(await list(service)).toStrictEqual([{ node: 'motto', record: { ...record(), affiliations: [{ jid: romeo, affiliation: 'owner' }], subscriptions: [romeo] } }]);
+    expect(await list(service)).toStrictEqual([
+      {
+        node: 'motto',
+        record: { ...record(), affiliations: [{ jid: romeo, affiliation: 'owner' }], subscriptions: [romeo] },
+      },
+    ]);
   });
 
   test('nodes: nothing is written for an account or into a node that is not there', async () => {
@@ -90,8 +130,13 @@ export function itemContract(perform: Perform): void {
 
   test('items: one is kept as it was published, and one that is published anew is the newest (XEP-0060 §7.1.2)', async () => {
     await write();
-    const [first, second, anew] = [item('1', '<motto>Ω𝒳</motto>'), { ...item('urn:uuid:ü/2', ''), publisher: romeo, at: 0 }, { ...item('1', '<motto/>'), at: 7 }];
-    for (const each of [first, second]) await perform({ op: 'item.write', owner: service, node: 'motto', item: each, most: 2 });
+    const [first, second, anew] = [
+      item('1', '<motto>Ω𝒳</motto>'),
+      { ...item('urn:uuid:ü/2', ''), publisher: romeo, at: 0 },
+      { ...item('1', '<motto/>'), at: 7 },
+    ];
+    for (const each of [first, second])
+      await perform({ op: 'item.write', owner: service, node: 'motto', item: each, most: 2 });
     expect(await read()).toStrictEqual({ items: [first, second], more: false, count: 2, index: 0 });
     await perform({ op: 'item.write', owner: service, node: 'motto', item: anew, most: 2 });
     expect(await read()).toStrictEqual({ items: [second, anew], more: false, count: 2, index: 0 });
@@ -115,17 +160,36 @@ export function itemContract(perform: Perform): void {
     await publish('b');
     for (const isLast of [false, true]) {
       const pages: (readonly [ids: string, index: number])[] = [];
-      for (let page = await read({ limit: 5, isLast }); page !== null; page = page.more ? await read({ limit: 5, isLast, [isLast ? 'before' : 'after']: page.items.at(isLast ? 0 : -1)?.id }) : null) {
+      for (
+        let page = await read({ limit: 5, isLast });
+        page !== null;
+        page = page.more
+          ? await read({ limit: 5, isLast, [isLast ? 'before' : 'after']: page.items.at(isLast ? 0 : -1)?.id })
+          : null
+      ) {
         expect(page.count).toBe(12);
         pages.push([page.items.map(({ id }) => id).join(''), page.index]);
       }
-      expect(pages).toEqual(isLast ? [['789ab', 7], ['23456', 2], ['01', 0]] : [['01234', 0], ['56789', 5], ['ab', 10]]);
+      expect(pages).toEqual(
+        isLast
+          ? [
+              ['789ab', 7],
+              ['23456', 2],
+              ['01', 0],
+            ]
+          : [
+              ['01234', 0],
+              ['56789', 5],
+              ['ab', 10],
+            ],
+      );
     }
   });
 
   test('items: a page ends where it is full or long, and has one item at least', async () => {
     await write();
-    for (const id of ['1', '22', '333']) await perform({ op: 'item.write', owner: service, node: 'motto', item: item(id), most: 9 });
+    for (const id of ['1', '22', '333'])
+      await perform({ op: 'item.write', owner: service, node: 'motto', item: item(id), most: 9 });
     const page = async (query: Parameters<typeof read>[0]) => [await ids(query), (await read(query))?.more];
     expect(await page({ limit: 3, maxLength: 6 })).toEqual(['122333', false]);
     expect(await page({ limit: 2 })).toEqual(['122', true]);
@@ -141,11 +205,25 @@ export function itemContract(perform: Perform): void {
     await publish('12345');
     await publish('9', jid('capulet.example'));
     const cases: readonly (readonly [Parameters<typeof read>[0], string | undefined])[] = [
-      [{ ids: ['4', '2', '2', '9'] }, '24'], [{ ids: [] }, ''], [{ ids: ['9'] }, ''], [{ ids: ['1', '3', '5'], after: '1', before: '5' }, '3'],
-      [{ after: '2', before: '5' }, '34'], [{ after: '4', before: '2' }, ''], [{ after: '5' }, ''], [{ after: '9' }, undefined], [{ before: '9' }, undefined], [{ node: 'other' }, undefined],
+      [{ ids: ['4', '2', '2', '9'] }, '24'],
+      [{ ids: [] }, ''],
+      [{ ids: ['9'] }, ''],
+      [{ ids: ['1', '3', '5'], after: '1', before: '5' }, '3'],
+      [{ after: '2', before: '5' }, '34'],
+      [{ after: '4', before: '2' }, ''],
+      [{ after: '5' }, ''],
+      [{ after: '9' }, undefined],
+      [{ before: '9' }, undefined],
+      [{ node: 'other' }, undefined],
     ];
-    for (const [query, found] of cases) for (const isLast of [false, true]) expect([query, await ids({ ...query, isLast })]).toEqual([query, found]);
-    expect(await read({ ids: ['2', '4'], limit: 1, isLast: true })).toMatchObject({ items: [{ id: '4' }], more: true, count: 5, index: 3 });
+    for (const [query, found] of cases)
+      for (const isLast of [false, true]) expect([query, await ids({ ...query, isLast })]).toEqual([query, found]);
+    expect(await read({ ids: ['2', '4'], limit: 1, isLast: true })).toMatchObject({
+      items: [{ id: '4' }],
+      more: true,
+      count: 5,
+      index: 3,
+    });
   });
 
   test('items: the newest of many nodes come together, where there are any (XEP-0163 §4.3.4)', async () => {
@@ -153,16 +231,27 @@ export function itemContract(perform: Perform): void {
     for (const owner of [juliet, romeo, service]) await write(owner, 'motto', { record: record(owner) });
     await write(romeo, 'empty');
     for (const owner of [juliet, romeo, service]) await publish('121', owner);
-    const last = await perform({ op: 'item.last', owners: [romeo, juliet, jid('nurse@capulet.example')], nodes: ['empty', 'motto', 'other'] });
-    expect(last.toSorted((a, b) => (a.owner < b.owner ? -1 : 1))).toStrictEqual([juliet, romeo].map((owner) => ({ owner, node: 'motto', record: record(owner), item: item('1') })));
+    const last = await perform({
+      op: 'item.last',
+      owners: [romeo, juliet, jid('nurse@capulet.example')],
+      nodes: ['empty', 'motto', 'other'],
+    });
+    expect(last.toSorted((a, b) => (a.owner < b.owner ? -1 : 1))).toStrictEqual(
+      [juliet, romeo].map((owner) => ({ owner, node: 'motto', record: record(owner), item: item('1') })),
+    );
     expect(await perform({ op: 'item.last', owners: [], nodes: ['motto'] })).toEqual([]);
   });
 
   test('items: those that are removed are counted, and the others stay (XEP-0060 §7.2, §8.5)', async () => {
     await write();
     await publish('12345');
-    const remove = (more: { readonly ids?: readonly string[] }) => perform({ op: 'item.remove', owner: service, node: 'motto', ...more });
-    expect([await remove({ ids: ['2', '9', '5', '5'] }), await remove({ ids: [] }), await ids()]).toEqual([2, 0, '134']);
+    const remove = (more: { readonly ids?: readonly string[] }) =>
+      perform({ op: 'item.remove', owner: service, node: 'motto', ...more });
+    expect([await remove({ ids: ['2', '9', '5', '5'] }), await remove({ ids: [] }), await ids()]).toEqual([
+      2,
+      0,
+      '134',
+    ]);
     expect([await remove({}), await remove({}), await ids()]).toEqual([3, 0, '']);
   });
 }

@@ -7,5 +7,10 @@ import { tables } from '../../src/stores/tables.ts';
 test('tables: every table of the schema is copied', () => {
   using database = new DatabaseSync(':memory:');
   migrate(database);
-  expect(database.prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name").all().map(({ name }) => name)).toEqual(tables.toSorted());
+  expect(
+    database
+      .prepare("SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name")
+      .all()
+      .map(({ name }) => name),
+  ).toEqual(tables.toSorted());
 });

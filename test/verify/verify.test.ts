@@ -1,4 +1,5 @@
-/** `waystate verify`: what it says of servers that are right, and of servers that are wrong. All of them are on loopback, and end with the test. @module */
+/** `waystate verify`: what it says of servers that are right, and of servers that are wrong. All of them are on
+ *  loopback, and end with the test. @module */
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -42,9 +43,17 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-async function check(of: string, { accounts: given = accounts, ...options }: Partial<VerifyOptions> = {}, context: Partial<VerifyContext> = {}) {
+async function check(
+  of: string,
+  { accounts: given = accounts, ...options }: Partial<VerifyOptions> = {},
+  context: Partial<VerifyContext> = {},
+) {
   const printed: string[] = [];
-  const outcome = await verifyServer(of, { accounts: given, profile: 'rfc6121', runs: 8, seed: 4, ...options }, { print: (text) => void printed.push(text), signals: new EventEmitter(), ...context });
+  const outcome = await verifyServer(
+    of,
+    { accounts: given, profile: 'rfc6121', runs: 8, seed: 4, ...options },
+    { print: (text) => void printed.push(text), signals: new EventEmitter(), ...context },
+  );
   return { ...outcome, printed: printed.join('\n') };
 }
 
@@ -55,7 +64,8 @@ describe('a server that is right', () => {
     expect(printed).not.toMatch(/^fails/m);
     expect(printed).toContain('stores a message to an account without a connected client');
     expect(exitCode).toBe(0);
-    for (const name of ['a', 'b', 'c']) expect([await server.roster(name), await server.offline(name)]).toEqual([[], []]);
+    for (const name of ['a', 'b', 'c'])
+      expect([await server.roster(name), await server.offline(name)]).toEqual([[], []]);
   });
 
   test('an account that has contacts is refused: its contacts would be told', async () => {
@@ -80,7 +90,14 @@ test('with --ca, the certificate must be one that these vouch for, on loopback t
     writeFileSync(join(directory, name), text);
     return join(directory, name);
   };
-  const own = await startServer(settingsOf(['c2sTls'], { memory: true, openRegistration: true, tls: { keyFile: file('key.pem', key), certFile: file('cert.pem', cert) } }), { log: quiet });
+  const own = await startServer(
+    settingsOf(['c2sTls'], {
+      memory: true,
+      openRegistration: true,
+      tls: { keyFile: file('key.pem', key), certFile: file('cert.pem', cert) },
+    }),
+    { log: quiet },
+  );
   const options = { register: true, tls: true, runs: 1 };
   const trusted = await check(own.addresses.c2sTls ?? '', { ...options, ca: file('ca.pem', authority.cert) });
   const untrusted = await check(own.addresses.c2sTls ?? '', { ...options, ca: file('other.pem', stranger.cert) });
@@ -91,10 +108,13 @@ test('with --ca, the certificate must be one that these vouch for, on loopback t
 
 test.each<[title: string, options: Partial<VerifyOptions>, expected: string]>([
   ['nobody may register', { register: true }, 'name three accounts with --accounts'],
-  ['a password is wrong', { accounts: 'a:wrong,b:secret,c:secret' }, 'a can\'t log in'],
+  ['a password is wrong', { accounts: 'a:wrong,b:secret,c:secret' }, "a can't log in"],
 ])('%s: the complaint says what to do, and has no password', async (_title, options, expected) => {
   const closed = await startServer(settingsOf(['c2s'], { memory: true, registration: false }), { log: quiet });
-  const { exitCode, complaint } = await check(options.register === true ? closed.addresses.c2s ?? '' : address, options).finally(() => closed.stop());
+  const { exitCode, complaint } = await check(
+    options.register === true ? (closed.addresses.c2s ?? '') : address,
+    options,
+  ).finally(() => closed.stop());
   expect([exitCode, complaint]).toEqual([1, expect.stringContaining(expected)]);
   expect(complaint).not.toContain('wrong');
 });
@@ -124,24 +144,55 @@ test('a server that is wrong: the dialogue, a trace for the inspector, and a sce
 });
 
 describe('with another server', () => {
-  const elsewhere = { domain: 'waystate.test', register: true, asServer: 's2.test', listen: `${loopback.spare}:5269`, s2s: `${loopback.waystate}:5269` };
-  const start = async (auth: 'external' | 'dialback', s2: Readonly<Record<string, string>> = { 's2.test': loopback.spare }, waitMs = 30_000) => {
+  const elsewhere = {
+    domain: 'waystate.test',
+    register: true,
+    asServer: 's2.test',
+    listen: `${loopback.spare}:5269`,
+    s2s: `${loopback.waystate}:5269`,
+  };
+  const start = async (
+    auth: 'external' | 'dialback',
+    s2: Readonly<Record<string, string>> = { 's2.test': loopback.spare },
+    waitMs = 30_000,
+  ) => {
     const authority = await createAuthority();
-    const own = await startWaystate('waystate.test', { address: loopback.waystate, hosts: { ...hosts, ...s2 }, auth, authority }, { drainTimeoutMs: 300, s2s: { waitMs } });
+    const own = await startWaystate(
+      'waystate.test',
+      { address: loopback.waystate, hosts: { ...hosts, ...s2 }, auth, authority },
+      { drainTimeoutMs: 300, s2s: { waitMs } },
+    );
     return { own, authority, at: `${own.c2s.host}:${own.c2s.port}` };
   };
 
-  test.each(['external', 'dialback'] as const)('a server that is right holds, trusted by %s (XEP-0045 §7.14, XEP-0220, RFC 6120 §13.7)', async (auth) => {
-    const { own, authority, at } = await start(auth);
-    const { key, cert } = await authority.issue(['s2.test']);
-    const files = { key: join(directory, 's2.key'), cert: join(directory, 's2.pem'), ca: join(directory, 's2-ca.pem') };
-    writeFileSync(files.key, key);
-    writeFileSync(files.cert, cert);
-    writeFileSync(files.ca, authority.cert);
-    const { exitCode, printed, complaint } = await check(at, { ...elsewhere, ...(auth === 'external' && files), runs: 1, profile: 'strict' }).finally(() => own.stop());
-    expect([exitCode, complaint]).toEqual([0, undefined]);
-    for (const name of ['a room on another server has the last word', 'a room that is silent or dead holds no stream', 'a room on another server is told that its user has gone']) expect(printed).toContain(`holds     ${name} (`);
-  });
+  test.each(['external', 'dialback'] as const)(
+    'a server that is right holds, trusted by %s (XEP-0045 §7.14, XEP-0220, RFC 6120 §13.7)',
+    async (auth) => {
+      const { own, authority, at } = await start(auth);
+      const { key, cert } = await authority.issue(['s2.test']);
+      const files = {
+        key: join(directory, 's2.key'),
+        cert: join(directory, 's2.pem'),
+        ca: join(directory, 's2-ca.pem'),
+      };
+      writeFileSync(files.key, key);
+      writeFileSync(files.cert, cert);
+      writeFileSync(files.ca, authority.cert);
+      const { exitCode, printed, complaint } = await check(at, {
+        ...elsewhere,
+        ...(auth === 'external' && files),
+        runs: 1,
+        profile: 'strict',
+      }).finally(() => own.stop());
+      expect([exitCode, complaint]).toEqual([0, undefined]);
+      for (const name of [
+        'a room on another server has the last word',
+        'a room that is silent or dead holds no stream',
+        'a room on another server is told that its user has gone',
+      ])
+        expect(printed).toContain(`holds     ${name} (`);
+    },
+  );
 
   test('a server that is wrong: the dialogue, and a scenario of two servers that comes true on Waystate', async () => {
     const { own } = await start('dialback');
@@ -150,44 +201,113 @@ describe('with another server', () => {
     const { exitCode, printed } = await check(proxy.address, { ...elsewhere, runs: 1, traces });
     await proxy.stop();
     await own.stop();
-    expect(printed).toMatch(/^ +1 {2}juliet\/a connects\n +2 {2}juliet\/a: enters the room answers@other.test\n +3 {2}juliet\/a: unavailable$/m);
+    expect(printed).toMatch(
+      /^ +1 {2}juliet\/a connects\n +2 {2}juliet\/a: enters the room answers@other.test\n +3 {2}juliet\/a: unavailable$/m,
+    );
     expect(exitCode).toBe(1);
     const world = new TwoServers();
-    await runScenario(readScenario(readFileSync(join(traces, 'a-room-on-another-server-has-the-last-word.txt'), 'utf8')).lines, world);
+    await runScenario(
+      readScenario(readFileSync(join(traces, 'a-room-on-another-server-has-the-last-word.txt'), 'utf8')).lines,
+      world,
+    );
     await world.dispose();
   });
 
   test.each([
-    ['takes no streams of servers where it should', { s2s: `${loopback.third}:5269` }, {}, /nothing takes streams of other servers on 127[\d.]+:5269\. Name the address with --s2s/],
-    ['does not find the other one', {}, { 's2.test': loopback.third }, /does not connect to s2\.test on 127[\d.]+:5269\. Tell your server/],
+    [
+      'takes no streams of servers where it should',
+      { s2s: `${loopback.third}:5269` },
+      {},
+      /nothing takes streams of other servers on 127[\d.]+:5269\. Name the address with --s2s/,
+    ],
+    [
+      'does not find the other one',
+      {},
+      { 's2.test': loopback.third },
+      /does not connect to s2\.test on 127[\d.]+:5269\. Tell your server/,
+    ],
   ])('a server that %s is told so', async (_title, options, s2, expected) => {
     const { own, at } = await start('dialback', s2, 1_000);
-    const { exitCode, complaint } = await check(at, { ...elsewhere, ...options }, {
-      check: (access, wanted, { other, ...putting }, context) => checkTheorems(access, wanted, { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) }, context),
-    }).finally(() => own.stop());
+    const { exitCode, complaint } = await check(
+      at,
+      { ...elsewhere, ...options },
+      {
+        check: (access, wanted, { other, ...putting }, context) =>
+          checkTheorems(
+            access,
+            wanted,
+            { ...putting, ...(other && { other: { ...other, patienceMs: 1_500 } }) },
+            context,
+          ),
+      },
+    ).finally(() => own.stop());
     expect([exitCode, complaint]).toEqual([1, expect.stringMatching(expected)]);
   });
 
   test.each<[title: string, text: Parameters<typeof readOtherTarget>[0], isOwned: boolean, expected: unknown]>([
     ['none', {}, false, undefined],
-    ['the usual places', { asServer: 'S2.test' }, false, { domain: 's2.test', listen: { host: '127.0.0.2', port: 5269, isHere: true }, tested: { host: 'localhost', port: 5269, isHere: true } }],
+    [
+      'the usual places',
+      { asServer: 'S2.test' },
+      false,
+      {
+        domain: 's2.test',
+        listen: { host: '127.0.0.2', port: 5269, isHere: true },
+        tested: { host: 'localhost', port: 5269, isHere: true },
+      },
+    ],
     ['a port without a domain', { listen: '127.0.0.2:1' }, false, '--listen needs --as-server DOMAIN'],
-    ['the domain that is checked', { asServer: 'here.test' }, false, expect.stringContaining('is the domain of the server that is checked')],
+    [
+      'the domain that is checked',
+      { asServer: 'here.test' },
+      false,
+      expect.stringContaining('is the domain of the server that is checked'),
+    ],
     ['no domain', { asServer: 'a b' }, false, expect.stringContaining('is not a domain')],
-    ['a port for everybody', { asServer: 's2.test', listen: '0.0.0.0:5269' }, false, expect.stringContaining('--i-run-this-server')],
-    ['a port for everybody, of an owner', { asServer: 's2.test', listen: '0.0.0.0:5269' }, true, expect.objectContaining({ domain: 's2.test' })],
-    ['a server elsewhere', { asServer: 's2.test', s2s: 'server.test:5269' }, false, expect.stringContaining('--i-run-this-server')],
+    [
+      'a port for everybody',
+      { asServer: 's2.test', listen: '0.0.0.0:5269' },
+      false,
+      expect.stringContaining('--i-run-this-server'),
+    ],
+    [
+      'a port for everybody, of an owner',
+      { asServer: 's2.test', listen: '0.0.0.0:5269' },
+      true,
+      expect.objectContaining({ domain: 's2.test' }),
+    ],
+    [
+      'a server elsewhere',
+      { asServer: 's2.test', s2s: 'server.test:5269' },
+      false,
+      expect.stringContaining('--i-run-this-server'),
+    ],
   ])('%s: decided by the text alone', (_title, text, isOwned, expected) => {
-    expect(readOtherTarget(text, { host: 'localhost', port: 5222, isHere: true, domain: 'here.test' }, isOwned)).toEqual(expected);
+    expect(
+      readOtherTarget(text, { host: 'localhost', port: 5222, isHere: true, domain: 'here.test' }, isOwned),
+    ).toEqual(expected);
   });
 });
 
 test('a server that answers a log-in with nonsense is reported, and nothing is thrown (RFC 5802 §5)', async () => {
-  const features = (inside: string): string => `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" version="1.0"><stream:features>${inside}</stream:features>`;
+  const features = (inside: string): string =>
+    '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" version="1.0">'
+    + `<stream:features>${inside}</stream:features>`;
   const odd = createServer((socket) => {
-    socket.on('error', () => {}).on('data', (bytes) => void socket.write(String(bytes).includes('<auth')
-      ? `<challenge xmlns="urn:ietf:params:xml:ns:xmpp-sasl">${btoa('r=x,s=,i=0')}</challenge>`
-      : features('<mechanisms xmlns="urn:ietf:params:xml:ns:xmpp-sasl"><mechanism>SCRAM-SHA-1</mechanism></mechanisms>')));
+    socket
+      .on('error', () => {})
+      .on(
+        'data',
+        (bytes) =>
+          void socket.write(
+            String(bytes).includes('<auth')
+              ? `<challenge xmlns="urn:ietf:params:xml:ns:xmpp-sasl">${btoa('r=x,s=,i=0')}</challenge>`
+              : features(
+                  '<mechanisms xmlns="urn:ietf:params:xml:ns:xmpp-sasl">'
+                    + '<mechanism>SCRAM-SHA-1</mechanism></mechanisms>',
+                ),
+          ),
+      );
   });
   await once(odd.listen(0, '127.0.0.1'), 'listening');
   const { exitCode, complaint } = await check(`127.0.0.1:${(odd.address() as AddressInfo).port}`);
@@ -196,7 +316,9 @@ test('a server that answers a log-in with nonsense is reported, and nothing is t
 });
 
 test('what a server has answered is quoted without passwords, and not at length (RFC 6120 §8.3.1)', () => {
-  const text = quoted(parse(`<iq type="error"><query><password>secret</password></query><error>${'x'.repeat(5_000)}\u009b</error></iq>`));
+  const text = quoted(
+    parse(`<iq type="error"><query><password>secret</password></query><error>${'x'.repeat(5_000)}\u009b</error></iq>`),
+  );
   expect(text).not.toContain('secret');
   expect(text.length).toBeLessThan(700);
 });
@@ -208,7 +330,11 @@ describe('what is decided before any socket is opened', () => {
     ['[::1]:5222', { host: '::1', port: 5222, isHere: true }],
     ['server.test:5222', { host: 'server.test', port: 5222, isHere: false }],
     ['127.0.0.1.server.test:5222', { host: '127.0.0.1.server.test', port: 5222, isHere: false }],
-    ['localhost', undefined], ['localhost:0', undefined], ['localhost:99999', undefined], ['a b:5222', undefined], ['', undefined],
+    ['localhost', undefined],
+    ['localhost:0', undefined],
+    ['localhost:99999', undefined],
+    ['a b:5222', undefined],
+    ['', undefined],
   ])('"%s" is read as it is written', (text, target) => {
     expect(readVerifyTarget(text)).toEqual(target);
   });
@@ -223,10 +349,16 @@ describe('what is decided before any socket is opened', () => {
     // Our own server, at an address that is not taken for loopback by its text.
     const own = `[0:0:0:0:0:0:0:1]:${address.split(':')[1]}`;
     const checked: unknown[] = [];
-    const { exitCode, complaint } = await check(own, {}, { check: async (access) => {
-      checked.push(access);
-      throw new Error('nothing may be checked');
-    } });
+    const { exitCode, complaint } = await check(
+      own,
+      {},
+      {
+        check: async (access) => {
+          checked.push(access);
+          throw new Error('nothing may be checked');
+        },
+      },
+    );
     expect([exitCode, complaint, checked]).toEqual([2, expect.stringContaining('--i-run-this-server'), []]);
   });
 
@@ -237,15 +369,31 @@ describe('what is decided before any socket is opened', () => {
     ['a password for one only', { accounts: 'a:b,c,d' }, 'or none'],
     ['addresses', { accounts: 'a@x:b,c@x:b,d@x:b' }, 'names without a domain'],
     ['no certificates', { accounts, ca: '/no/such.pem' }, 'cannot be read'],
-    ['a key without a certificate', { accounts, asServer: 's2.test', key: 'x.pem' }, '--cert and --key belong together'],
-    ['no certificate where it should be', { accounts, asServer: 's2.test', key: '/no/such.pem', cert: '/no/such.pem' }, '/no/such.pem'],
+    [
+      'a key without a certificate',
+      { accounts, asServer: 's2.test', key: 'x.pem' },
+      '--cert and --key belong together',
+    ],
+    [
+      'no certificate where it should be',
+      { accounts, asServer: 's2.test', key: '/no/such.pem', cert: '/no/such.pem' },
+      '/no/such.pem',
+    ],
     ['a port for a server that is not there', { accounts, s2s: 'localhost:5269' }, '--s2s needs --as-server'],
   ])('%s: wrong usage', async (_title, options, complaint) => {
     const checked: unknown[] = [];
-    const outcome = await verifyServer(address, { profile: 'rfc6121', runs: 1, ...options }, { print: () => {}, signals: new EventEmitter(), check: async (access) => {
-      checked.push(access);
-      throw new Error('nothing may be checked');
-    } });
+    const outcome = await verifyServer(
+      address,
+      { profile: 'rfc6121', runs: 1, ...options },
+      {
+        print: () => {},
+        signals: new EventEmitter(),
+        check: async (access) => {
+          checked.push(access);
+          throw new Error('nothing may be checked');
+        },
+      },
+    );
     expect([outcome.exitCode, outcome.complaint, checked]).toEqual([2, expect.stringContaining(complaint), []]);
   });
 });

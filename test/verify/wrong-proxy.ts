@@ -1,5 +1,5 @@
-/** Wrong servers: a proxy on loopback before a server that is right, which tampers with the stanzas on their way to clients. Log-ins pass as they are. For the tests of
- *  `waystate verify`. @module */
+/** Wrong servers: a proxy on loopback before a server that is right, which tampers with the stanzas on their way to
+ *  clients. Log-ins pass as they are. For the tests of `waystate verify`. @module */
 import type { Socket } from 'node:net';
 import type { Element } from 'ltx';
 import { StreamReader } from '../../src/core/xml/reader.ts';
@@ -21,7 +21,10 @@ const limits = { maxStanzaBytes: 1_000_000, maxDepth: 100, maxAttributes: 100 };
 /** Starts one.
  *  @param makeTamper is called for each client, which it can remember things of
  *  @param server where it takes clients: its port on 127.0.0.1, or a host and a port. TLS is kept from the clients */
-export async function startWrongProxy(server: number | { readonly host: string; readonly port: number }, makeTamper: () => Tamper): Promise<WrongProxy> {
+export async function startWrongProxy(
+  server: number | { readonly host: string; readonly port: number },
+  makeTamper: () => Tamper,
+): Promise<WrongProxy> {
   const relay = await startRelay(typeof server === 'number' ? { host: '127.0.0.1', port: server } : server, {
     carry(client, behind) {
       client.on('close', () => behind.destroy()).pipe(behind);
@@ -46,7 +49,11 @@ function passOn(from: Socket, to: Socket, tamper: Tamper): void {
       if (jid === '') return;
       // It has not seen the header, and expects one.
       reader = new StreamReader(limits);
-      reader.push(Buffer.from('<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" version="1.0">'));
+      reader.push(
+        Buffer.from(
+          '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" version="1.0">',
+        ),
+      );
       return;
     }
     for (const event of reader.push(bytes as Buffer)) {

@@ -1,4 +1,5 @@
-/** Ways to be wrong, each with the theorem that must not survive it. Not here: how stanzas are tampered with (wrong-proxy.ts). @module */
+/** Ways to be wrong, each with the theorem that must not survive it. Not here: how stanzas are tampered with
+ *  (wrong-proxy.ts). @module */
 import type { Element } from 'ltx';
 import type { Tamper } from './wrong-proxy.ts';
 
@@ -17,9 +18,14 @@ const same = (stanza: Element): readonly string[] => [String(stanza)];
 const isChat = ({ name, attrs: { type } }: Element): boolean => name === 'message' && type === 'chat';
 
 /** Changes one kind of stanza. */
-const tampering = (isMet: (stanza: Element, jid: string) => boolean, change: Tamper): (() => Tamper) => () => (stanza, jid) => (isMet(stanza, jid) ? change(stanza, jid) : same(stanza));
+const tampering =
+  (isMet: (stanza: Element, jid: string) => boolean, change: Tamper): (() => Tamper) =>
+  () =>
+  (stanza, jid) =>
+    isMet(stanza, jid) ? change(stanza, jid) : same(stanza);
 
-/** Holds a chat message back until the next message or presence: a time would be no delay on a machine that is slow enough. */
+/** Holds a chat message back until the next message or presence: a time would be no delay on a machine that is slow
+ *  enough. */
 function delaying(): Tamper {
   const held: string[] = [];
   return (stanza) => {
@@ -44,10 +50,19 @@ export const deafToRooms = (): Tamper => {
 /** All of them. */
 export const wrongServers: readonly WrongServer[] = [
   { about: 'drops every chat message', make: dropping, refutes: 'every message has one fate' },
-  { about: 'delivers messages twice', make: tampering(isChat, (stanza) => [String(stanza), String(stanza)]), refutes: 'what one sends to another arrives in order' },
-  { about: 'delivers messages late', make: delaying, refutes: 'a message to a connected resource is delivered at once' },
   {
-    about: 'delivers stored messages backwards', refutes: 'what one sends to another arrives in order',
+    about: 'delivers messages twice',
+    make: tampering(isChat, (stanza) => [String(stanza), String(stanza)]),
+    refutes: 'what one sends to another arrives in order',
+  },
+  {
+    about: 'delivers messages late',
+    make: delaying,
+    refutes: 'a message to a connected resource is delivered at once',
+  },
+  {
+    about: 'delivers stored messages backwards',
+    refutes: 'what one sends to another arrives in order',
     make: () => {
       let held: string[] = [];
       return (stanza) => {
@@ -62,7 +77,8 @@ export const wrongServers: readonly WrongServer[] = [
     },
   },
   {
-    about: 'answers nobody who is unavailable', refutes: 'the server serves its clients',
+    about: 'answers nobody who is unavailable',
+    refutes: 'the server serves its clients',
     make: () => {
       let hasLeft = false;
       return (stanza, jid) => {
@@ -72,16 +88,30 @@ export const wrongServers: readonly WrongServer[] = [
     },
   },
   {
-    about: 'forges senders', refutes: 'a message comes from the one who sent it',
+    about: 'forges senders',
+    refutes: 'a message comes from the one who sent it',
     make: tampering(isChat, (stanza) => [String(stanza).replace(/ from="([^"/]*)\/[^"]*"/, ' from="$1"')]),
   },
   {
-    about: 'tells nobody that somebody has gone', refutes: 'nobody goes on believing in a resource that is gone',
-    make: tampering(({ name, attrs: { type, from } }, jid) => name === 'presence' && type === 'unavailable' && from !== jid, () => []),
+    about: 'tells nobody that somebody has gone',
+    refutes: 'nobody goes on believing in a resource that is gone',
+    make: tampering(
+      ({ name, attrs: { type, from } }, jid) => name === 'presence' && type === 'unavailable' && from !== jid,
+      () => [],
+    ),
   },
   {
-    about: 'does not tell a client that it is unavailable', refutes: 'a client that becomes unavailable hears its own goodbye',
-    make: tampering(({ name, attrs: { type, from } }, jid) => name === 'presence' && type === 'unavailable' && from === jid, () => []),
+    about: 'does not tell a client that it is unavailable',
+    refutes: 'a client that becomes unavailable hears its own goodbye',
+    make: tampering(
+      ({ name, attrs: { type, from } }, jid) => name === 'presence' && type === 'unavailable' && from === jid,
+      () => [],
+    ),
   },
-  { about: 'reaches nobody who is unavailable from a room elsewhere', refutes: 'a room on another server has the last word', make: deafToRooms, isElsewhere: true },
+  {
+    about: 'reaches nobody who is unavailable from a room elsewhere',
+    refutes: 'a room on another server has the last word',
+    make: deafToRooms,
+    isElsewhere: true,
+  },
 ];

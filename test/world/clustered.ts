@@ -1,4 +1,5 @@
-/** Several nodes in this process, behind the surroundings of one core: sockets go to them in turn, and frames arrive at once unless they are held. @module */
+/** Several nodes in this process, behind the surroundings of one core: sockets go to them in turn, and frames arrive at
+ *  once unless they are held. @module */
 import { Node } from '../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
@@ -31,7 +32,9 @@ export function withNotes(store: Store, notes: MemoryNotes): Store {
   // Behind a request that means nothing, so that replies keep their order.
   const perform = (request: Parameters<Store['perform']>[0]): Promise<unknown> => {
     const reply = isForNotes(request) ? notes.perform(request) : undefined;
-    return store.perform(reply === undefined ? request : { op: 'room.list', domain: '' }).then((other) => (reply === undefined ? other : reply));
+    return store
+      .perform(reply === undefined ? request : { op: 'room.list', domain: '' })
+      .then((other) => (reply === undefined ? other : reply));
   };
   return { perform: perform as Store['perform'], close: () => store.close() };
 }
@@ -39,8 +42,14 @@ export function withNotes(store: Store, notes: MemoryNotes): Store {
 function monitored(inner: Core, shard: number): Core {
   if (shard === PRE_AUTH) return inner;
   const { core, violations } = new Monitors(inner);
-  const step = (told: Input | Order, at: number): readonly Effect[] =>
-    [...tell(core, told, at), ...violations.splice(0).map(({ sentence }): Effect => ({ type: 'report', stream: undefined, error: new Error(`a theorem is broken: ${sentence}`) }))];
+  const step = (told: Input | Order, at: number): readonly Effect[] => [
+    ...tell(core, told, at),
+    ...violations.splice(0).map(({ sentence }): Effect => ({
+      type: 'report',
+      stream: undefined,
+      error: new Error(`a theorem is broken: ${sentence}`),
+    })),
+  ];
   return { ...core, step, order: step };
 }
 
@@ -60,14 +69,26 @@ export class Clustered extends InProcess {
   readonly #told: (readonly [string, Input | Order | NodeOrder])[] = [];
   #epoch = 0;
 
-  constructor({ nodes = 3, shards = 12, config = {}, features = standardFeatures, around = monitored }: ClusterOptions = {}) {
+  constructor({
+    nodes = 3,
+    shards = 12,
+    config = {},
+    features = standardFeatures,
+    around = monitored,
+  }: ClusterOptions = {}) {
     const notes = new MemoryNotes();
     const step = (told: Input | Order): readonly Effect[] => this.#step(told);
     super({ config, store: withNotes(memoryStore(), notes), around: (core) => ({ ...core, step, order: step }) });
     this.notes = notes;
     const names = Array.from({ length: nodes }, (_, index) => `n${index}`);
     for (const name of names) {
-      this.nodes.set(name, new Node({ shards, coreOf: (home) => around(createCore({ ...worldConfig, ...config, home }, features), home.shard) }));
+      this.nodes.set(
+        name,
+        new Node({
+          shards,
+          coreOf: (home) => around(createCore({ ...worldConfig, ...config, home }, features), home.shard),
+        }),
+      );
       this.tell(name, { type: 'node.joined', name });
       this.tell(name, { type: 'nodes.met', names });
     }
@@ -94,7 +115,8 @@ export class Clustered extends InProcess {
     for (const [stream, edge] of this.#edges) if (edge === node) this.lose(stream);
     const names = [...this.nodes.keys()];
     for (const name of names) this.tell(name, { type: 'nodes.met', names });
-    for (const [shard, owner] of this.owners.entries()) if (owner === node) this.give(shard, names[shard % names.length] ?? '');
+    for (const [shard, owner] of this.owners.entries())
+      if (owner === node) this.give(shard, names[shard % names.length] ?? '');
     await this.settle();
   }
 
@@ -132,7 +154,8 @@ export class Clustered extends InProcess {
     for (const [name, next] of this.#told) {
       const node = this.nodes.get(name);
       for (const effect of node?.step(next, this.now) ?? []) effects.push(this.#named(name, effect));
-      for (const { to, frame } of node?.frames() ?? []) if (!this.isLost(name, to)) this.#told.push([to, { type: 'frame.received', from: name, frame }]);
+      for (const { to, frame } of node?.frames() ?? [])
+        if (!this.isLost(name, to)) this.#told.push([to, { type: 'frame.received', from: name, frame }]);
     }
     this.#told.length = 0;
     return effects;
@@ -149,7 +172,8 @@ export class Clustered extends InProcess {
       const [name = '', request = 0] = this.#requests[told.request] ?? [];
       return [[name, { ...told, request }]];
     }
-    if (told.type === 'timer.fired') return [[told.timer.replace(/ .*/s, ''), { ...told, timer: told.timer.replace(/^\S+ /, '') }]];
+    if (told.type === 'timer.fired')
+      return [[told.timer.replace(/ .*/s, ''), { ...told, timer: told.timer.replace(/^\S+ /, '') }]];
     return (told.type === 'groups.changed' ? names : names.slice(0, 1)).map((name) => [name, told]);
   }
 

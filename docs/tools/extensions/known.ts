@@ -1,5 +1,5 @@
-/** The XEPs that concern a server and that this one speaks or may come to speak: the version that is followed, and what is left out of it. Which of them are spoken is not said here: the
- *  sources say that (spoken.ts). @module */
+/** The XEPs that concern a server and that this one speaks or may come to speak: the version that is followed, and what
+ *  is left out of it. Which of them are spoken is not said here: the sources say that (spoken.ts). @module */
 
 /** A XEP, and how much of it is done where it is done at all. */
 export type KnownXep = readonly [number: string, title: string, version: string, status?: 'partial', note?: string];
@@ -16,12 +16,24 @@ export const knownXeps: readonly KnownXep[] = [
   ['0050', 'Ad-Hoc Commands', '1.3.0'],
   ['0054', 'vcard-temp', '1.3.0'],
   ['0059', 'Result Set Management', '1.0'],
-  ['0060', 'Publish-Subscribe', '1.30.0', 'partial', 'Everything but collections, subscription options and items that expire.'],
+  [
+    '0060',
+    'Publish-Subscribe',
+    '1.30.0',
+    'partial',
+    'Everything but collections, subscription options and items that expire.',
+  ],
   ['0077', 'In-Band Registration', '2.4'],
   ['0082', 'XMPP Date and Time Profiles', '1.1.1'],
   ['0084', 'User Avatar', '1.1.4'],
   ['0092', 'Software Version', '1.1'],
-  ['0114', 'Jabber Component Protocol', '1.6', 'partial', 'Components connect to the server; the server connects to none.'],
+  [
+    '0114',
+    'Jabber Component Protocol',
+    '1.6',
+    'partial',
+    'Components connect to the server; the server connects to none.',
+  ],
   ['0115', 'Entity Capabilities', '1.6.0'],
   ['0126', 'Invisibility', '1.1'],
   ['0128', 'Service Discovery Extensions', '1.0.1'],
@@ -56,21 +68,39 @@ export const knownXeps: readonly KnownXep[] = [
   ['0363', 'HTTP File Upload', '1.2.0'],
   ['0368', 'SRV records for XMPP over TLS', '1.1.0'],
   ['0386', 'Bind 2', '1.1.0'],
-  ['0388', 'Extensible SASL Profile', '1.0.4', 'partial', 'Everything but further tasks after the authentication (§2.6.3).'],
+  [
+    '0388',
+    'Extensible SASL Profile',
+    '1.0.4',
+    'partial',
+    'Everything but further tasks after the authentication (§2.6.3).',
+  ],
   ['0390', 'Entity Capabilities 2.0', '0.3.2'],
   ['0398', 'User Avatar to vCard-Based Avatars Conversion', '1.0.0'],
   ['0402', 'PEP Native Bookmarks', '1.2.0'],
-  ['0410', 'MUC Self-Ping (Schrödinger\'s Chat)', '1.1.0'],
+  ['0410', "MUC Self-Ping (Schrödinger's Chat)", '1.1.0'],
   ['0411', 'Bookmarks Conversion', '1.1.0'],
   ['0421', 'Occupant identifiers for semi-anonymous MUCs', '1.0.1'],
   ['0424', 'Message Retraction', '0.4.2', 'partial', 'In rooms.'],
   ['0425', 'Moderated Message Retraction', '0.3.0'],
   ['0440', 'SASL Channel-Binding Type Capability', '1.0.0'],
-  ['0441', 'Message Archive Management Preferences', '0.2.0', 'partial', 'The preferences can be read: the server archives everything.'],
+  [
+    '0441',
+    'Message Archive Management Preferences',
+    '0.2.0',
+    'partial',
+    'The preferences can be read: the server archives everything.',
+  ],
   ['0474', 'SASL SCRAM Downgrade Protection', '0.5.0'],
   ['0484', 'Fast Authentication Streamlining Tokens', '0.2.0', 'partial', 'Everything but TLS 0-RTT.'],
   ['0486', 'MUC Avatars', '0.1.0'],
-  ['0490', 'Message Displayed Synchronization', '1.0.1', 'partial', 'As a node of PEP; the server publishes nothing on its own.'],
+  [
+    '0490',
+    'Message Displayed Synchronization',
+    '1.0.1',
+    'partial',
+    'As a node of PEP; the server publishes nothing on its own.',
+  ],
 ];
 
 /** Specifications that headers name, and that are for clients or for other protocols to build on. */

@@ -1,4 +1,5 @@
-/** Which specifications the server speaks, and where: those that the headers of its sources name behind `Spec:`. @module */
+/** Which specifications the server speaks, and where: those that the headers of its sources name behind `Spec:`.
+ *  @module */
 import { isIn, sourceFiles, sourceOf } from '../layers.ts';
 
 /** What runs as a server; what looks at servers or checks them names specifications too. */
@@ -11,10 +12,18 @@ function specificationsOf(file: string): readonly string[] {
   return [...new Set(named.split(/\bNot here\b/, 1)[0]?.match(/XEP-\d{4}|RFC \d+/g) ?? [])];
 }
 
-/** By specification, such as `XEP-0030`, the files that are about it: first those that are mostly about it, and extensions before what they build on. */
+/** By specification, such as `XEP-0030`, the files that are about it: first those that are mostly about it, and
+ *  extensions before what they build on. */
 export function spoken(): ReadonlyMap<string, readonly string[]> {
-  const named = sourceFiles.filter((file) => isIn(file, ...folders)).flatMap((file) => specificationsOf(file).map((specification, at) => ({ specification, file, at })));
-  const rankOf = ({ file, at }: { readonly file: string; readonly at: number }): number => 2 * at + (isIn(file, 'src/core/features') ? 0 : 1);
-  return new Map([...Map.groupBy(named, ({ specification }) => specification)].map(([specification, files]) =>
-    [specification, files.sort((a, b) => rankOf(a) - rankOf(b) || (a.file < b.file ? -1 : 1)).map(({ file }) => file)]));
+  const named = sourceFiles
+    .filter((file) => isIn(file, ...folders))
+    .flatMap((file) => specificationsOf(file).map((specification, at) => ({ specification, file, at })));
+  const rankOf = ({ file, at }: { readonly file: string; readonly at: number }): number =>
+    2 * at + (isIn(file, 'src/core/features') ? 0 : 1);
+  return new Map(
+    [...Map.groupBy(named, ({ specification }) => specification)].map(([specification, files]) => [
+      specification,
+      files.sort((a, b) => rankOf(a) - rankOf(b) || (a.file < b.file ? -1 : 1)).map(({ file }) => file),
+    ]),
+  );
 }

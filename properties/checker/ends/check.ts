@@ -1,21 +1,54 @@
-/** The check of two ends of one stream that acknowledge each other's stanzas: T9.a, T9.b and T9.d for the counts themselves, however long the stream
- *  is. Not here: whose session it is, and what becomes of what is dealt out (schedules/returns.ts). @module */
+/** The check of two ends of one stream that acknowledge each other's stanzas: T9.a, T9.b and T9.d for the counts
+ *  themselves, however long the stream is. Not here: whose session it is, and what becomes of what is dealt out
+ *  (schedules/returns.ts). @module */
 import type { Check, CheckScope } from '../check.ts';
 import { Ends, endsStatements } from './ends.ts';
 import type { EndsScope } from './ends.ts';
 
 /** The bounds, the smallest first. */
 export const endsScopes: readonly (Omit<CheckScope, 'bounds' | 'system'> & { readonly scope: EndsScope })[] = [
-  { name: 'one end writes', scope: { modulus: 8, unacknowledged: [2, 0], answersEarly: false }, run: 'test', pinned: [721, 2_288, 67] },
-  { name: 'one end writes more, and is answered early', scope: { modulus: 8, unacknowledged: [3, 0], answersEarly: true }, run: 'test', pinned: [3_409, 13_296, 64] },
-  { name: 'both write, with small counts', scope: { modulus: 4, unacknowledged: [1, 1], answersEarly: true }, run: 'test', pinned: [16_417, 66_816, 56] },
-  { name: 'both write', scope: { modulus: 8, unacknowledged: [1, 1], answersEarly: true }, run: 'full', pinned: [187_521, 744_960, 120] },
-  { name: 'both write, one of them more', scope: { modulus: 8, unacknowledged: [2, 1], answersEarly: true }, run: 'full', pinned: [469_441, 2_162_368, 119] },
-  { name: 'both write more', scope: { modulus: 8, unacknowledged: [2, 2], answersEarly: true }, run: 'full', pinned: [1_765_569, 8_578_304, 112] },
+  {
+    name: 'one end writes',
+    scope: { modulus: 8, unacknowledged: [2, 0], answersEarly: false },
+    run: 'test',
+    pinned: [721, 2_288, 67],
+  },
+  {
+    name: 'one end writes more, and is answered early',
+    scope: { modulus: 8, unacknowledged: [3, 0], answersEarly: true },
+    run: 'test',
+    pinned: [3_409, 13_296, 64],
+  },
+  {
+    name: 'both write, with small counts',
+    scope: { modulus: 4, unacknowledged: [1, 1], answersEarly: true },
+    run: 'test',
+    pinned: [16_417, 66_816, 56],
+  },
+  {
+    name: 'both write',
+    scope: { modulus: 8, unacknowledged: [1, 1], answersEarly: true },
+    run: 'full',
+    pinned: [187_521, 744_960, 120],
+  },
+  {
+    name: 'both write, one of them more',
+    scope: { modulus: 8, unacknowledged: [2, 1], answersEarly: true },
+    run: 'full',
+    pinned: [469_441, 2_162_368, 119],
+  },
+  {
+    name: 'both write more',
+    scope: { modulus: 8, unacknowledged: [2, 2], answersEarly: true },
+    run: 'full',
+    pinned: [1_765_569, 8_578_304, 112],
+  },
 ];
 
 const boundsOf = ({ modulus, unacknowledged: [u, v], answersEarly }: EndsScope): string =>
-  `a stream without end, cut and resumed at any moment; counts that begin anew after ${modulus} stanzas; not acknowledged at once: ${u} of one end, ${v} of the other${answersEarly ? '; requests may be answered early' : ''}`;
+  'a stream without end, cut and resumed at any moment; '
+  + `counts that begin anew after ${modulus} stanzas; not acknowledged at once: `
+  + `${u} of one end, ${v} of the other${answersEarly ? '; requests may be answered early' : ''}`;
 
 /** Two ends of one stream.
  *  @example
@@ -25,5 +58,9 @@ export const endsCheck: Check = {
   about: 'Two ends that write to each other, count what they have handled, lose the line and go on over another one.',
   statements: endsStatements,
   machines: ['acknowledged'],
-  scopes: endsScopes.map(({ scope, ...rest }) => ({ ...rest, bounds: boundsOf(scope), system: (substitutes) => new Ends(scope, substitutes) })),
+  scopes: endsScopes.map(({ scope, ...rest }) => ({
+    ...rest,
+    bounds: boundsOf(scope),
+    system: (substitutes) => new Ends(scope, substitutes),
+  })),
 };

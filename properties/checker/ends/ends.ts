@@ -1,7 +1,8 @@
-/** Two ends of one stream, each with its own counts and with stanzas to write, and the line between them: a queue in order for each direction, which
- *  is cut at any moment. Stanzas have numbers that begin anew with the counts, so the stream has no end: what is bounded is how much waits to be
- *  acknowledged. Spec: XEP-0198 §4, §5, §6. Taken for granted: a line is cut for both ends at once. Whatever one of them writes before it notices is
- *  lost, and whatever it reads has come before. @module */
+/** Two ends of one stream, each with its own counts and with stanzas to write, and the line between them: a queue in
+ *  order for each direction, which is cut at any moment. Stanzas have numbers that begin anew with the counts, so the
+ *  stream has no end: what is bounded is how much waits to be acknowledged. Spec: XEP-0198 §4, §5, §6. Taken for
+ *  granted: a line is cut for both ends at once. Whatever one of them writes before it notices is lost, and whatever it
+ *  reads has come before. @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
@@ -19,22 +20,32 @@ export interface EndsScope {
   readonly modulus: number;
   /** Stanzas of each end that may wait to be acknowledged: fewer than the counts can tell apart. */
   readonly unacknowledged: readonly [u: number, v: number];
-  /** Whether a request that waits behind a stanza at work may be answered at once, with what is done, and again in its turn. */
+  /** Whether a request that waits behind a stanza at work may be answered at once, with what is done, and again in its
+   *  turn. */
   readonly answersEarly: boolean;
 }
 
 /** In words, by name. */
 export const endsStatements = {
   'T9.a acknowledged': 'What an end has forgotten as acknowledged, the other has handled (XEP-0198 §4).',
-  'T9.a honest': 'No count of an end that counts as it should is refused, on a stream or when it comes back (XEP-0198 §4, §5).',
-  'T9.b prefix': 'What an end has handled is a prefix of what the other has written, over however many streams: no gap, no double, nothing out of order (XEP-0198 §5).',
-  'T9.d dealt out': 'When the session is given up, what is dealt out and what was acknowledged are together all that was written, each stanza once (XEP-0198 §5).',
-  'one question': 'No end asks again before it has had an answer, so that what is on its way has a bound (XEP-0198 §4).',
-  'no silence': 'While there is a stream, nothing waits to be acknowledged without a question, an answer on its way, or a moment after which the question comes (XEP-0198 §4).',
+  'T9.a honest':
+    'No count of an end that counts as it should is refused, on a stream or when it comes back (XEP-0198 §4, §5).',
+  'T9.b prefix':
+    'What an end has handled is a prefix of what the other has written, over however many streams: '
+    + 'no gap, no double, nothing out of order (XEP-0198 §5).',
+  'T9.d dealt out':
+    'When the session is given up, what is dealt out and what was acknowledged '
+    + 'are together all that was written, each stanza once (XEP-0198 §5).',
+  'one question':
+    'No end asks again before it has had an answer, so that what is on its way has a bound (XEP-0198 §4).',
+  'no silence':
+    'While there is a stream, nothing waits to be acknowledged without a question, '
+    + 'an answer on its way, or a moment after which the question comes (XEP-0198 §4).',
 } as const;
 
 /** What a statement is about, so that none holds for want of it. */
-export type Witness = 'counts begin anew' | 'sent again' | 'thrown away' | 'handled without a stream' | 'answered early' | 'dealt out';
+export type Witness =
+  'counts begin anew' | 'sent again' | 'thrown away' | 'handled without a stream' | 'answered early' | 'dealt out';
 
 const NAMES = ['u', 'v'] as const;
 type Side = 0 | 1;
@@ -51,11 +62,13 @@ const LINE = 0;
 const CUT = 1;
 const OVER = 2;
 const ENDS = 1;
-/** Of an end: its machine in two bytes, its timer, whether it has asked and had no answer since, the number of the stanza that it has written last,
- *  how many are not acknowledged, the number of what it has handled last, and what it has read and not handled. */
+/** Of an end: its machine in two bytes, its timer, whether it has asked and had no answer since, the number of the
+ *  stanza that it has written last, how many are not acknowledged, the number of what it has handled last, and what it
+ *  has read and not handled. */
 const [MACHINE, TIMER, ASKS, WRITTEN, LEFT, HANDLED, READ, END] = [0, 2, 3, 4, 5, 6, 7, 8];
 const QUEUES = ENDS + 2 * END;
-/** What is on its way: 1 and more is a stanza, by its number; then `<r/>`, one that was answered early, and `<a/>` by its count. */
+/** What is on its way: 1 and more is a stanza, by its number; then `<r/>`, one that was answered early, and `<a/>` by
+ *  its count. */
 const ASKED = MOST + 1;
 const ASKED_STILL = MOST + 2;
 const ANSWER = MOST + 3;
@@ -65,13 +78,18 @@ const counts = Array.from({ length: MOST }, (_, h) => h);
 type Event = AcknowledgedEvent | TimerEvent;
 /** One object for each event: a table remembers steps by it. */
 export const events = {
-  written: { type: 'stanza.written' }, handled: { type: 'stanza.handled' }, requested: { type: 'ack.requested' },
-  lost: { type: 'stream.lost' }, released: { type: 'queue.released' }, moment: { type: 'xstate.after.ackDelay.acknowledged.due' },
+  written: { type: 'stanza.written' },
+  handled: { type: 'stanza.handled' },
+  requested: { type: 'ack.requested' },
+  lost: { type: 'stream.lost' },
+  released: { type: 'queue.released' },
+  moment: { type: 'xstate.after.ackDelay.acknowledged.due' },
 } as const satisfies Record<string, Event>;
 export const received: readonly Event[] = counts.map((h) => ({ type: 'ack.received', h }));
 export const resumed: readonly Event[] = counts.map((h) => ({ type: 'stream.resumed', h }));
 
-const textOf = (item: number): string => (item >= ANSWER ? `<a h="${item - ANSWER}"/>` : item >= ASKED ? '<r/>' : `stanza ${item - 1}`);
+const textOf = (item: number): string =>
+  item >= ANSWER ? `<a h="${item - ANSWER}"/>` : item >= ASKED ? '<r/>' : `stanza ${item - 1}`;
 
 /** The two of them. */
 export class Ends implements System {
@@ -115,12 +133,14 @@ export class Ends implements System {
       if (read > 0) attempt(`${name} has handled ${textOf(read)}`, () => this.#handle(side));
       if (state[at + TIMER] === 1) attempt(`${name} has waited for a moment`, () => this.#timeOut(side));
       if (state[LINE] === CUT) continue;
-      if ((state[at + LEFT] ?? 0) < this.scope.unacknowledged[side]) attempt(`${name} writes stanza ${this.#following(state[at + WRITTEN] ?? 0)}`, () => this.#write(side));
+      if ((state[at + LEFT] ?? 0) < this.scope.unacknowledged[side])
+        attempt(`${name} writes stanza ${this.#following(state[at + WRITTEN] ?? 0)}`, () => this.#write(side));
       const [first] = this.#queued(state, otherOf(side));
       if (first === undefined) continue;
       // An answer waits for nothing; a stanza and a request wait for the stanza before them.
       if (first >= ANSWER || read === 0) attempt(`${name} reads ${textOf(first)}`, () => this.#read(side));
-      else if (first === ASKED && this.scope.answersEarly) attempt(`${name} answers before it is done`, () => this.#answerEarly(side));
+      else if (first === ASKED && this.scope.answersEarly)
+        attempt(`${name} answers before it is done`, () => this.#answerEarly(side));
     }
     if (state[LINE] === CUT) attempt('the stream is resumed', () => this.#resume());
     else attempt('the line is cut', () => this.#cut());
@@ -156,7 +176,8 @@ export class Ends implements System {
   #judge(side: Side): void {
     const isAsked = this.#queued(this.#state, side).some((item) => item === ASKED || item === ASKED_STILL);
     const isAnswered = this.#queued(this.#state, otherOf(side)).some((item) => item >= ANSWER);
-    if (this.#get(side, LEFT) > 0 && this.#get(side, TIMER) === 0 && !isAsked && !isAnswered) this.#broken.add('no silence');
+    if (this.#get(side, LEFT) > 0 && this.#get(side, TIMER) === 0 && !isAsked && !isAnswered)
+      this.#broken.add('no silence');
   }
 
   #write(side: Side): void {
@@ -241,23 +262,45 @@ export class Ends implements System {
   #step(side: Side, event: Event): void {
     const before = this.#get(side, MACHINE) + 256 * this.#get(side, MACHINE + 1);
     const { next, effects, ignored } = this.table.step(before, event);
-    this.#did?.push({ machine: 'acknowledged', of: NAMES[side], event, from: this.table.state(before).value, to: this.table.state(next).value, effects, ignored });
+    this.#did?.push({
+      machine: 'acknowledged',
+      of: NAMES[side],
+      event,
+      from: this.table.state(before).value,
+      to: this.table.state(next).value,
+      effects,
+      ignored,
+    });
     this.#set(side, MACHINE, next & 255);
     this.#set(side, MACHINE + 1, next >> 8);
     let had: readonly number[] = [];
     for (const effect of effects) {
       switch (effect.type) {
-        case 'requestAck': this.#ask(side); break;
-        case 'sendAck': this.#put(side, ANSWER + effect.params.h); break;
-        case 'forget': had = this.#forget(side, effect.params.count); break;
-        case 'refuseCount': this.#broken.add('T9.a honest'); break;
+        case 'requestAck':
+          this.#ask(side);
+          break;
+        case 'sendAck':
+          this.#put(side, ANSWER + effect.params.h);
+          break;
+        case 'forget':
+          had = this.#forget(side, effect.params.count);
+          break;
+        case 'refuseCount':
+          this.#broken.add('T9.a honest');
+          break;
         case 'resend':
           for (const number of this.#habits[side].repeats(this.#left(side), had)) this.#put(side, number + 1);
           this.#count('sent again');
           break;
-        case 'dealOut': this.#dealOut(side); break;
-        case 'startTimer': this.#set(side, TIMER, this.#habits[side].hasTimer ? 1 : 0); break;
-        case 'cancelTimer': this.#set(side, TIMER, 0); break;
+        case 'dealOut':
+          this.#dealOut(side);
+          break;
+        case 'startTimer':
+          this.#set(side, TIMER, this.#habits[side].hasTimer ? 1 : 0);
+          break;
+        case 'cancelTimer':
+          this.#set(side, TIMER, 0);
+          break;
       }
     }
   }
@@ -271,7 +314,8 @@ export class Ends implements System {
   /** @returns what is forgotten */
   #forget(side: Side, count: number): readonly number[] {
     const left = this.#left(side);
-    const isHandled = this.#distance(this.#get(otherOf(side), HANDLED), this.#get(side, WRITTEN)) <= left.length - count;
+    const isHandled =
+      this.#distance(this.#get(otherOf(side), HANDLED), this.#get(side, WRITTEN)) <= left.length - count;
     if (!isHandled) this.#broken.add('T9.a acknowledged');
     this.#set(side, LEFT, Math.max(0, left.length - count));
     if (count > 0) this.#shown.push(`${NAMES[side]} forgets ${count}`);

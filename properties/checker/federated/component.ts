@@ -1,5 +1,5 @@
-/** The model of the rooms as a server has it: a component that is connected from the beginning. Spec: XEP-0114 §3. Not here: what the
- *  rooms say (room.ts), when (world.ts). @module */
+/** The model of the rooms as a server has it: a component that is connected from the beginning. Spec: XEP-0114 §3.
+ *  Not here: what the rooms say (room.ts), when (world.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Effect } from '../../../src/core/effect.ts';

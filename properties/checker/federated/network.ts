@@ -1,5 +1,5 @@
-/** What is between two servers: connections that one of them has asked for, and the lines that came of it. Not here: one line (line.ts),
- *  when something arrives (world.ts). @module */
+/** What is between two servers: connections that one of them has asked for, and the lines that came of it. Not here:
+ *  one line (line.ts), when something arrives (world.ts). @module */
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Channel, StreamId } from '../../../src/core/input.ts';
 import { Line } from './line.ts';
@@ -35,7 +35,9 @@ export class Network {
   moves(): FederatedMove[] {
     return [
       ...this.#attempts.map(({ site, stream }) => ({ site, turn: 'connect' as const, stream })),
-      ...this.#lines.flatMap((line) => [...line.readers()].map((site) => ({ site, turn: 'read' as const, line: line.name }))),
+      ...this.#lines.flatMap((line) =>
+        [...line.readers()].map((site) => ({ site, turn: 'read' as const, line: line.name })),
+      ),
     ];
   }
 
@@ -51,7 +53,8 @@ export class Network {
 
   /** Carries out what a server orders of its connections. */
   perform(site: Site, effect: Effect): void {
-    if (effect.type === 'connect') this.#attempts.push({ site: site.domain, stream: effect.stream, domain: effect.domain });
+    if (effect.type === 'connect')
+      this.#attempts.push({ site: site.domain, stream: effect.stream, domain: effect.domain });
     else if ('stream' in effect && effect.stream !== undefined) {
       const end = { site: site.domain, stream: effect.stream };
       this.#lines.find((line) => line.write(end, effect, site.steps));
@@ -81,14 +84,22 @@ export class Network {
     const attempt = this.#take(site, stream);
     if (attempt === undefined) return;
     const taker = this.#sites.find(({ domain }) => attempt.domain === domain || attempt.domain.endsWith(`.${domain}`));
-    if (taker === undefined || taker === site) return site.step({ type: 'connect.failed', stream, condition: 'remote-server-not-found' });
-    this.#lines.push(new Line({ site: site.domain, stream }, { site: taker.domain, stream: `from ${site.domain} ${stream}` }, this.#channelTo(site)));
+    if (taker === undefined || taker === site)
+      return site.step({ type: 'connect.failed', stream, condition: 'remote-server-not-found' });
+    this.#lines.push(
+      new Line(
+        { site: site.domain, stream },
+        { site: taker.domain, stream: `from ${site.domain} ${stream}` },
+        this.#channelTo(site),
+      ),
+    );
     site.step({ type: 'stream.opened', stream, channel: this.#channelTo(taker) });
   }
 
   /** Answers it that there is none. */
   refuse(site: Site, stream: StreamId): void {
-    if (this.#take(site, stream) !== undefined) site.step({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
+    if (this.#take(site, stream) !== undefined)
+      site.step({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
   }
 
   #take(site: Site, stream: StreamId): Attempt | undefined {
@@ -98,6 +109,13 @@ export class Network {
 
   /** TLS is up from the beginning. */
   #channelTo({ domain }: Site): Channel {
-    return { secure: true, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [], ...(this.#isCertified && { certified: [domain, `rooms.${domain}`] }) };
+    return {
+      secure: true,
+      startTls: false,
+      tlsRequired: true,
+      mechanisms: [],
+      channelBindings: [],
+      ...(this.#isCertified && { certified: [domain, `rooms.${domain}`] }),
+    };
   }
 }

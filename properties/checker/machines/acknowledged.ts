@@ -1,24 +1,35 @@
-/** The counts of two ends of a stream, alone: T9.a, and of T9.b and T9.d what the counts have to do with them. The other end may say any number, and
- *  the counts begin anew after a few stanzas. Spec: XEP-0198 §4, §5, §6. Not here: the stanzas themselves (core), who may resume (session.ts).
- *  Taken for granted: nothing is written while there is no stream, and fewer stanzas wait than can be counted. @module */
+/** The counts of two ends of a stream, alone: T9.a, and of T9.b and T9.d what the counts have to do with them. The
+ *  other end may say any number, and the counts begin anew after a few stanzas. Spec: XEP-0198 §4, §5, §6. Not here:
+ *  the stanzas themselves (core), who may resume (session.ts). Taken for granted: nothing is written while there is no
+ *  stream, and fewer stanzas wait than can be counted. @module */
 import { isWithin } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedContext } from '../../../machines/acknowledged.ts';
 import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Due, Memory, Occurrence, Setting } from './alone.ts';
 
-/** `acked`: the last count that the other end has said; `left`: stanzas that were written behind it; `isNew`: one of them was written since the other
- *  end was last asked; `isAsked`: it has not answered yet. */
+/** `acked`: the last count that the other end has said; `left`: stanzas that were written behind it; `isNew`: one of
+ *  them was written since the other end was last asked; `isAsked`: it has not answered yet. */
 type Field = 'hasBegun' | 'isLost' | 'isOver' | 'acked' | 'left' | 'handled' | 'isNew' | 'isAsked' | 'ackDelay';
 
 const statements = {
-  'T9.a prefix': 'What is acknowledged is a prefix of what was written: as many of the oldest are forgotten as the other end has handled since it last said so (XEP-0198 §4).',
+  'T9.a prefix':
+    'What is acknowledged is a prefix of what was written: '
+    + 'as many of the oldest are forgotten as the other end has handled since it last said so (XEP-0198 §4).',
   'T9.a too high': 'A count beyond what was written is refused, and nothing is forgotten for it (XEP-0198 §6).',
   'T9.b resumed': 'Over another stream all that is left is sent again, once, and asked for (XEP-0198 §5).',
-  'T9.d dealt out': 'What nobody will acknowledge is dealt out, once; nothing is ordered before the counts begin, and nothing afterwards (XEP-0198 §3, §5).',
-  'answers': 'Whoever asks is told how many of its stanzas were handled, over whatever streams they came (XEP-0198 §4, §5).',
-  'one question': 'The other end is asked when a few stanzas have come together, after a moment, or when somebody wants to know, and never twice without an answer (XEP-0198 §4).',
-  'a moment': 'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
-  'what the core reads': 'Whether the stream is lost, how many stanzas were handled, and with which counts the other end may come back (XEP-0198 §5).',
+  'T9.d dealt out':
+    'What nobody will acknowledge is dealt out, once; '
+    + 'nothing is ordered before the counts begin, and nothing afterwards (XEP-0198 §3, §5).',
+  answers:
+    'Whoever asks is told how many of its stanzas were handled, over whatever streams they came (XEP-0198 §4, §5).',
+  'one question':
+    'The other end is asked when a few stanzas have come together, after a moment, '
+    + 'or when somebody wants to know, and never twice without an answer (XEP-0198 §4).',
+  'a moment':
+    'The moment before it is asked runs exactly while something new was written and nobody has asked (XEP-0198 §4).',
+  'what the core reads':
+    'Whether the stream is lost, how many stanzas were handled, '
+    + 'and with which counts the other end may come back (XEP-0198 §5).',
 } as const;
 
 const MODULUS = 5;
@@ -39,12 +50,21 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
       return isTrue(before, h)
         ? { statement: 'T9.a prefix', oneOf: [[`forget ${newlyHandled(before, h)}`]] }
         : { statement: 'T9.a too high', oneOf: [[`refuseCount ${h} ${(before.acked + before.left) % MODULUS}`]] };
-    case 'ack.requested': return { statement: 'answers', oneOf: [[`sendAck ${before.handled}`]] };
-    case 'ack.wanted': return { statement: 'one question', oneOf: before.isAsked === 1 ? nothing : [['requestAck']] };
-    case 'stanza.written': return { statement: 'one question', oneOf: before.isNew === 1 && before.isAsked === 0 && before.left + 1 >= WINDOW ? [['requestAck']] : nothing };
-    case 'xstate.after.ackDelay.acknowledged.due': return { statement: 'one question', oneOf: [['requestAck']] };
-    case 'queue.released': return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
-    default: return { statement: 'answers', oneOf: nothing };
+    case 'ack.requested':
+      return { statement: 'answers', oneOf: [[`sendAck ${before.handled}`]] };
+    case 'ack.wanted':
+      return { statement: 'one question', oneOf: before.isAsked === 1 ? nothing : [['requestAck']] };
+    case 'stanza.written':
+      return {
+        statement: 'one question',
+        oneOf: before.isNew === 1 && before.isAsked === 0 && before.left + 1 >= WINDOW ? [['requestAck']] : nothing,
+      };
+    case 'xstate.after.ackDelay.acknowledged.due':
+      return { statement: 'one question', oneOf: [['requestAck']] };
+    case 'queue.released':
+      return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
+    default:
+      return { statement: 'answers', oneOf: nothing };
   }
 }
 
@@ -52,35 +72,57 @@ function counting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<key
 function waiting(occurrence: Occurrence<Field>, before: Memory<Field>): Due<keyof typeof statements> {
   const count = newlyHandled(before, hOf(occurrence));
   switch (occurrence.event.type) {
-    case 'stream.resumed': return { statement: 'T9.b resumed', oneOf: [[`forget ${count}`, ...(count < before.left ? ['resend', 'requestAck'] : [])]] };
-    case 'queue.released': return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
-    default: return { statement: 'T9.b resumed', oneOf: nothing };
+    case 'stream.resumed':
+      return {
+        statement: 'T9.b resumed',
+        oneOf: [[`forget ${count}`, ...(count < before.left ? ['resend', 'requestAck'] : [])]],
+      };
+    case 'queue.released':
+      return { statement: 'T9.d dealt out', oneOf: [['dealOut']] };
+    default:
+      return { statement: 'T9.b resumed', oneOf: nothing };
   }
 }
 
 const setting: Setting<Field, keyof typeof statements> = {
   machine: 'acknowledged',
-  about: 'The counts of two ends of a stream: stanzas written, handled and acknowledged, rightly or not, the stream lost and resumed, in any order.',
+  about:
+    'The counts of two ends of a stream: stanzas written, handled and acknowledged, '
+    + 'rightly or not, the stream lost and resumed, in any order.',
   statements,
   bounds: `one stream at a time; counts that begin anew after ${MODULUS} stanzas; the other end may say any of them`,
   pinned: [2302, 31_364, 18],
   memory: { hasBegun: 0, isLost: 0, isOver: 0, acked: 0, left: 0, handled: 0, isNew: 0, isAsked: 0, ackDelay: 0 },
   occurrences: [
-    { label: 'counting begins', event: { type: 'counting.begun', modulus: MODULUS, window: WINDOW } as { type: string } },
-    { label: 'a stanza is written', event: { type: 'stanza.written' }, may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1 },
+    {
+      label: 'counting begins',
+      event: { type: 'counting.begun', modulus: MODULUS, window: WINDOW } as { type: string },
+    },
+    {
+      label: 'a stanza is written',
+      event: { type: 'stanza.written' },
+      may: ({ left, isLost }) => isLost === 0 && left < MODULUS - 1,
+    },
     { label: 'a stanza is handled', event: { type: 'stanza.handled' } },
     { label: 'the other end asks', event: { type: 'ack.requested' } },
     { label: 'somebody wants to know', event: { type: 'ack.wanted' } },
-    ...[...counts, MODULUS].map((h) => ({ label: `the other end says ${h}`, event: { type: 'ack.received', h } as { type: string } })),
+    ...[...counts, MODULUS].map((h) => ({
+      label: `the other end says ${h}`,
+      event: { type: 'ack.received', h } as { type: string },
+    })),
     { label: 'the stream is lost', event: { type: 'stream.lost' } },
     ...counts.map((h) => ({
-      label: `another stream comes with ${h}`, event: { type: 'stream.resumed', h } as { type: string }, may: (memory: Memory<Field>) => memory.isLost === 1 && isTrue(memory, h),
+      label: `another stream comes with ${h}`,
+      event: { type: 'stream.resumed', h } as { type: string },
+      may: (memory: Memory<Field>) => memory.isLost === 1 && isTrue(memory, h),
     })),
     { label: 'nobody will come', event: { type: 'queue.released' } },
     timesOut('xstate.after.ackDelay.acknowledged.due'),
   ],
   remember(memory, occurrence, orders) {
-    const { event: { type } } = occurrence;
+    const {
+      event: { type },
+    } = occurrence;
     const h = hOf(occurrence);
     if (memory.hasBegun === 0) memory.hasBegun = type === 'counting.begun' ? 1 : 0;
     else if (memory.isOver === 1) return;
@@ -100,16 +142,23 @@ const setting: Setting<Field, keyof typeof statements> = {
   },
   always: {
     'a moment': ({ after }) => after.ackDelay === (after.isNew === 1 && after.isAsked === 0 ? 1 : 0),
-    'what the core reads': ({ after, reads }) => reads === readingOf(after.isLost === 1, after.handled, isCounting(after) ? counts.filter((h) => isTrue(after, h)) : []),
+    'what the core reads': ({ after, reads }) =>
+      reads
+      === readingOf(after.isLost === 1, after.handled, isCounting(after) ? counts.filter((h) => isTrue(after, h)) : []),
   },
   reads({ value, context }) {
     const { handled } = context as AcknowledgedContext;
     const isOver = value === 'released';
-    return readingOf(value === 'waiting', handled, isOver ? [] : counts.filter((h) => isWithin(context as AcknowledgedContext, h)));
+    return readingOf(
+      value === 'waiting',
+      handled,
+      isOver ? [] : counts.filter((h) => isWithin(context as AcknowledgedContext, h)),
+    );
   },
 };
 
-const readingOf = (isLost: boolean, handled: number, within: readonly number[]): string => `${isLost ? 'lost' : 'there'}, ${handled} handled, may say ${within.join(' ')}`;
+const readingOf = (isLost: boolean, handled: number, within: readonly number[]): string =>
+  `${isLost ? 'lost' : 'there'}, ${handled} handled, may say ${within.join(' ')}`;
 
 /** The counts, alone. */
 export const acknowledgedCheck = checkAlone(setting);

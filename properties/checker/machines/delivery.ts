@@ -8,13 +8,15 @@ import type { Memory, Occurrence, Setting } from './alone.ts';
 type Field = 'isAsked' | 'isUnconfirmed' | 'isFull' | 'isClosed';
 
 const statements = {
-  'T4 stored first': 'Stored messages are read as soon as they are due and the socket takes them, before anything that '
+  'T4 stored first':
+    'Stored messages are read as soon as they are due and the socket takes them, before anything that '
     + 'was held back (RFC 6120 §10.1, DESIGN D8).',
-  'one page at a time': 'The next page is read when the one before it has arrived, or was the last and is outdated '
-    + '(XEP-0160 §2).',
-  'T3 released': 'What was held back is released when stored messages end, the socket drains or the route closes '
-    + '(DESIGN D7).',
-  'T3 nothing stranded': 'Stanzas are held back exactly while a reply of the store, the confirmation of a page or the '
+  'one page at a time':
+    'The next page is read when the one before it has arrived, or was the last and is outdated ' + '(XEP-0160 §2).',
+  'T3 released':
+    'What was held back is released when stored messages end, the socket drains or the route closes ' + '(DESIGN D7).',
+  'T3 nothing stranded':
+    'Stanzas are held back exactly while a reply of the store, the confirmation of a page or the '
     + 'draining of the socket is pending (DESIGN D7).',
   'delivery closes once': 'Nothing is ordered for a route that has closed (DESIGN D1).',
 } as const;
@@ -22,8 +24,11 @@ const statements = {
 const isReading = ({ isAsked, isUnconfirmed }: Memory<Field>): boolean => isAsked + isUnconfirmed > 0;
 const isPending = (memory: Memory<Field>): boolean => isReading(memory) || memory.isFull === 1;
 
-const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> =>
-  ({ label, event, ...(may && { may }) });
+const occurs = (label: string, event: DeliveryEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
+  label,
+  event,
+  ...(may && { may }),
+});
 
 const [read, release] = [[['readPage']], [['releaseHeld']]];
 
@@ -58,12 +63,19 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (before.isClosed === 1) return { statement: 'delivery closes once', oneOf: nothing };
     const event = occurrence.event as DeliveryEvent;
     switch (event.type) {
-      case 'messages.stored': return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };
-      case 'page.outdated': case 'page.confirmed': return { statement: 'one page at a time', oneOf: read };
-      case 'page.sent': return { statement: 'one page at a time', oneOf: nothing };
-      case 'reading.ended': return { statement: 'T3 released', oneOf: isReading(before) ? release : nothing };
-      case 'route.closed': return { statement: 'T3 released', oneOf: isPending(before) ? release : nothing };
-      case 'socket.congested': return { statement: 'T3 released', oneOf: nothing };
+      case 'messages.stored':
+        return { statement: 'T4 stored first', oneOf: isPending(before) ? nothing : read };
+      case 'page.outdated':
+      case 'page.confirmed':
+        return { statement: 'one page at a time', oneOf: read };
+      case 'page.sent':
+        return { statement: 'one page at a time', oneOf: nothing };
+      case 'reading.ended':
+        return { statement: 'T3 released', oneOf: isReading(before) ? release : nothing };
+      case 'route.closed':
+        return { statement: 'T3 released', oneOf: isPending(before) ? release : nothing };
+      case 'socket.congested':
+        return { statement: 'T3 released', oneOf: nothing };
       case 'socket.drained':
         if (before.isFull === 0 || isReading(before)) return { statement: 'T4 stored first', oneOf: nothing };
         if (event.isBehind) return { statement: 'T4 stored first', oneOf: read };

@@ -10,9 +10,10 @@ const work = { none: 0, recovery: 1, drain: 2, rest: 3, handoff: 4, end: 5 } as 
 
 const statements = {
   'recovery first': 'A home serves once it has recovered. Asked to leave before that, it never serves (DESIGN D13).',
-  'clients leave once': 'At the first request to leave, a stop ends the clients\' sessions and a move keeps them.',
+  'clients leave once': "At the first request to leave, a stop ends the clients' sessions and a move keeps them.",
   'one way to close': 'Asked to close, a home that moves comes to rest, and any other finishes; either once.',
-  'handoff at rest': 'The handoff state is written once, when a home that moves has come to rest, and at no other time.',
+  'handoff at rest':
+    'The handoff state is written once, when a home that moves has come to rest, and at no other time.',
   'what the node reads': 'The state tells which work is awaited, and is `closed` only when none is left.',
 } as const;
 
@@ -26,7 +27,7 @@ function stateOf({ awaited, isLeaving, isClosing }: Memory<Field>): string | und
 
 const setting: Setting<Field, keyof typeof statements> = {
   machine: 'home',
-  about: 'The home of one shard, its node\'s requests to stop, move and close, and the end of each piece of work.',
+  about: "The home of one shard, its node's requests to stop, move and close, and the end of each piece of work.",
   statements,
   bounds: 'one home; every event at any time, repeated and contradictory requests among them',
   pinned: [12, 45, 6],

@@ -6,29 +6,39 @@ import type { Due, Memory, Occurrence, Setting } from './alone.ts';
 
 type Field =
   /** The peer has sent its closing tag or hung up; it was at fault. */
-  | 'hasPeerEnded' | 'hasFailed'
+  | 'hasPeerEnded'
+  | 'hasFailed'
   /** The core has asked to close, or to disconnect. */
-  | 'hasSaid' | 'isDismissed'
+  | 'hasSaid'
+  | 'isDismissed'
   /** The socket has accepted the last of the output. */
   | 'isFlushed'
   /** Input was ordered to be discarded. */
   | 'isDiscarding'
   /** 1 the socket is destroyed or closed, 2 the core has been told. */
-  | 'over' | 'isFinishing'
-  | 'lingerTimeout' | 'stallTimeout' | 'closeTimeout';
+  | 'over'
+  | 'isFinishing'
+  | 'lingerTimeout'
+  | 'stallTimeout'
+  | 'closeTimeout';
 
 const statements = {
-  'the peer is heard': 'The core is told of the peer\'s closing tag and of its first fault, unless the peer has failed '
+  'the peer is heard':
+    "The core is told of the peer's closing tag and of its first fault, unless the peer has failed "
     + 'before or the server is leaving (RFC 6120 §4.4, §4.9.1.1).',
   'closing tag': 'The closing tag is sent once, when the core asks for it (RFC 6120 §4.4).',
-  'hang up last': 'The server hangs up once, when both sides are done and the socket has accepted all output; from '
+  'hang up last':
+    'The server hangs up once, when both sides are done and the socket has accepted all output; from '
     + 'when both are done, input is read and dropped (RFC 6120 §4.4, DESIGN D5).',
-  'dead peers only': 'A socket is destroyed only for a peer that has hung up with its stream open, has not answered '
+  'dead peers only':
+    'A socket is destroyed only for a peer that has hung up with its stream open, has not answered '
     + 'before the stream ended, or has had its time (RFC 6120 §4.6).',
-  'unsent stanzas': 'When the socket is gone, its input is finished, unsent stanzas are given back, and then the core '
+  'unsent stanzas':
+    'When the socket is gone, its input is finished, unsent stanzas are given back, and then the core '
     + 'is told, once (RFC 6120 §4.6).',
-  'bounded end': 'From the end of the server\'s stream one timer bounds the rest, and nothing prolongs it (DESIGN D5).',
-  'time to read': 'While output is left, the time without progress is limited and begins anew with each write; the '
+  'bounded end': "From the end of the server's stream one timer bounds the rest, and nothing prolongs it (DESIGN D5).",
+  'time to read':
+    'While output is left, the time without progress is limited and begins anew with each write; the '
     + 'time to close runs only once none is left (RFC 6120 §4.4).',
   'what the connection reads': 'The connection sends until the core is done, and knows when its socket is gone.',
 } as const;
@@ -63,8 +73,10 @@ const occurrences: readonly Occurrence<Field>[] = [
   timer('closeTimeout', 'ending.lingering', isLeaving),
 ];
 
-const due = (statement: Statement, ...orders: string[]): Due<Statement> =>
-  ({ statement, oneOf: orders.length === 0 ? nothing : [orders] });
+const due = (statement: Statement, ...orders: string[]): Due<Statement> => ({
+  statement,
+  oneOf: orders.length === 0 ? nothing : [orders],
+});
 
 /** What is ordered when both sides turn out to be done. */
 function leavingOf(memory: Memory<Field>): string[] {
@@ -78,22 +90,30 @@ function dutyOf({ event: { type } }: Occurrence<Field>, memory: Memory<Field>): 
   const heard = (order: string): string[] => (isListening(memory) ? [order] : []);
   if (over === 2) return due('unsent stanzas');
   switch (type) {
-    case 'peer.closed': return due('the peer is heard', ...(isOpen ? [] : leavingOf(memory)), ...heard('reportEnd'));
-    case 'peer.failed': return due('the peer is heard', ...heard('reportFault not-well-formed'));
+    case 'peer.closed':
+      return due('the peer is heard', ...(isOpen ? [] : leavingOf(memory)), ...heard('reportEnd'));
+    case 'peer.failed':
+      return due('the peer is heard', ...heard('reportFault not-well-formed'));
     case 'peer.hungUp':
       if (!isOpen) return due('hang up last', ...leavingOf(memory));
       return due('dead peers only', ...(hasPeerEnded === 0 && isListening(memory) ? ['destroy'] : []));
-    case 'peer.silent': return { statement: 'dead peers only', oneOf: [isOpen ? ['destroy'] : [IGNORED]] };
+    case 'peer.silent':
+      return { statement: 'dead peers only', oneOf: [isOpen ? ['destroy'] : [IGNORED]] };
     case 'close.requested':
       if (!isOpen) return due('closing tag');
       return due('closing tag', ...(hasPeerEnded === 1 ? leavingOf(memory) : []), 'sendClosingTag');
-    case 'disconnect.requested': return due('hang up last', ...leavingOf(memory));
+    case 'disconnect.requested':
+      return due('hang up last', ...leavingOf(memory));
     case 'output.progressed':
       return { statement: 'time to read', oneOf: isEnding(memory) ? [[]] : nothing };
-    case 'output.flushed': return due('hang up last', ...(isLeaving(memory) && isFlushed === 0 ? ['hangUp'] : []));
-    case 'socket.closed': return due('unsent stanzas', 'finishInput');
-    case 'input.finished': return due('unsent stanzas', 'returnUnsent', 'reportLoss');
-    default: return due('dead peers only', 'destroy');
+    case 'output.flushed':
+      return due('hang up last', ...(isLeaving(memory) && isFlushed === 0 ? ['hangUp'] : []));
+    case 'socket.closed':
+      return due('unsent stanzas', 'finishInput');
+    case 'input.finished':
+      return due('unsent stanzas', 'returnUnsent', 'reportLoss');
+    default:
+      return due('dead peers only', 'destroy');
   }
 }
 
@@ -104,8 +124,17 @@ const setting: Setting<Field, Statement> = {
   bounds: 'one connection; whatever the peer, the core and the socket may do, at any time',
   pinned: [55, 491, 6],
   memory: {
-    hasPeerEnded: 0, hasFailed: 0, hasSaid: 0, isDismissed: 0, isFlushed: 0, isDiscarding: 0, over: 0, isFinishing: 0,
-    lingerTimeout: 0, stallTimeout: 0, closeTimeout: 0,
+    hasPeerEnded: 0,
+    hasFailed: 0,
+    hasSaid: 0,
+    isDismissed: 0,
+    isFlushed: 0,
+    isDiscarding: 0,
+    over: 0,
+    isFinishing: 0,
+    lingerTimeout: 0,
+    stallTimeout: 0,
+    closeTimeout: 0,
   },
   occurrences,
   remember(memory, { event: { type } }, orders) {
@@ -123,14 +152,17 @@ const setting: Setting<Field, Statement> = {
   },
   due: dutyOf,
   always: {
-    'bounded end': ({ before, after, started }) => after.lingerTimeout === Number(isEnding(after))
-      && !(isEnding(before) && started.includes('lingerTimeout')),
+    'bounded end': ({ before, after, started }) =>
+      after.lingerTimeout === Number(isEnding(after)) && !(isEnding(before) && started.includes('lingerTimeout')),
     'time to read': ({ before, after, occurrence, started }) =>
       after.stallTimeout === Number(isEnding(after) && after.isFlushed === 0)
       && after.closeTimeout === Number(isEnding(after) && after.isFlushed === 1)
       && (occurrence.event.type !== 'output.progressed' || !isEnding(before) || started.includes('stallTimeout')),
-    'what the connection reads': ({ after, reads }) => reads === (after.over > 0 ? 'gone'
-      : `${isEnding(after) ? (isLeaving(after) ? 'discarding' : 'closed') : 'sending'} ${isListening(after)}`),
+    'what the connection reads': ({ after, reads }) =>
+      reads
+      === (after.over > 0
+        ? 'gone'
+        : `${isEnding(after) ? (isLeaving(after) ? 'discarding' : 'closed') : 'sending'} ${isListening(after)}`),
   },
   reads({ value, context }) {
     if (value === 'gone' || value === 'lost') return 'gone';

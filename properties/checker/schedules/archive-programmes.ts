@@ -1,4 +1,5 @@
-/** Programmes about archives and copies (XEP-0313, XEP-0280). Not here: everything else about messages (message-programmes.ts). @module */
+/** Programmes about archives and copies (XEP-0313, XEP-0280). Not here: everything else about messages
+ *  (message-programmes.ts). @module */
 import { balcony, connected, orchard, present, romeo, street } from './cast.ts';
 import { available, carbons, chat, connect, read, typing } from './programme.ts';
 import type { Programme } from './programme.ts';
@@ -12,15 +13,23 @@ export const archiveProgrammes: readonly Programme[] = [
     run: 'test',
     hasArchives: true,
     before: connected(balcony),
-    clients: [{ jid: orchard, does: [connect, carbons, read, available()] }, { jid: balcony, does: [chat(romeo)] }],
+    clients: [
+      { jid: orchard, does: [connect, carbons, read, available()] },
+      { jid: balcony, does: [chat(romeo)] },
+    ],
   },
   {
     name: 'what is archived, and what is not',
-    about: 'Juliet sends Romeo a message, which is archived, says that she types the next one, which is not, and sends it; another client of his has copies.',
+    about:
+      'Juliet sends Romeo a message, which is archived, says that she types the next one, '
+      + 'which is not, and sends it; another client of his has copies.',
     bounds: '2 users, 2 resources of the recipient, 3 stanzas, a slow archive',
     run: 'test',
     hasArchives: true,
     before: [...connected(balcony), ...present(orchard), { jid: street, does: [connect, carbons, read] }],
-    clients: [{ jid: balcony, does: [chat(orchard), typing(orchard), chat(orchard)] }, { jid: street, does: [available(1)] }],
+    clients: [
+      { jid: balcony, does: [chat(orchard), typing(orchard), chat(orchard)] },
+      { jid: street, does: [available(1)] },
+    ],
   },
 ];

@@ -16,7 +16,8 @@ export const countsOf = ({ name }: { readonly name: string }): Counts => byName[
 
 /** The text of counts.json. Each programme has one line, so that a diff shows which ones have changed. */
 export function formatCounts(counts: ReadonlyMap<string, Counts>): string {
-  const lines = [...counts].map(([name, { schedules, steps }]) =>
-    `  ${JSON.stringify(name)}: { "schedules": ${schedules}, "steps": ${steps} }`);
+  const lines = [...counts].map(
+    ([name, { schedules, steps }]) => `  ${JSON.stringify(name)}: { "schedules": ${schedules}, "steps": ${steps} }`,
+  );
   return `{\n${lines.join(',\n')}\n}\n`;
 }

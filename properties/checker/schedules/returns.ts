@@ -1,5 +1,5 @@
-/** How a session goes from stream to stream, as its client sees it: what it counts, what it says again, and what it has to find fault with. Spec: XEP-0198 §3,
- *  §4, §5. Not here: the streams themselves (clients.ts). @module */
+/** How a session goes from stream to stream, as its client sees it: what it counts, what it says again, and what it has
+ *  to find fault with. Spec: XEP-0198 §3, §4, §5. Not here: the streams themselves (clients.ts). @module */
 import { Acknowledging, isStanza } from '../../world/acknowledging.ts';
 import type { StreamId } from '../../../src/core/input.ts';
 import { isAway } from './run.ts';
@@ -7,12 +7,22 @@ import type { Acknowledged, Heard, Session } from './run.ts';
 
 /** The client has asked for acknowledgements. */
 export function begin(session: Session): void {
-  session.acknowledged = { counts: new Acknowledging(), written: [], returns: [], away: [], told: [], strays: [], confirmed: 0, fault: undefined };
+  session.acknowledged = {
+    counts: new Acknowledging(),
+    written: [],
+    returns: [],
+    away: [],
+    told: [],
+    strays: [],
+    confirmed: 0,
+    fault: undefined,
+  };
 }
 
 /** The client has lost its stream, whether or not the server knows. */
 export function leave(session: Session, at: number): void {
-  if (session.acknowledged !== undefined && !isAway(session)) session.acknowledged.away.push({ from: at, until: Infinity });
+  if (session.acknowledged !== undefined && !isAway(session))
+    session.acknowledged.away.push({ from: at, until: Infinity });
 }
 
 /** What the client says: kept until the server has handled it.

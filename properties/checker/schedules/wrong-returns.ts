@@ -1,5 +1,5 @@
-/** Wrong cores that clients come back to, or don't: each is refuted by T9, or by what must hold of every session. Not here: wrong counts, which are machines
- *  (properties/mutants). @module */
+/** Wrong cores that clients come back to, or don't: each is refuted by T9, or by what must hold of every session.
+ *  Not here: wrong counts, which are machines (properties/mutants). @module */
 import { parse } from 'ltx';
 import { enableXml, isStanza } from '../../world/acknowledging.ts';
 import type { Effect } from '../../../src/core/effect.ts';
@@ -14,33 +14,43 @@ const ns = 'urn:xmpp:sm:3';
 const nameOf = (xml: string): string => /^<([\w:]+)/.exec(xml)?.[1] ?? '';
 
 /** Puts another number in the place of `h`. */
-const withCount = (xml: string, change: (h: number) => number): string => xml.replace(/ h="(\d+)"/, (_, h) => ` h="${change(Number(h))}"`);
+const withCount = (xml: string, change: (h: number) => number): string =>
+  xml.replace(/ h="(\d+)"/, (_, h) => ` h="${change(Number(h))}"`);
 
 /** The client comes back, and the core takes another number for what it has heard. */
-const hearing = (change: (h: number) => number): CoreMaker => reading((input) => {
-  if (input.type !== 'stream.element' || input.element.name !== 'resume') return input;
-  return { ...input, element: parse(withCount(input.element.toString(), change)) };
-});
+const hearing = (change: (h: number) => number): CoreMaker =>
+  reading((input) => {
+    if (input.type !== 'stream.element' || input.element.name !== 'resume') return input;
+    return { ...input, element: parse(withCount(input.element.toString(), change)) };
+  });
 
 /** Changes what is sent over a stream behind `<resumed/>`, in the same step. */
-const sendingAgain = (change: (stanzas: readonly Effect[]) => readonly Effect[]): CoreMaker => tampered(() => (effects) => {
-  const resumed = effects.findIndex((effect) => isSend(effect, /^<resumed/));
-  return resumed < 0 ? effects : [...effects.slice(0, resumed + 1), ...change(effects.slice(resumed + 1))];
-});
+const sendingAgain = (change: (stanzas: readonly Effect[]) => readonly Effect[]): CoreMaker =>
+  tampered(() => (effects) => {
+    const resumed = effects.findIndex((effect) => isSend(effect, /^<resumed/));
+    return resumed < 0 ? effects : [...effects.slice(0, resumed + 1), ...change(effects.slice(resumed + 1))];
+  });
 
 /** Whatever a stream hears of stanzas, the streams hear too that were bound or resumed under its name before. */
 const manyOwners: CoreMaker = tampered(() => {
   const names = new Map<string, string>();
   const streams = new Map<string, string[]>();
-  return (effects) => effects.flatMap((effect): readonly Effect[] => {
-    if (effect.type !== 'send') return [effect];
-    const name = /<jid>([^<]*)<|^<resumed[^>]* previd="([^"]*)"/.exec(effect.xml);
-    if (isSend(effect, /^<enabled/)) names.set(/ id="([^"]*)"/.exec(effect.xml)?.[1] ?? '', [...streams].find(([, all]) => all.includes(effect.stream))?.[0] ?? '');
-    const jid = name?.[1] ?? names.get(name?.[2] ?? '');
-    if (jid !== undefined) streams.set(jid, [...(streams.get(jid) ?? []), effect.stream]);
-    const former = [...streams.values()].find((all) => all.at(-1) === effect.stream)?.slice(0, -1) ?? [];
-    return jid === undefined && isStanza(nameOf(effect.xml)) ? [effect, ...former.map((stream) => ({ ...effect, stream }))] : [effect];
-  });
+  return (effects) =>
+    effects.flatMap((effect): readonly Effect[] => {
+      if (effect.type !== 'send') return [effect];
+      const name = /<jid>([^<]*)<|^<resumed[^>]* previd="([^"]*)"/.exec(effect.xml);
+      if (isSend(effect, /^<enabled/))
+        names.set(
+          / id="([^"]*)"/.exec(effect.xml)?.[1] ?? '',
+          [...streams].find(([, all]) => all.includes(effect.stream))?.[0] ?? '',
+        );
+      const jid = name?.[1] ?? names.get(name?.[2] ?? '');
+      if (jid !== undefined) streams.set(jid, [...(streams.get(jid) ?? []), effect.stream]);
+      const former = [...streams.values()].find((all) => all.at(-1) === effect.stream)?.slice(0, -1) ?? [];
+      return jid === undefined && isStanza(nameOf(effect.xml))
+        ? [effect, ...former.map((stream) => ({ ...effect, stream }))]
+        : [effect];
+    });
 });
 
 /** Tells everybody who has seen a resource that it is gone, as soon as its stream is lost. */
@@ -56,22 +66,28 @@ const impatient: CoreMaker = tampered(() => {
       if (from !== undefined) shown.set(from, [...(shown.get(from) ?? []), effect]);
     }
     const lost = input.type === 'stream.lost' ? names.get(input.stream) : undefined;
-    const goodbyes = (shown.get(lost ?? '') ?? []).map(({ stream, xml }): Effect => ({ type: 'send', stream, xml: xml.replace('<presence', '<presence type="unavailable"') }));
+    const goodbyes = (shown.get(lost ?? '') ?? []).map(({ stream, xml }): Effect => ({
+      type: 'send',
+      stream,
+      xml: xml.replace('<presence', '<presence type="unavailable"'),
+    }));
     return [...effects, ...goodbyes];
   };
 });
 
 /** A core that is told something more after each step. */
-const toldMore = (more: () => (effects: readonly Effect[], input: Input) => Input | undefined): CoreMaker => (wanted) => {
-  const core = realCore(wanted);
-  const follow = more();
-  const step: Core['step'] = (input, at) => {
-    const effects = core.step(input, at);
-    const next = follow(effects, input);
-    return next === undefined ? effects : [...effects, ...core.step(next, at)];
+const toldMore =
+  (more: () => (effects: readonly Effect[], input: Input) => Input | undefined): CoreMaker =>
+  (wanted) => {
+    const core = realCore(wanted);
+    const follow = more();
+    const step: Core['step'] = (input, at) => {
+      const effects = core.step(input, at);
+      const next = follow(effects, input);
+      return next === undefined ? effects : [...effects, ...core.step(next, at)];
+    };
+    return { ...core, step };
   };
-  return { ...core, step };
-};
 
 /** Acknowledges in the name of its clients whatever it writes to them. */
 const believesItself: CoreMaker = toldMore(() => {
@@ -86,7 +102,9 @@ const believesItself: CoreMaker = toldMore(() => {
       written.set(effect.stream, count + 1);
       last = effect.stream;
     }
-    return last === undefined ? undefined : { type: 'stream.element', stream: last, element: parse(`<a xmlns="${ns}" h="${written.get(last)}"/>`) };
+    return last === undefined
+      ? undefined
+      : { type: 'stream.element', stream: last, element: parse(`<a xmlns="${ns}" h="${written.get(last)}"/>`) };
   };
 });
 
@@ -95,7 +113,10 @@ const hasty: CoreMaker = tampered(() => {
   const read = new Map<string, number>();
   return (effects, input) => {
     if (input.type !== 'stream.element') return effects;
-    const { stream, element: { name } } = input;
+    const {
+      stream,
+      element: { name },
+    } = input;
     if (name === 'enable') read.set(stream, 0);
     const count = read.get(stream);
     if (count !== undefined && isStanza(name)) read.set(stream, count + 1);
@@ -108,7 +129,13 @@ const keepsInbox: CoreMaker = toldMore(() => {
   const read: Extract<Input, { type: 'stream.element' }>[] = [];
   let isCounting = false;
   return (effects, input) => {
-    if (input.type === 'stream.element' && isCounting && isStanza(input.element.name) && input.element.getChild('bind') === undefined) read.push(input);
+    if (
+      input.type === 'stream.element'
+      && isCounting
+      && isStanza(input.element.name)
+      && input.element.getChild('bind') === undefined
+    )
+      read.push(input);
     isCounting ||= input.type === 'stream.element' && input.element.toString() === parse(enableXml).toString();
     const resumed = effects.find((effect) => isSend(effect, /^<resumed/));
     const left = resumed?.type === 'send' ? read[Number(/ h="(\d+)"/.exec(resumed.xml)?.[1])] : undefined;
@@ -120,19 +147,118 @@ const isGoodbye = (effect: Effect): boolean => isSend(effect, /^<presence[^>]* t
 
 /** All of them. */
 export const wrongReturns: readonly WrongCore[] = [
-  { name: 'takes what it has written for received', refutes: ['T9.a'], programme: 'a client comes back before the server has missed it', makeCore: believesItself },
-  { name: 'acknowledges what is not kept yet', refutes: ['T9.a'], programme: 'what a client has said waits for the store', makeCore: hasty },
-  { name: 'tells a client that comes back what the client has heard instead of what it has handled itself', refutes: ['T9.a'], programme: 'a client comes back three times', makeCore: tampered(() => (effects) => effects.map((effect) => (isSend(effect, /^<resumed/) ? { ...effect, xml: withCount(effect.xml, (h) => h + 1) } : effect))) },
-  { name: 'forgets the first stanza that is missing', refutes: ['T9.b'], programme: 'a client comes back before the server has missed it', makeCore: hearing((h) => h + 1) },
-  { name: 'begins to count anew when a client comes back', refutes: ['T9.b'], programme: 'a client comes back before the server has missed it', makeCore: hearing(() => 0) },
-  { name: 'sends what is new before what is missing', refutes: ['T9.b'], programme: 'a client comes back before the server has missed it', makeCore: sendingAgain((effects) => effects.toReversed()) },
-  { name: 'sends again twice', refutes: ['T9.b'], programme: 'a client comes back three times', makeCore: sendingAgain((effects) => [...effects, ...effects]) },
-  { name: 'goes on with what the client says again', refutes: ['T3', 'T9.a'], programme: 'what a client has said waits for the store', makeCore: keepsInbox },
-  { name: 'tells others that a client is gone when its stream is lost', refutes: ['T9.c'], programme: 'a client is away, and its contacts are told when it does not come back', makeCore: impatient },
-  { name: 'ends a session with its stream', refutes: ['T9.c'], programme: 'a client comes back three times', makeCore: reading((input) => (input.type === 'stream.lost' ? { type: 'stream.ended', stream: input.stream } : input)) },
-  { name: 'tells others that a client is gone, and then deals out what it had', refutes: ['T9.d'], programme: 'a client comes back, or its time runs out', makeCore: tampered(() => (effects, input) => (input.type === 'timer.fired' ? [...effects.filter(isGoodbye), ...effects.filter((effect) => !isGoodbye(effect))] : effects)) },
-  { name: 'stores what it deals out for each who had it', refutes: ['T3'], programme: 'three resources are away, and none comes back', makeCore: tampered(() => (effects, input) => (input.type === 'timer.fired' ? effects.flatMap((effect) => (effect.type === 'store' && effect.operation.op === 'offline.append' ? [effect, { ...effect, request: -effect.request }] : [effect])) : effects)) },
-  { name: 'leaves a session to the stream that had it', refutes: ['T9.e'], programme: 'a client comes back before the server has missed it', makeCore: manyOwners },
-  { name: 'leaves a full JID to the client that had it', refutes: ['T9.e'], programme: 'another client takes the name of one that is away', makeCore: manyOwners },
-  { name: 'waits for ever for who is away', refutes: ['T8'], programme: 'three resources are away, and none comes back', makeCore: tampered(() => (effects) => effects.filter((effect) => effect.type !== 'startTimer' || !effect.timer.startsWith('session '))) },
+  {
+    name: 'takes what it has written for received',
+    refutes: ['T9.a'],
+    programme: 'a client comes back before the server has missed it',
+    makeCore: believesItself,
+  },
+  {
+    name: 'acknowledges what is not kept yet',
+    refutes: ['T9.a'],
+    programme: 'what a client has said waits for the store',
+    makeCore: hasty,
+  },
+  {
+    name: 'tells a client that comes back what the client has heard instead of what it has handled itself',
+    refutes: ['T9.a'],
+    programme: 'a client comes back three times',
+    makeCore: tampered(
+      () => (effects) =>
+        effects.map((effect) =>
+          isSend(effect, /^<resumed/) ? { ...effect, xml: withCount(effect.xml, (h) => h + 1) } : effect,
+        ),
+    ),
+  },
+  {
+    name: 'forgets the first stanza that is missing',
+    refutes: ['T9.b'],
+    programme: 'a client comes back before the server has missed it',
+    makeCore: hearing((h) => h + 1),
+  },
+  {
+    name: 'begins to count anew when a client comes back',
+    refutes: ['T9.b'],
+    programme: 'a client comes back before the server has missed it',
+    makeCore: hearing(() => 0),
+  },
+  {
+    name: 'sends what is new before what is missing',
+    refutes: ['T9.b'],
+    programme: 'a client comes back before the server has missed it',
+    makeCore: sendingAgain((effects) => effects.toReversed()),
+  },
+  {
+    name: 'sends again twice',
+    refutes: ['T9.b'],
+    programme: 'a client comes back three times',
+    makeCore: sendingAgain((effects) => [...effects, ...effects]),
+  },
+  {
+    name: 'goes on with what the client says again',
+    refutes: ['T3', 'T9.a'],
+    programme: 'what a client has said waits for the store',
+    makeCore: keepsInbox,
+  },
+  {
+    name: 'tells others that a client is gone when its stream is lost',
+    refutes: ['T9.c'],
+    programme: 'a client is away, and its contacts are told when it does not come back',
+    makeCore: impatient,
+  },
+  {
+    name: 'ends a session with its stream',
+    refutes: ['T9.c'],
+    programme: 'a client comes back three times',
+    makeCore: reading((input) =>
+      input.type === 'stream.lost' ? { type: 'stream.ended', stream: input.stream } : input,
+    ),
+  },
+  {
+    name: 'tells others that a client is gone, and then deals out what it had',
+    refutes: ['T9.d'],
+    programme: 'a client comes back, or its time runs out',
+    makeCore: tampered(
+      () => (effects, input) =>
+        input.type === 'timer.fired'
+          ? [...effects.filter(isGoodbye), ...effects.filter((effect) => !isGoodbye(effect))]
+          : effects,
+    ),
+  },
+  {
+    name: 'stores what it deals out for each who had it',
+    refutes: ['T3'],
+    programme: 'three resources are away, and none comes back',
+    makeCore: tampered(
+      () => (effects, input) =>
+        input.type === 'timer.fired'
+          ? effects.flatMap((effect) =>
+              effect.type === 'store' && effect.operation.op === 'offline.append'
+                ? [effect, { ...effect, request: -effect.request }]
+                : [effect],
+            )
+          : effects,
+    ),
+  },
+  {
+    name: 'leaves a session to the stream that had it',
+    refutes: ['T9.e'],
+    programme: 'a client comes back before the server has missed it',
+    makeCore: manyOwners,
+  },
+  {
+    name: 'leaves a full JID to the client that had it',
+    refutes: ['T9.e'],
+    programme: 'another client takes the name of one that is away',
+    makeCore: manyOwners,
+  },
+  {
+    name: 'waits for ever for who is away',
+    refutes: ['T8'],
+    programme: 'three resources are away, and none comes back',
+    makeCore: tampered(
+      () => (effects) =>
+        effects.filter((effect) => effect.type !== 'startTimer' || !effect.timer.startsWith('session ')),
+    ),
+  },
 ];

@@ -1,5 +1,6 @@
-/** What begins a cascade of one resource's machines in a real run, and what the composed system does then. An event that only a wire carries from
- *  one machine to another is not here, so it begins nothing. Not here: how a run is followed (follower.ts). @module */
+/** What begins a cascade of one resource's machines in a real run, and what the composed system does then. An event
+ *  that only a wire carries from one machine to another is not here, so it begins nothing. Not here: how a run is
+ *  followed (follower.ts). @module */
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import { events } from '../generation.ts';
 import type { Generations, Tables } from '../generation.ts';
@@ -21,9 +22,11 @@ export interface Seen {
 export interface Act {
   /** In words. */
   readonly what: string;
-  /** Whether the explorer takes it, in some scope; what else the real core knows is stepped by the same machines and wires alone. */
+  /** Whether the explorer takes it, in some scope; what else the real core knows is stepped by the same machines and
+   *  wires alone. */
   readonly isExplored: boolean;
-  /** Only a client that acknowledges what it gets can be the cause; a wire carries the same event for anybody (XEP-0198). */
+  /** Only a client that acknowledges what it gets can be the cause; a wire carries the same event for anybody
+   *  (XEP-0198). */
   readonly needsCounts?: true;
   take(generations: Generations, seen: Seen): void;
 }
@@ -36,17 +39,35 @@ const roomOf = ({ room = -1 }: Seen): number => room;
 /** A table remembers steps by the object that the event is. */
 const presences = new Map<string, PresenceEvent>();
 function presenceOf({ event }: Seen): PresenceEvent {
-  const { type, priority, probe } = event as { readonly type: string; readonly priority?: number; readonly probe?: boolean };
+  const { type, priority, probe } = event as {
+    readonly type: string;
+    readonly priority?: number;
+    readonly probe?: boolean;
+  };
   const key = `${type} ${priority} ${probe}`;
-  const known = presences.get(key) ?? ({ type, ...(priority !== undefined && { priority }), ...(probe !== undefined && { probe }) } as PresenceEvent);
+  const known =
+    presences.get(key)
+    ?? ({ type, ...(priority !== undefined && { priority }), ...(probe !== undefined && { probe }) } as PresenceEvent);
   presences.set(key, known);
   return known;
 }
 
-const byStream = <E extends EventsOf<Tables['stream']>>(event: E): Act['take'] => (generations) => generations.stream(event);
-const bySession = <E extends EventsOf<Tables['session']>>(event: E): Act['take'] => (generations) => generations.session(event);
-const byRoute = <E extends EventsOf<Tables['route']>>(event: E): Act['take'] => (generations) => generations.route(event);
-const byFarewell = <E extends EventsOf<Tables['farewell']>>(event: E): Act['take'] => (generations, seen) => generations.farewell(roomOf(seen), event);
+const byStream =
+  <E extends EventsOf<Tables['stream']>>(event: E): Act['take'] =>
+  (generations) =>
+    generations.stream(event);
+const bySession =
+  <E extends EventsOf<Tables['session']>>(event: E): Act['take'] =>
+  (generations) =>
+    generations.session(event);
+const byRoute =
+  <E extends EventsOf<Tables['route']>>(event: E): Act['take'] =>
+  (generations) =>
+    generations.route(event);
+const byFarewell =
+  <E extends EventsOf<Tables['farewell']>>(event: E): Act['take'] =>
+  (generations, seen) =>
+    generations.farewell(roomOf(seen), event);
 const byPresence: Act['take'] = (generations, seen) => generations.presence(presenceOf(seen));
 
 /** What the end of a session is, once the client acknowledges what it gets. */
@@ -60,19 +81,43 @@ export const acts: Readonly<Record<string, Act>> = {
   'stream resource.replaced': explored('the client connects again', byStream(events.replaced)),
   'presence presence.available': explored('the client is available', byPresence),
   'presence presence.unavailable': explored('the client is unavailable', byPresence),
-  'directed-presence directed.available': explored('the client tells somebody that it is there, such as a room that it joins', (generations, seen) => generations.directed(roomOf(seen), events.told)),
-  'directed-presence directed.unavailable': explored('the client tells somebody that it is gone, such as a room that it leaves', (generations, seen) => generations.directed(roomOf(seen), events.untold)),
-  'farewell room.entered': explored('a room welcomes the client', (generations, seen) => generations.hear(roomOf(seen), false)),
-  'farewell room.left': explored('a room says goodbye to the client', (generations, seen) => generations.hear(roomOf(seen), true)),
+  'directed-presence directed.available': explored(
+    'the client tells somebody that it is there, such as a room that it joins',
+    (generations, seen) => generations.directed(roomOf(seen), events.told),
+  ),
+  'directed-presence directed.unavailable': explored(
+    'the client tells somebody that it is gone, such as a room that it leaves',
+    (generations, seen) => generations.directed(roomOf(seen), events.untold),
+  ),
+  'farewell room.entered': explored('a room welcomes the client', (generations, seen) =>
+    generations.hear(roomOf(seen), false),
+  ),
+  'farewell room.left': explored('a room says goodbye to the client', (generations, seen) =>
+    generations.hear(roomOf(seen), true),
+  ),
   'farewell session.replaced': explored('what a room owed to the former session', byFarewell(events.rebound)),
-  'route xstate.after.drainTimeout.route.draining': explored('the drain times out', (generations) => generations.expire()),
-  'route route.displaced': added('more routes drain than may, and this is the oldest', byRoute({ type: 'route.displaced' })),
-  'route answer.owed': returning('the client has not acknowledged everything when the server stops', byRoute({ type: 'answer.owed' })),
+  'route xstate.after.drainTimeout.route.draining': explored('the drain times out', (generations) =>
+    generations.expire(),
+  ),
+  'route route.displaced': added(
+    'more routes drain than may, and this is the oldest',
+    byRoute({ type: 'route.displaced' }),
+  ),
+  'route answer.owed': returning(
+    'the client has not acknowledged everything when the server stops',
+    byRoute({ type: 'answer.owed' }),
+  ),
   'route answer.settled': returning('the client has acknowledged everything', byRoute({ type: 'answer.settled' })),
   'stream bind.requested': added('the client wants another resource', byStream({ type: 'bind.requested' })),
   'stream reader.stuck': added('the client does not read', byStream({ type: 'reader.stuck' })),
-  'stream stream.suspended': added('the server stops, and the client will come back', byStream({ type: 'stream.suspended' })),
-  'stream xstate.after.closeTimeout.stream.closing': added('the client does not close its stream', byStream({ type: 'xstate.after.closeTimeout.stream.closing' })),
+  'stream stream.suspended': added(
+    'the server stops, and the client will come back',
+    byStream({ type: 'stream.suspended' }),
+  ),
+  'stream xstate.after.closeTimeout.stream.closing': added(
+    'the client does not close its stream',
+    byStream({ type: 'xstate.after.closeTimeout.stream.closing' }),
+  ),
   'session resumption.enabled': added('the client may come back', bySession({ type: 'resumption.enabled' })),
   'session session.claimed': returning('another stream asks for the session', bySession({ type: 'session.claimed' })),
   'session session.resumed': returning('the client has come back', bySession({ type: 'session.resumed' })),
@@ -80,9 +125,21 @@ export const acts: Readonly<Record<string, Act>> = {
   'session stream.lost': returning('who has asked for the session is gone', bySession({ type: 'stream.lost' })),
   'presence presence.invisible': added('the client wants to be invisible', byPresence),
   'presence presence.visible': added('the client wants to be seen again', byPresence),
-  'directed-presence resource.unavailable': added('the server tells somebody that the client is gone, who is told no more', (generations, seen) => generations.directed(roomOf(seen), events.gone)),
-  'farewell directed.available': added('a room lets in a client that has not asked in the usual way', byFarewell(events.told)),
-  'farewell directed.unavailable': added('the server tells a room that the client is gone, as it does for who blocks it', byFarewell(events.untold)),
-  'farewell directed.repeated': added('the client asks a room again before it has answered', byFarewell({ type: 'directed.repeated' })),
+  'directed-presence resource.unavailable': added(
+    'the server tells somebody that the client is gone, who is told no more',
+    (generations, seen) => generations.directed(roomOf(seen), events.gone),
+  ),
+  'farewell directed.available': added(
+    'a room lets in a client that has not asked in the usual way',
+    byFarewell(events.told),
+  ),
+  'farewell directed.unavailable': added(
+    'the server tells a room that the client is gone, as it does for who blocks it',
+    byFarewell(events.untold),
+  ),
+  'farewell directed.repeated': added(
+    'the client asks a room again before it has answered',
+    byFarewell({ type: 'directed.repeated' }),
+  ),
   'farewell room.refused': added('a room refuses the client', byFarewell({ type: 'room.refused' })),
 };

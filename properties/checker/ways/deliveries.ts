@@ -1,5 +1,6 @@
-/** Whether the composed system decides about a message as the core did: its routes are those that the core knew, and its decision is the same. Not here:
- *  what becomes of the message then, which the schedules of the core show (checker/schedules). @module */
+/** Whether the composed system decides about a message as the core did: its routes are those that the core knew, and
+ *  its decision is the same. Not here: what becomes of the message then, which the schedules of the core show
+ *  (checker/schedules). @module */
 import type { Decision } from '../../../src/core/kernel/observer.ts';
 import { decided } from '../composed.ts';
 import type { View } from '../view.ts';
@@ -8,8 +9,11 @@ import type { Count, Follower, Refusal } from './follower.ts';
 type Route = View & { readonly jid: string };
 
 const bareOf = (jid: string): string => jid.split('/', 1)[0] ?? jid;
-const textOf = (view: View | undefined): string => (view === undefined ? 'no route'
-  : `a route that ${view.isDraining ? 'drains' : 'is open'}, ${view.isAvailable ? 'available' : 'not available'}, priority ${view.priority}${view.hasOptedOut ? ', opted out' : ''}`);
+const textOf = (view: View | undefined): string =>
+  view === undefined
+    ? 'no route'
+    : `a route that ${view.isDraining ? 'drains' : 'is open'}, ${view.isAvailable ? 'available' : 'not available'}`
+      + `, priority ${view.priority}${view.hasOptedOut ? ', opted out' : ''}`;
 
 /** Holds a decision against the resources of its recipient.
  *  @param count where it is counted */
@@ -18,7 +22,11 @@ export function judge(decision: Decision, followers: ReadonlyMap<string, Followe
   for (const [jid, { views }] of followers) {
     if (bareOf(jid) !== bareOf(decision.to)) continue;
     const known = textOf(decision.routes.find((route) => route.jid === jid));
-    if (!views.some((view) => textOf(view) === known)) return { did: `it decides about a message to ${decision.to}, and has for ${jid} ${known}`, could: [...new Set(views.map(textOf))] };
+    if (!views.some((view) => textOf(view) === known))
+      return {
+        did: `it decides about a message to ${decision.to}, and has for ${jid} ${known}`,
+        could: [...new Set(views.map(textOf))],
+      };
     const view = views.findLast((each) => textOf(each) === known);
     if (view !== undefined) routes.push({ ...view, jid });
   }
@@ -28,21 +36,33 @@ export function judge(decision: Decision, followers: ReadonlyMap<string, Followe
     return undefined;
   }
   const { reach, chosen } = decided(decision.type, routes, addressedIn(decision, routes));
-  return { did: `a message to ${decision.to}: ${[decision.reach, ...decision.chosen].join(' ')}`, could: [[reach, ...chosen.map(({ jid }) => jid)].join(' ')] };
+  return {
+    did: `a message to ${decision.to}: ${[decision.reach, ...decision.chosen].join(' ')}`,
+    could: [[reach, ...chosen.map(({ jid }) => jid)].join(' ')],
+  };
 }
 
-const addressedIn = ({ isToFull, to }: Decision, routes: readonly Route[]): Route | 'bare' | undefined => (isToFull ? routes.find(({ jid }) => jid === to) : 'bare');
+const addressedIn = ({ isToFull, to }: Decision, routes: readonly Route[]): Route | 'bare' | undefined =>
+  isToFull ? routes.find(({ jid }) => jid === to) : 'bare';
 
-/** Whether the composed system decides like this: by itself, or with what only the core knows, which are privacy lists, accounts that are being removed, and
- *  messages that the archive has. None of these stores a message for a connected resource that takes it. */
+/** Whether the composed system decides like this: by itself, or with what only the core knows, which are privacy lists,
+ *  accounts that are being removed, and messages that the archive has. None of these stores a message for a connected
+ *  resource that takes it. */
 function wayOf(decision: Decision, routes: readonly Route[]): keyof Count | undefined {
   const { type, isToFull, reach, eligible, chosen } = decision;
   const isLike = (among: readonly Route[], addressed: Route | 'bare' | undefined): boolean => {
     const way = decided(type, among, addressed);
-    return way.reach === reach && way.chosen.length === chosen.length && way.chosen.every(({ jid }) => chosen.includes(jid));
+    return (
+      way.reach === reach && way.chosen.length === chosen.length && way.chosen.every(({ jid }) => chosen.includes(jid))
+    );
   };
   if (isLike(routes, addressedIn(decision, routes))) return 'explored';
   const isKept = isToFull && type === 'normal' && isLike(routes, 'bare');
-  const isScreened = reach === 'eligible' && isLike(routes.filter(({ jid }) => eligible.includes(jid)), 'bare');
+  const isScreened =
+    reach === 'eligible'
+    && isLike(
+      routes.filter(({ jid }) => eligible.includes(jid)),
+      'bare',
+    );
   return isKept || isScreened || reach === 'bounce' || reach === 'drop' ? 'added' : undefined;
 }

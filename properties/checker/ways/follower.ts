@@ -1,6 +1,7 @@
-/** Follows what a real core does with one full JID in the composed system: each cascade that the core was seen to do must be the one that the
- *  composed system does, machine by machine and in the same order, and what the client is sent must be what it puts out. Where the composed system
- *  leaves a choice, such as whether a room answers at once, the run decides. Not here: what belongs to whom in a trace (ways.ts). @module */
+/** Follows what a real core does with one full JID in the composed system: each cascade that the core was seen to do
+ *  must be the one that the composed system does, machine by machine and in the same order, and what the client is sent
+ *  must be what it puts out. Where the composed system leaves a choice, such as whether a room answers at once, the run
+ *  decides. Not here: what belongs to whom in a trace (ways.ts). @module */
 import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';
@@ -31,10 +32,18 @@ export interface Count {
 }
 
 /** What a client is sent, of all that the composed system puts out. */
-const heard: ReadonlySet<Output['what']> = new Set(['self available', 'self unavailable', 'welcome', 'goodbye', 'error', 'close']);
+const heard: ReadonlySet<Output['what']> = new Set([
+  'self available',
+  'self unavailable',
+  'welcome',
+  'goodbye',
+  'error',
+  'close',
+]);
 
 /** Whom a resource has told is told in any order, and so are the answers; all else has one order. */
-const laneOf = ({ machine, room }: { readonly machine: string; readonly room?: number }): string => (room === undefined ? 'resource' : `${machine} ${room}`);
+const laneOf = ({ machine, room }: { readonly machine: string; readonly room?: number }): string =>
+  room === undefined ? 'resource' : `${machine} ${room}`;
 
 /** Somebody who is told of a resource, or answers it. */
 export interface Peer {
@@ -66,15 +75,24 @@ export class Follower {
       rerouted: () => void this.#views.push(this.#view(this.#generations.at)),
       isRoom: (room) => this.#owes(room),
       told: (room) => this.#answer(room),
-      ending: (event) => (this.#acknowledges && (event.type === 'resource.replaced' || (event.type === 'stream.lost' && this.#session === 'connected')) ? abandoned : event),
+      ending: (event) =>
+        this.#acknowledges
+        && (event.type === 'resource.replaced' || (event.type === 'stream.lost' && this.#session === 'connected'))
+          ? abandoned
+          : event,
     });
   }
 
-  /** The full JID is bound, once more or for the first time. What rooms owe to its former session is settled as owed to nobody before. */
+  /** The full JID is bound, once more or for the first time. What rooms owe to its former session is settled as owed to
+   *  nobody before. */
   bind(stream: string): Refusal | undefined {
     const former = this.#at;
     this.#at = this.#generations.bind(former);
-    if (former !== undefined && former.farewell.join() !== this.#at.farewell.join()) return { did: 'it binds the full JID, and takes what rooms owe to the former session as owed to the newer one', could: ['what rooms owe is owed to the former session'] };
+    if (former !== undefined && former.farewell.join() !== this.#at.farewell.join())
+      return {
+        did: 'it binds the full JID, and takes what rooms owe to the former session as owed to the newer one',
+        could: ['what rooms owe is owed to the former session'],
+      };
     this.#acknowledges = false;
     this.#stream = stream;
     this.#owed.set(stream, []);
@@ -97,10 +115,16 @@ export class Follower {
     const { tables } = this.#generations;
     const at = this.#at;
     if (at === undefined) return;
-    this.#at = { ...at, farewell: at.farewell.map((state) => (!at.isRouted || tables.farewell.state(state).context.visits === 0 ? 0 : state)) };
+    this.#at = {
+      ...at,
+      farewell: at.farewell.map((state) =>
+        !at.isRouted || tables.farewell.state(state).context.visits === 0 ? 0 : state,
+      ),
+    };
   }
 
-  /** What a decision about a message may have known of the route at some moment since the step began; undefined while there is none. */
+  /** What a decision about a message may have known of the route at some moment since the step began; undefined while
+   *  there is none. */
   get views(): readonly (View | undefined)[] {
     return this.#views;
   }
@@ -127,7 +151,14 @@ export class Follower {
       const expected = owed.findIndex(({ room }) => room === each.room);
       if (owed[expected]?.what !== each.what && (each.isPerhaps === true || this.#isStranger(each))) continue;
       const isRight = owed[expected]?.what === each.what && (each.what !== 'close' || owed.length === 1);
-      if (!isRight) return { did: `it sends the client: ${each.what}${this.#nameOf(each.room)}`, could: owed.length === 0 ? ['nothing more to the client'] : owed.map(({ what, room }) => what + this.#nameOf(room)) };
+      if (!isRight)
+        return {
+          did: `it sends the client: ${each.what}${this.#nameOf(each.room)}`,
+          could:
+            owed.length === 0
+              ? ['nothing more to the client']
+              : owed.map(({ what, room }) => what + this.#nameOf(room)),
+        };
       owed.splice(expected, 1);
     }
     return undefined;
@@ -135,7 +166,9 @@ export class Follower {
 
   /** A room has something to say to a client that is not in it. */
   #isStranger({ room }: Said): boolean {
-    return room !== undefined && this.#generations.tables.farewell.state(this.#at?.farewell[room] ?? 0).value === 'none';
+    return (
+      room !== undefined && this.#generations.tables.farewell.state(this.#at?.farewell[room] ?? 0).value === 'none'
+    );
   }
 
   get #session(): unknown {
@@ -145,8 +178,13 @@ export class Follower {
   #explain(first: Seen): Refusal | undefined {
     const at = this.#at;
     const act = acts[`${first.machine} ${first.event.type}`];
-    if (act === undefined || at === undefined || (act.needsCounts === true && !this.#acknowledges)) return { did: this.#textOf(first), could: at === undefined ? ['nothing: the full JID is not bound'] : this.#possible(at) };
-    // What is ignored, and what a room was told at which of its addresses, is nothing that the composed system tells of.
+    if (act === undefined || at === undefined || (act.needsCounts === true && !this.#acknowledges))
+      return {
+        did: this.#textOf(first),
+        could: at === undefined ? ['nothing: the full JID is not bound'] : this.#possible(at),
+      };
+    // What is ignored, and what a room was told at which of its addresses, is nothing that the composed system tells
+    // of.
     const left = this.#isTold(first) ? this.#left : this.#left.slice(1);
     const views = this.#views.length;
     for (const atOnce of [true, false]) {
@@ -161,7 +199,13 @@ export class Follower {
       if (first.machine === 'stream' && first.event.type === 'resource.replaced') this.#noteSpokenFor();
       return undefined;
     }
-    return { did: this.#left.filter(({ ignored }) => !ignored).map((seen) => this.#textOf(seen)).join('; '), could: [`${act.what}: ${this.#generations.taken.map((taken) => this.#textOf(taken)).join('; ') || 'nothing'}`] };
+    return {
+      did: this.#left
+        .filter(({ ignored }) => !ignored)
+        .map((seen) => this.#textOf(seen))
+        .join('; '),
+      could: [`${act.what}: ${this.#generations.taken.map((taken) => this.#textOf(taken)).join('; ') || 'nothing'}`],
+    };
   }
 
   /** Takes an act in the composed system.
@@ -182,14 +226,25 @@ export class Follower {
   }
 
   #textOf({ machine, room, event, to }: Seen | Taken): string {
-    return `${machine}${this.#nameOf(room)}: ${typeof event === 'string' ? event : event.type} → ${typeof to === 'string' ? to : JSON.stringify(to)}`;
+    return (
+      `${machine}${this.#nameOf(room)}: `
+      + `${typeof event === 'string' ? event : event.type} → ${typeof to === 'string' ? to : JSON.stringify(to)}`
+    );
   }
 
   #nameOf(room: number | undefined): string {
     return room === undefined ? '' : ` of ${this.#peers[room]?.address ?? 'somebody'}`;
   }
 
-  #isTold({ machine, room = -1, ignored }: { readonly machine: string; readonly room?: number; readonly ignored?: boolean }): boolean {
+  #isTold({
+    machine,
+    room = -1,
+    ignored,
+  }: {
+    readonly machine: string;
+    readonly room?: number;
+    readonly ignored?: boolean;
+  }): boolean {
     return ignored !== true && (machine !== 'directed-presence' || this.#peers[room]?.isRoom === false);
   }
 
@@ -198,7 +253,11 @@ export class Follower {
     const { at, tables, taken } = this.#generations;
     if (tables.farewell.state(at.farewell[room] ?? 0).value !== 'none') return true;
     const asked = this.#left.filter((seen) => seen.machine === 'farewell' && seen.room === room && !seen.ignored);
-    return asked[taken.filter((each) => each.machine === 'farewell' && each.room === room).length]?.event.type.startsWith('directed.') === true;
+    return (
+      asked[taken.filter((each) => each.machine === 'farewell' && each.room === room).length]?.event.type.startsWith(
+        'directed.',
+      ) === true
+    );
   }
 
   /** What a room says while it is being told something. */
@@ -234,7 +293,10 @@ export class Follower {
   #view(at = this.#at): View | undefined {
     const { tables } = this.#generations;
     if (at?.isRouted !== true) return undefined;
-    const { value, context: { priority } } = tables.presence.state(at.presence);
+    const {
+      value,
+      context: { priority },
+    } = tables.presence.state(at.presence);
     const route = String(tables.route.state(at.route).value);
     const view = viewOf({ isRouted: true, route, presence: String(value) }, priority);
     return view && { ...view, isDetached: route === 'detached' };

@@ -1,6 +1,7 @@
-/** Trace validation: whether a real run is one of the ways of the composed system. Each full JID is followed on its own, since resources meet only where
- *  it is decided about a message. Machines that the composed system does not have are counted. Not here: how one full JID is followed (follower.ts), how
- *  a message is decided about (deliveries.ts). @module */
+/** Trace validation: whether a real run is one of the ways of the composed system. Each full JID is followed on its
+ *  own, since resources meet only where it is decided about a message. Machines that the composed system does not have
+ *  are counted. Not here: how one full JID is followed (follower.ts), how a message is decided about (deliveries.ts).
+ *  @module */
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import type { Seen } from './acts.ts';
@@ -65,9 +66,18 @@ class Run {
   }
 
   outcome(): Accepted {
-    const cascades = [...this.#followers.values()].reduce((sum, { count }) => ({ explored: sum.explored + count.explored, added: sum.added + count.added }), { explored: 0, added: 0 });
+    const cascades = [...this.#followers.values()].reduce(
+      (sum, { count }) => ({ explored: sum.explored + count.explored, added: sum.added + count.added }),
+      { explored: 0, added: 0 },
+    );
     const { step = 0, label = '' } = this.#last ?? {};
-    return { resources: this.#followers.size, cascades, decisions: this.#decisions, outside: this.#outside, ...(this.#refused && { refused: { ...this.#refused, step, label } }) };
+    return {
+      resources: this.#followers.size,
+      cascades,
+      decisions: this.#decisions,
+      outside: this.#outside,
+      ...(this.#refused && { refused: { ...this.#refused, step, label } }),
+    };
   }
 
   /** @returns whether a way is left */
@@ -83,8 +93,10 @@ class Run {
       else this.#note(transition);
     }
     for (const jid of [...this.#seen.keys()]) this.#explain(jid);
-    for (const decision of step.decisions ?? []) this.#refuse(decision.to, judge(decision, this.#followers, this.#decisions));
-    for (const [stream, jid] of new Map([...streams, ...this.#streams])) this.#refuse(jid, this.#followers.get(jid)?.hear(stream, this.#saidTo(step, stream, jid)));
+    for (const decision of step.decisions ?? [])
+      this.#refuse(decision.to, judge(decision, this.#followers, this.#decisions));
+    for (const [stream, jid] of new Map([...streams, ...this.#streams]))
+      this.#refuse(jid, this.#followers.get(jid)?.hear(stream, this.#saidTo(step, stream, jid)));
     return this.#refused === undefined;
   }
 
@@ -97,7 +109,9 @@ class Run {
     this.#leave('stream');
     if (jid === undefined) return;
     this.#explain(jid);
-    const follower = this.#followers.get(jid) ?? new Follower((this.#peers.get(jid) ?? []).map((address) => ({ address, isRoom: this.#rooms.has(address) })));
+    const follower =
+      this.#followers.get(jid)
+      ?? new Follower((this.#peers.get(jid) ?? []).map((address) => ({ address, isRoom: this.#rooms.has(address) })));
     this.#followers.set(jid, follower);
     for (const [stream, whose] of this.#streams) if (whose === jid) this.#streams.delete(stream);
     this.#streams.set(of, jid);
@@ -128,7 +142,8 @@ class Run {
   /** What rooms may still say to a full JID is not awaited for ever (decision 0011). */
   #forget({ input }: TraceStep): void {
     const { type, timer = '' } = (input ?? {}) as { readonly type?: string; readonly timer?: string };
-    if (type === 'timer.fired' && timer.startsWith('farewell ')) this.#followers.get(timer.slice('farewell '.length))?.forget();
+    if (type === 'timer.fired' && timer.startsWith('farewell '))
+      this.#followers.get(timer.slice('farewell '.length))?.forget();
   }
 
   #leave(machine: string): void {
@@ -138,7 +153,8 @@ class Run {
   /** The full JID that a machine belongs to; undefined where it is none that is followed. */
   #ownerOf({ machine, of }: Transition): string | undefined {
     if (machine === 'stream') return this.#streams.get(of);
-    if (machine === 'session' || machine === 'presence' || machine === 'route' || machine === 'acknowledged') return this.#followers.has(of) ? of : undefined;
+    if (machine === 'session' || machine === 'presence' || machine === 'route' || machine === 'acknowledged')
+      return this.#followers.has(of) ? of : undefined;
     return machine === 'farewell' || machine === 'directed-presence' ? ownerIn(of, this.#followers) : undefined;
   }
 
@@ -152,12 +168,15 @@ class Run {
 
   /** A step as the composed system knows it; undefined where nothing has changed for it. */
   #seenOf({ machine, of, event, from, to, ignored }: Transition, jid: string): Seen | undefined {
-    if (machine !== 'farewell' && machine !== 'directed-presence') return ignored ? undefined : { machine, event, to, ignored };
+    if (machine !== 'farewell' && machine !== 'directed-presence')
+      return ignored ? undefined : { machine, event, to, ignored };
     const peer = this.#peerOf(of.slice(jid.length + 1));
     const seen = { machine, room: this.#numberOf(jid, peer), event, to, ignored };
     // A room puts out to the client what means nothing new to the server, too.
     if (machine === 'farewell') return ignored && !event.type.startsWith('room.') ? undefined : seen;
-    return event.type.startsWith('directed.') || (from === 'told' && to === 'untold' && !this.#rooms.has(peer)) ? seen : undefined;
+    return event.type.startsWith('directed.') || (from === 'told' && to === 'untold' && !this.#rooms.has(peer))
+      ? seen
+      : undefined;
   }
 
   /** What the composed system knows of all that a client was sent. */
@@ -184,7 +203,8 @@ class Run {
 
 /** The full JID with which the name of a machine begins; either of the two addresses in it may have a space. */
 function ownerIn(of: string, jids: { has(jid: string): boolean }): string | undefined {
-  for (let at = of.indexOf(' '); at !== -1; at = of.indexOf(' ', at + 1)) if (jids.has(of.slice(0, at))) return of.slice(0, at);
+  for (let at = of.indexOf(' '); at !== -1; at = of.indexOf(' ', at + 1))
+    if (jids.has(of.slice(0, at))) return of.slice(0, at);
   return undefined;
 }
 

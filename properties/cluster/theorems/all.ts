@@ -4,4 +4,13 @@ import { durableFirst, oneFate, storedBeforeLive } from './messages.ts';
 import { oneGoodbye, ownGeneration } from './sessions.ts';
 import type { ClusterTheorem } from './theorem.ts';
 
-export const clusterTheorems: readonly ClusterTheorem[] = [oneWriter, durableFirst, inEpochAndOrder, nothingForgotten, oneFate, storedBeforeLive, ownGeneration, oneGoodbye];
+export const clusterTheorems: readonly ClusterTheorem[] = [
+  oneWriter,
+  durableFirst,
+  inEpochAndOrder,
+  nothingForgotten,
+  oneFate,
+  storedBeforeLive,
+  ownGeneration,
+  oneGoodbye,
+];

@@ -7,7 +7,13 @@ import type { ClusterTheorem } from './theorem.ts';
 function ownersOf(request: Request): readonly string[] {
   if (request.op === 'archive.append') return request.entries.map(({ owner }) => owner);
   if (request.op === 'room.write') return [request.record.room];
-  return 'account' in request ? [request.account] : 'owner' in request ? [request.owner] : 'room' in request ? [request.room] : [];
+  return 'account' in request
+    ? [request.account]
+    : 'owner' in request
+      ? [request.owner]
+      : 'room' in request
+        ? [request.room]
+        : [];
 }
 
 export const oneWriter: ClusterTheorem = {
@@ -20,7 +26,10 @@ export const oneWriter: ClusterTheorem = {
       for (const owner of ownersOf(event.request)) {
         const shard = 'shard' in event.request ? event.request.shard : shardOf(owner, shards.length);
         const epoch = shards[shard]?.epoch;
-        demand(event.home.shard === shard && event.home.epoch === epoch, () => `${nameOf(event.home)} writes for ${owner}, whose home is ${shard}.${epoch}`);
+        demand(
+          event.home.shard === shard && event.home.epoch === epoch,
+          () => `${nameOf(event.home)} writes for ${owner}, whose home is ${shard}.${epoch}`,
+        );
       }
     },
   }),
@@ -29,7 +38,9 @@ export const oneWriter: ClusterTheorem = {
 export const inEpochAndOrder: ClusterTheorem = {
   name: 'C3',
   title: 'A frame is taken in its epoch and its order only',
-  statement: 'A home takes the requests of another once and in their order, skips none that is unanswered, and takes none after one of that home\'s successor.',
+  statement:
+    'A home takes the requests of another once and in their order, '
+    + "skips none that is unanswered, and takes none after one of that home's successor.",
   watch({ tap }, demand) {
     const lasts = new Map<string, Asked>();
     return {
@@ -40,9 +51,17 @@ export const inEpochAndOrder: ClusterTheorem = {
         const last = lasts.get(pair);
         const next = last?.by === asked.by ? last.number + 1 : 0;
         lasts.set(pair, asked);
-        demand(asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0), () => `${nameOf(home)} has taken request ${last?.number}, and now takes ${requestText(asked)}`);
-        const skipped = tap.requests.slice(next, asked.number).find(({ by, shard, isAnswered }) => by === asked.by && shard === home.shard && !isAnswered);
-        demand(skipped === undefined, () => `${nameOf(home)} takes request ${asked.number} before request ${skipped?.number}`);
+        demand(
+          asked.number >= next && asked.by.epoch >= (last?.by.epoch ?? 0),
+          () => `${nameOf(home)} has taken request ${last?.number}, and now takes ${requestText(asked)}`,
+        );
+        const skipped = tap.requests
+          .slice(next, asked.number)
+          .find(({ by, shard, isAnswered }) => by === asked.by && shard === home.shard && !isAnswered);
+        demand(
+          skipped === undefined,
+          () => `${nameOf(home)} takes request ${asked.number} before request ${skipped?.number}`,
+        );
       },
     };
   },
@@ -51,14 +70,17 @@ export const inEpochAndOrder: ClusterTheorem = {
 export const nothingForgotten: ClusterTheorem = {
   name: 'C4',
   title: 'Nothing unacknowledged is forgotten',
-  statement: 'No invariant breaks. Once the faults are over, every request of a living home is answered, every client has a session, and all that it has sent is acknowledged.',
+  statement:
+    'No invariant breaks. Once the faults are over, every request of a living home is answered, '
+    + 'every client has a session, and all that it has sent is acknowledged.',
   watch: ({ tap, database, clients }, demand) => ({
     see(event) {
       if (event.type === 'reported') demand(false, () => `a node reports ${String(event.error)}`);
     },
     atRest() {
       for (const asked of tap.requests) {
-        if (database.shards[asked.by.shard]?.epoch === asked.by.epoch) demand(asked.isAnswered, () => `${nameOf(asked.by)} has no answer to ${requestText(asked)}`);
+        if (database.shards[asked.by.shard]?.epoch === asked.by.epoch)
+          demand(asked.isAnswered, () => `${nameOf(asked.by)} has no answer to ${requestText(asked)}`);
       }
       for (const [name, { isReady, unacknowledged }] of clients) {
         demand(isReady, () => `${name} gets no session`);

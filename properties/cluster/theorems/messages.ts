@@ -6,9 +6,11 @@ import { accountOf } from '../plan.ts';
 import type { World } from '../world.ts';
 import type { ClusterTheorem } from './theorem.ts';
 
-const timesArchived = ({ database }: World, name: string, id: string): number => database.contents.archive(accountOf(name)).filter(({ xml }) => xml.includes(` id="${id}"`)).length;
+const timesArchived = ({ database }: World, name: string, id: string): number =>
+  database.contents.archive(accountOf(name)).filter(({ xml }) => xml.includes(` id="${id}"`)).length;
 
-const isChat = (event: Event): event is Event & { readonly who: string; readonly element: Element } => event.type === 'heard' && event.element.attrs.type === 'chat';
+const isChat = (event: Event): event is Event & { readonly who: string; readonly element: Element } =>
+  event.type === 'heard' && event.element.attrs.type === 'chat';
 
 /** The messages for which one process does not answer either, by their `id`. */
 class Exempt {
@@ -23,7 +25,8 @@ class Exempt {
     if (event.type !== 'written') return;
     const stream = this.#streams.get(event.stream) ?? { ids: [], isCounting: false, hasFailed: false };
     this.#streams.set(event.stream, stream);
-    if (event.xml === undefined) return stream.ids.forEach((id) => (stream.hasFailed ? this.returned : this.uncounted).add(id));
+    if (event.xml === undefined)
+      return stream.ids.forEach((id) => (stream.hasFailed ? this.returned : this.uncounted).add(id));
     stream.isCounting ||= /^<(enabled|resumed)/.test(event.xml);
     stream.hasFailed ||= event.xml.startsWith('<stream:error');
     const id = /^<message[^>]* id="([^"]*)"/.exec(event.xml)?.[1];
@@ -38,7 +41,9 @@ const skewMs = 60_000;
 export const durableFirst: ClusterTheorem = {
   name: 'C2',
   title: 'No acknowledgement before the fenced commit',
-  statement: 'When a client is told that a message or a change of its roster is handled, the recipient\'s archive or the roster has it, and keeps it.',
+  statement:
+    'When a client is told that a message or a change of its roster is handled, '
+    + "the recipient's archive or the roster has it, and keeps it.",
   watch(world, demand) {
     const promises: (() => void)[] = [];
     return {
@@ -46,7 +51,9 @@ export const durableFirst: ClusterTheorem = {
         if (event.type !== 'acknowledged') return;
         const { id = '', to = '' } = event.element.attrs;
         const isKept = (): boolean =>
-          (event.element.name === 'iq' ? world.database.contents.roster(accountOf(event.who)).some(({ jid }) => jid === accountOf(id)) : timesArchived(world, to.replace(/@.*/, ''), id) > 0);
+          event.element.name === 'iq'
+            ? world.database.contents.roster(accountOf(event.who)).some(({ jid }) => jid === accountOf(id))
+            : timesArchived(world, to.replace(/@.*/, ''), id) > 0;
         demand(isKept(), () => `${id} is acknowledged, and the database does not have it`);
         promises.push(() => demand(isKept(), () => `${id} was acknowledged, and is gone from the database`));
       },
@@ -58,8 +65,12 @@ export const durableFirst: ClusterTheorem = {
 export const oneFate: ClusterTheorem = {
   name: 'C5',
   title: 'One fate for each message',
-  statement: 'Each message is heard, and is in the archives of both sides once, however often it was sent. No session hears it twice, and all hear it with the same stanza-id.',
-  exempt: 'what is written to a client before it acknowledges or as it logs out may be in its archive only, or come twice; where clocks differ by more than a minute, a message may be doubled',
+  statement:
+    'Each message is heard, and is in the archives of both sides once, however often it was sent. '
+    + 'No session hears it twice, and all hear it with the same stanza-id.',
+  exempt:
+    'what is written to a client before it acknowledges or as it logs out may be in its archive only, '
+    + 'or come twice; where clocks differ by more than a minute, a message may be doubled',
   watch(world, demand) {
     const ledger = new Ledger();
     /** The stanza-id with which each message was last heard. */
@@ -80,15 +91,21 @@ export const oneFate: ClusterTheorem = {
         marks.set(id, mark);
         const fault = ledger.read(`${who} (session ${world.clients.get(who)?.sessions})`, id);
         if (mayDouble) return;
-        demand(mark !== undefined && mark === before,
-          () => `${who} hears ${id} with the stanza-id ${mark}, and had it with ${before}`);
+        demand(
+          mark !== undefined && mark === before,
+          () => `${who} hears ${id} with the stanza-id ${mark}, and had it with ${before}`,
+        );
         demand(fault === undefined || exempt.uncounted.has(id), () => fault ?? '');
       },
       atRest() {
         for (const [from, { messages }] of world.clients) {
           for (const { id, to } of messages) {
             demand(marks.has(id) || exempt.uncounted.has(id), () => `${to} never hears ${id}`);
-            for (const name of mayDouble ? [from] : [from, to]) demand(timesArchived(world, name, id) === 1, () => `the archive of ${name} has ${id} ${timesArchived(world, name, id)} times`);
+            for (const name of mayDouble ? [from] : [from, to])
+              demand(
+                timesArchived(world, name, id) === 1,
+                () => `the archive of ${name} has ${id} ${timesArchived(world, name, id)} times`,
+              );
           }
         }
       },
@@ -100,7 +117,9 @@ export const storedBeforeLive: ClusterTheorem = {
   name: 'C6',
   title: 'Stored before live, across takeovers',
   statement: 'A client hears a message only after all that the same sender has written to it before.',
-  exempt: 'what C5 exempts from being heard; what a session had that its client has left open, or that its home has ended with an error',
+  exempt:
+    'what C5 exempts from being heard; '
+    + 'what a session had that its client has left open, or that its home has ended with an error',
   watch({ clients }, demand) {
     const heard = new Set<string | undefined>();
     const exempt = new Exempt();
@@ -110,9 +129,12 @@ export const storedBeforeLive: ClusterTheorem = {
         exempt.see(event);
         if (!isChat(event) || heard.has(event.element.attrs.id)) return;
         const { id, from = '' } = event.element.attrs;
-        const due = clients.get(from.replace(/@.*/, ''))?.messages.find((message) => message.to === event.who && (message.id === id || isDue(message.id)));
+        const due = clients
+          .get(from.replace(/@.*/, ''))
+          ?.messages.find((message) => message.to === event.who && (message.id === id || isDue(message.id)));
         heard.add(id);
-        if (clients.get(event.who)?.hasStraySession === false) demand(due?.id === id, () => `${event.who} hears ${id} before ${due?.id}`);
+        if (clients.get(event.who)?.hasStraySession === false)
+          demand(due?.id === id, () => `${event.who} hears ${id} before ${due?.id}`);
       },
     };
   },

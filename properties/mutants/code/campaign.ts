@@ -65,9 +65,11 @@ function integerOf(option: string, text: string, least: number): number {
 
 async function inParallel<T>(jobs: number, items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const queue = items.values();
-  await Promise.all(Array.from({ length: Math.min(jobs, items.length) }, async () => {
-    for (const item of queue) await work(item);
-  }));
+  await Promise.all(
+    Array.from({ length: Math.min(jobs, items.length) }, async () => {
+      for (const item of queue) await work(item);
+    }),
+  );
 }
 
 /** Runs the campaign, prints each outcome and the scores, and writes them to `json`; those of a whole campaign go to
@@ -85,7 +87,11 @@ export async function campaign(options: CampaignOptions): Promise<boolean> {
   faults.forEach(pathOf);
   const isWhole = faults.length === codeFaults.length;
   const run = (fault: CodeFault | undefined, judge: Judge): Promise<Outcome> =>
-    runWith(fault, [join(root, 'properties/run.ts'), '--seed', String(seed), '--unreduced', ...judges[judge]], timeoutMs);
+    runWith(
+      fault,
+      [join(root, 'properties/run.ts'), '--seed', String(seed), '--unreduced', ...judges[judge]],
+      timeoutMs,
+    );
 
   // A run that fails by itself would find every fault.
   await inParallel(jobs, isWhole ? chosen : [], async (judge) => {
@@ -94,12 +100,16 @@ export async function campaign(options: CampaignOptions): Promise<boolean> {
   });
 
   const rows = faults.map((fault) => ({ fault, outcomes: {} as Partial<Record<Judge, Outcome>> }));
-  await inParallel(jobs, chosen.flatMap((judge) => rows.map((row) => ({ ...row, judge }))), async (job) => {
-    const { fault, outcomes, judge } = job;
-    const { result, line = '', seconds } = (outcomes[judge] = await run(fault, judge));
-    const columns = [judge.padEnd(10), result.padEnd(10), `${seconds} s`.padStart(6), fault.name, line];
-    console.log(columns.join('  ').trimEnd());
-  });
+  await inParallel(
+    jobs,
+    chosen.flatMap((judge) => rows.map((row) => ({ ...row, judge }))),
+    async (job) => {
+      const { fault, outcomes, judge } = job;
+      const { result, line = '', seconds } = (outcomes[judge] = await run(fault, judge));
+      const columns = [judge.padEnd(10), result.padEnd(10), `${seconds} s`.padStart(6), fault.name, line];
+      console.log(columns.join('  ').trimEnd());
+    },
+  );
 
   const foundBy = (judge: Judge): number => rows.filter(({ outcomes }) => outcomes[judge]?.result === 'found').length;
   console.log('');

@@ -24,7 +24,10 @@ export const codeFaults: readonly CodeFault[] = list;
 export const root = join(import.meta.dirname, '../../..');
 
 function patternOf(text: string): RegExp {
-  const characters = text.replace(/\s+/g, '').replace(/,(?=[)\]}])/g, '').split('');
+  const characters = text
+    .replace(/\s+/g, '')
+    .replace(/,(?=[)\]}])/g, '')
+    .split('');
   const parts = characters.map((character) => {
     const escaped = character.replace(/[\\^$.*+?()[\]{}|]/, '\\$&');
     return ')]}'.includes(character) ? `(?:,\\s*)?${escaped}` : escaped;
@@ -41,7 +44,8 @@ export const withFault = (source: string, fault: Pick<CodeFault, 'old' | 'new'>)
 export function pathOf({ name, file, old }: CodeFault): string {
   const sources = join(root, 'src');
   const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' })
-    .filter((path) => basename(path) === file).map((path) => join(sources, path));
+    .filter((path) => basename(path) === file)
+    .map((path) => join(sources, path));
   const places = paths.flatMap((path) => [...readFileSync(path, 'utf8').matchAll(patternOf(old))].map(() => path));
   const [path] = places;
   if (path !== undefined && places.length === 1) return path;

@@ -42,7 +42,8 @@ export class Counts {
   /** By machine, state, event and next state. */
   readonly #steps: Tally = new Map();
 
-  readonly onPremise = (theorem: Statement): void => void this.premises.set(theorem, (this.premises.get(theorem) ?? 0) + 1);
+  readonly onPremise = (theorem: Statement): void =>
+    void this.premises.set(theorem, (this.premises.get(theorem) ?? 0) + 1);
 
   readonly onTransition = ({ machine, from, event, to, ignored }: Transition): void => {
     if (!ignored) bump(this.#steps, `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`);
@@ -60,7 +61,9 @@ export class Counts {
     const tally: Tally = new Map(defined.toReversed().map(({ name }) => [name, 0]));
     for (const [key, count] of this.#steps) {
       const [machine, from = '', event, to = ''] = key.split(' ');
-      const enabled = defined.filter((each) => each.machine === machine && each.event === event && isWithin(from, each.source));
+      const enabled = defined.filter(
+        (each) => each.machine === machine && each.event === event && isWithin(from, each.source),
+      );
       const taken = enabled.find((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
       if (taken !== undefined) bump(tally, taken.name, count);
     }

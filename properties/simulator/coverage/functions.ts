@@ -45,7 +45,9 @@ export class FunctionCoverage {
     }
     return Object.entries(areas).map(([area, pattern]) => {
       const all = [...this.#functions.values()].filter(({ url }) => pattern.test(url));
-      const missed = all.filter(({ hasRun }) => !hasRun).map(({ url, offset, name }) => `${placeOf(url, offset)} ${name}`);
+      const missed = all
+        .filter(({ hasRun }) => !hasRun)
+        .map(({ url, offset, name }) => `${placeOf(url, offset)} ${name}`);
       return { area, total: all.length, missed };
     });
   }

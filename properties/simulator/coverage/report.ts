@@ -34,8 +34,12 @@ export function gapsOf(counts: Counts, areas: readonly AreaCoverage[], { isThoro
     return kind === undefined || (kind === 'rare' && isThorough);
   };
   return [
-    ...talliesOf(counts).flatMap(([, tally]) => [...tally].flatMap(([name, count]) => (count === 0 && isDue(name) ? name : []))),
-    ...areas.flatMap((each) => (shareOf(each) >= LEAST_SHARE ? [] : `functions of the ${each.area}: ${each.missed.join(', ')}`)),
+    ...talliesOf(counts).flatMap(([, tally]) =>
+      [...tally].flatMap(([name, count]) => (count === 0 && isDue(name) ? name : [])),
+    ),
+    ...areas.flatMap((each) =>
+      shareOf(each) >= LEAST_SHARE ? [] : `functions of the ${each.area}: ${each.missed.join(', ')}`,
+    ),
   ];
 }
 
@@ -49,11 +53,19 @@ export function tableOf(counts: Counts, areas: readonly AreaCoverage[], { isList
   const tallies = talliesOf(counts).flatMap(([title, tally]) => {
     const missing = [...tally].filter(([, count]) => count === 0).map(([name]) => exceptionOf(name)?.kind ?? 'missed');
     const kinds = [...new Set(missing)].map((kind) => `${missing.filter((each) => each === kind).length} ${kind}`);
-    const sum = row(tally.size - missing.length, tally.size, kinds.length > 0 ? `${title} (${kinds.join(', ')})` : title);
+    const sum = row(
+      tally.size - missing.length,
+      tally.size,
+      kinds.length > 0 ? `${title} (${kinds.join(', ')})` : title,
+    );
     return [sum, ...(isListed ? [...tally].map(([name, count]) => line(count, name)) : [])];
   });
   const functions = areas.flatMap((each) => [
-    row(each.total - each.missed.length, each.total, `functions of the ${each.area} (${(100 * shareOf(each)).toFixed(1)} %)`),
+    row(
+      each.total - each.missed.length,
+      each.total,
+      `functions of the ${each.area} (${(100 * shareOf(each)).toFixed(1)} %)`,
+    ),
     ...(isListed ? each.missed.map((name) => line(0, name)) : []),
   ]);
   return [`Coverage${isListed ? '' : ' (--coverage lists each count)'}`, ...tallies, ...functions].join('\n');

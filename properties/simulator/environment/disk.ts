@@ -26,7 +26,8 @@ export class Disk {
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #options: DiskOptions;
-  /** When the last request is answered: by account for the memory store, which may reorder others as PostgreSQL does. */
+  /** When the last request is answered: by account for the memory store, which may reorder others as PostgreSQL
+   *  does. */
   readonly #busyUntil = new Map<string, number>();
   #stalledUntil = 0;
   #failingUntil = 0;

@@ -93,7 +93,7 @@ export class EventLoop {
   /** Runs until there has been no I/O for so long.
    *  @throws (rejects) Livelock */
   async rest(quietMs: number): Promise<void> {
-    for (let before = -1; before !== this.#done || this.#pending > 0; ) {
+    for (let before = -1; before !== this.#done || this.#pending > 0;) {
       await this.#runUntil(() => this.#pending === 0);
       before = this.#done;
       await this.pass(quietMs);

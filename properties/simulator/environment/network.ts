@@ -34,7 +34,9 @@ export class Network {
       const { server } = this.#siteOf(domain) as Site;
       return new Promise((resolve) => {
         const isWanted = (): boolean => !signal.aborted && server.state !== 'ended';
-        this.#loop.io(1 + this.#settings.latencyMs, () => resolve(isWanted() ? this.#dial(server, request) : undefined));
+        this.#loop.io(1 + this.#settings.latencyMs, () =>
+          resolve(isWanted() ? this.#dial(server, request) : undefined),
+        );
       });
     };
   }
@@ -71,7 +73,12 @@ export class Network {
       this.#loop.after(this.#unansweredUntil - this.#loop.now + 1_000, () => line.restore());
     }
     to.server.accept(line.acceptor, { kind: 'server', transport, certified: namesOf(request.from) });
-    from.accept(line.initiator, { kind: 'server', transport, certified: namesOf(request.domain), asked: request.stream });
+    from.accept(line.initiator, {
+      kind: 'server',
+      transport,
+      certified: namesOf(request.domain),
+      asked: request.stream,
+    });
     return undefined;
   }
 }

@@ -54,7 +54,11 @@ export class Site {
 
   /** What `waystate account add` does. */
   async addAccount(account: string): Promise<void> {
-    await this.disk.direct.perform({ op: 'account.create', account: account as BareJid, credentials: this.credentials });
+    await this.disk.direct.perform({
+      op: 'account.create',
+      account: account as BareJid,
+      credentials: this.credentials,
+    });
   }
 
   restart(signal: 'SIGTERM' | 'SIGKILL'): void {

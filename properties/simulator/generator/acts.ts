@@ -18,7 +18,10 @@ const isFull = fc.boolean();
 const room = oneOf(0, 0, 1, 1, 1, 3);
 const server = oneOf(0, 0, 1);
 
-const content = fc.oneof({ weight: 2, arbitrary: fc.constant<Content>('text') }, { weight: 1, arbitrary: keysOf(contents) });
+const content = fc.oneof(
+  { weight: 2, arbitrary: fc.constant<Content>('text') },
+  { weight: 1, arbitrary: keysOf(contents) },
+);
 const type = oneOf('chat', 'chat', 'chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'groupchat', 'error');
 
 /** The parameters of each kind of act. `by` is the device that acts; it logs in first if it has to. */
@@ -26,7 +29,10 @@ const parameters = {
   login: { by: device },
   /** A second login while the old connection stays open: it resumes the session, or conflicts with it. */
   relogin: { by: device, resume: fc.boolean() },
-  close: { by: device, how: oneOf('tag', 'tag', 'tag', 'unavailable first', 'half-close', 'stream error', 'bad XML', 'bad frame') },
+  close: {
+    by: device,
+    how: oneOf('tag', 'tag', 'tag', 'unavailable first', 'half-close', 'stream error', 'bad XML', 'bad frame'),
+  },
   message: { by: sender, to: device, isFull, type, content },
   /** Messages of 6 kB, more than a socket takes. */
   burst: { by: sender, to: device, isFull, count: oneOf(8, 20, 20, 32) },

@@ -79,11 +79,16 @@ const paces: readonly fc.Arbitrary<Pause>[] = [
 export function histories(length = 40): fc.Arbitrary<History> {
   const several = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
   const chosen = fc.tuple(several, extras).map(([some, extra]) => [...some, extra]);
-  const acts = fc.tuple(chosen, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1)).chain(([some, pace, cast, room]) => {
-    const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
-    const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
-    return fc.array(act.map((each) => narrowed(each, cast, room)), { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' });
-  });
+  const acts = fc
+    .tuple(chosen, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1))
+    .chain(([some, pace, cast, room]) => {
+      const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
+      const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
+      return fc.array(
+        act.map((each) => narrowed(each, cast, room)),
+        { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' },
+      );
+    });
   return fc.record({ settings, acts });
 }
 

@@ -35,11 +35,11 @@ export const conservation: Theorem = {
   number: 'T3',
   name: 'every accepted message is read or bounced',
   statement:
-    'After healing and a last available login, a client of the recipient has read each accepted chat or normal ' +
-    'message, without asking the archive, or its sender has read an error.',
+    'After healing and a last available login, a client of the recipient has read each accepted chat or normal '
+    + 'message, without asking the archive, or its sender has read an error.',
   exempt:
-    'what a dead socket without stream management had accepted; an error whose sender has gone; a blocked sender; a ' +
-    'removed recipient; what a crash finds in memory, and what a stop finds on its way to another server',
+    'what a dead socket without stream management had accepted; an error whose sender has gone; a blocked sender; a '
+    + 'removed recipient; what a crash finds in memory, and what a stop finds on its way to another server',
   spec: ['RFC 6121 §8.5', 'DESIGN D7', 'DESIGN D15'],
   judge: (world, check) => {
     // The senders leave before the last login, so whether one was there is noted before that.
@@ -75,8 +75,8 @@ export const once: Theorem = {
   number: 'T3',
   name: 'no message is read twice, or read and bounced',
   statement:
-    'No session reads a message or its error twice, also across a resumption. A message that an available client has ' +
-    'confirmed does not come to a later session. A message that is bounced is not read.',
+    'No session reads a message or its error twice, also across a resumption. A message that an available client has '
+    + 'confirmed does not come to a later session. A message that is bounced is not read.',
   exempt: 'after a crash, or a failure of the store or of a link, a message is repeated rather than lost',
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, check) => ({
@@ -87,7 +87,11 @@ export const once: Theorem = {
         const live = (world.readings.get(id) ?? []).filter(({ how }) => how === 'live');
         for (const [index, again] of live.entries()) {
           const isRepeat = (first: Reading): boolean =>
-            target === 'account' ? !mayRepeat(world, message, first, again) : first.session === again.session && world.conditions.isReliable(to, again.session.jid, sentAt) && world.conditions.isReliable(to, from.jid, sentAt);
+            target === 'account'
+              ? !mayRepeat(world, message, first, again)
+              : first.session === again.session
+                && world.conditions.isReliable(to, again.session.jid, sentAt)
+                && world.conditions.isReliable(to, from.jid, sentAt);
           const first = live.slice(0, index).find(isRepeat);
           check(first && `${describe(message)} is read by ${first.session.jid}, and again by ${again.session.jid}`);
         }
@@ -106,7 +110,9 @@ export const setAside: Theorem = {
   number: 'T3',
   name: 'a client without presence takes nothing away',
   statement: 'A message to a bare JID that only clients without available presence have read waits for one with it.',
-  exempt: 'a client that comes again under its name has had it; where something has failed; where the store keeps less than by default',
+  exempt:
+    'a client that comes again under its name has had it; '
+    + 'where something has failed; where the store keeps less than by default',
   spec: ['DESIGN D10'],
   judge: (world, check) => ({
     rested(phase) {
@@ -118,9 +124,12 @@ export const setAside: Theorem = {
         const readers = readingsOf(world, message).map(({ session }) => session);
         const isFaultless = conditions.isReliable(from.jid, to, sentAt) && conditions.isResponsive(to, sentAt);
         const isUntouched = !conditions.happened(['crash', 'stop', 'clock', 'password'], to, sentAt);
-        if (to !== bareOf(to) || from.account === to || !isFaultless || !isUntouched || lossOf(world, message)) continue;
+        if (to !== bareOf(to) || from.account === to || !isFaultless || !isUntouched || lossOf(world, message))
+          continue;
         if (readers.length === 0 || readers[0]?.wasEverAvailable) continue;
-        const isRead = world.sessions.some(({ jid, wasEverAvailable }) => wasEverAvailable && readers.some((each) => each.jid === jid));
+        const isRead = world.sessions.some(
+          ({ jid, wasEverAvailable }) => wasEverAvailable && readers.some((each) => each.jid === jid),
+        );
         check(!isRead && `${describe(message)} is read only by ${readers[0]?.jid}, which has sent no presence`);
       }
     },
@@ -133,7 +142,9 @@ function mayBeLate(world: World, message: Message, reader: Session, isDelayed: b
   const { from, to, sentAt } = message;
   if (!conditions.isReliable(from.jid, to, sentAt) || !conditions.isReliable(reader.jid, to, sentAt)) return true;
   const others = world.sessions.filter((other) => other !== reader && other.account === reader.account);
-  const wasElsewhere = others.some((other) => (world.readUntil.get(other) ?? other.begunAt) >= sentAt - 1 || !world.hasEnded(other));
+  const wasElsewhere = others.some(
+    (other) => (world.readUntil.get(other) ?? other.begunAt) >= sentAt - 1 || !world.hasEnded(other),
+  );
   return isDelayed && (reader.hasOptedOutEver || wasElsewhere || !conditions.isResponsive(reader.account, sentAt));
 }
 
@@ -142,8 +153,8 @@ export const order: Theorem = {
   name: 'what one sends to another arrives in order',
   statement: 'A session reads the messages of another session in the order in which they were sent, stored or not.',
   exempt:
-    'a message that says that it is late (XEP-0203), because the reader had opted out or another client was to have ' +
-    'it; after a failure of the store or of a link',
+    'a message that says that it is late (XEP-0203), because the reader had opted out or another client was to have '
+    + 'it; after a failure of the store or of a link',
   spec: ['RFC 6120 §10.1', 'DESIGN D8'],
   judge: (world, check) => {
     const judge = new OrderJudge();
@@ -165,8 +176,8 @@ export const archives: Theorem = {
   number: 'T13',
   name: 'every device has every message',
   statement:
-    'A lasting message that a client has read is in the archives of its recipient and its sender, once, and under the ' +
-    'identifier that it came with. One that is bounced, or is not to be archived, is not in that of the recipient.',
+    'A lasting message that a client has read is in the archives of its recipient and its sender, once, and under the '
+    + 'identifier that it came with. One that is bounced, or is not to be archived, is not in that of the recipient.',
   exempt: 'after a failure of the store or of a link; a removed account; what has expired',
   spec: ['XEP-0313 §3.5', 'XEP-0313 §6.1', 'XEP-0359 §3', 'DESIGN D15'],
   judge: (world, check) => ({
@@ -178,7 +189,9 @@ export const archives: Theorem = {
         const isKept = [from.jid, to].every((jid) => !conditions.happened(['removal', 'clock'], jid, 0));
         if (message.target !== 'account' || !isKept || !conditions.isReliable(from.jid, to, sentAt)) continue;
         const archived = (account: string): Reading[] =>
-          (world.readings.get(id) ?? []).filter(({ how, session }) => how === 'archive' && session.jid === `${account}/last`);
+          (world.readings.get(id) ?? []).filter(
+            ({ how, session }) => how === 'archive' && session.jid === `${account}/last`,
+          );
         const read = readingsOf(world, message).filter(({ how }) => how !== 'archive');
         const isLasting = isDurable(message) && contents[content].isArchived;
         const entries = archived(bareOf(to));
@@ -186,11 +199,17 @@ export const archives: Theorem = {
         if (!isLasting || (world.bounces.has(id) && !isSelf && read.length === 0)) {
           check(entries.length > 0 && `${describe(message)} is in the archive of its recipient`);
         } else if (read.length > 0) {
-          check(entries.length !== 1 && `${describe(message)} is ${entries.length} times in the archive of its recipient`);
+          check(
+            entries.length !== 1 && `${describe(message)} is ${entries.length} times in the archive of its recipient`,
+          );
           const other = read.find(({ archiveId }) => archiveId !== entries[0]?.archiveId);
           check(other && `${other.session.jid} reads ${describe(message)} under another identifier than the archive's`);
           const isOwnSure = siteOf(from.jid) === siteOf(to) || conditions.diskFailedUntil < 0;
-          check(isOwnSure && archived(from.account).length !== 1 && `${describe(message)} is not once in its sender's archive`);
+          check(
+            isOwnSure
+              && archived(from.account).length !== 1
+              && `${describe(message)} is not once in its sender's archive`,
+          );
         }
       }
     },

@@ -8,22 +8,25 @@ import type { World } from '../world.ts';
 /** One judge for each session, which reads what the session reads. */
 function judgesOf(): (session: Session) => GoodbyeJudge {
   const judges = new Map<Session, GoodbyeJudge>();
-  return (session) => judges.get(session) ?? (judges.set(session, new GoodbyeJudge(session.jid)).get(session) as GoodbyeJudge);
+  return (session) =>
+    judges.get(session) ?? (judges.set(session, new GoodbyeJudge(session.jid)).get(session) as GoodbyeJudge);
 }
 
 /** A room owes nothing where what it said may have been lost, or where the user doesn't want to hear it. */
 const isUnreliable = ({ conditions }: World, session: Session, room: string): boolean =>
-  !conditions.isKnown(session) || (siteOf(room) !== siteOf(session.jid) && conditions.linksFailedUntil >= session.begunAt);
+  !conditions.isKnown(session)
+  || (siteOf(room) !== siteOf(session.jid) && conditions.linksFailedUntil >= session.begunAt);
 
 export const goodbye: Theorem = {
   number: 'T2',
   name: 'nobody’s route closes before they have been told that they left',
   statement:
-    'However its stream ends in order, a client that keeps reading reads its own unavailable presence, the goodbye of ' +
-    'each of its rooms, local or remote, and then the closing tag.',
+    'However its stream ends in order, a client that keeps reading reads its own unavailable presence, the goodbye of '
+    + 'each of its rooms, local or remote, and then the closing tag.',
   exempt:
-    'a client that has stopped reading, or needs longer than `limits.lingerMs`; a crash; a session that goes on without its stream. At a stop, a client that ' +
-    'may resume reads the goodbyes but no closing tag, at which it would forget its session',
+    'a client that has stopped reading, or needs longer than `limits.lingerMs`; '
+    + 'a crash; a session that goes on without its stream. At a stop, a client that '
+    + 'may resume reads the goodbyes but no closing tag, at which it would forget its session',
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
   judge: (world, check) => {
     const judgeOf = judgesOf();
@@ -37,10 +40,12 @@ export const goodbye: Theorem = {
           return fault === undefined ? undefined : check(fault);
         }
         const isTooSlow = stream.wasSlow && (world.conditions.isFlooded || 'limits.lingerMs' in world.settings.config);
-        if (stream.hasClosingTag || stream.wasDeaf || isTooSlow || world.conditions.happened(['crash'], jid, begunAt)) return;
+        if (stream.hasClosingTag || stream.wasDeaf || isTooSlow || world.conditions.happened(['crash'], jid, begunAt))
+          return;
         const isResumable = counts?.id !== undefined;
         if (isResumable && world.conditions.happened(['stop'], jid, begunAt)) check(judge.closed());
-        else if (!isResumable || stream.closedAt !== undefined) check(`${jid} keeps reading, and its connection ends without the closing tag`);
+        else if (!isResumable || stream.closedAt !== undefined)
+          check(`${jid} keeps reading, and its connection ends without the closing tag`);
       },
     };
   },
@@ -50,8 +55,8 @@ export const echo: Theorem = {
   number: 'T2.b',
   name: 'unavailable presence is echoed, and rooms say goodbye',
   statement:
-    'A client whose stream stays open reads each change of its own availability, and the goodbye of each room that ' +
-    'it has left by directed or broadcast presence.',
+    'A client whose stream stays open reads each change of its own availability, and the goodbye of each room that '
+    + 'it has left by directed or broadcast presence.',
   exempt: 'after a failure of the store or of a link; an invisible client',
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'XEP-0045 §7.14'],
   judge: (world, check) => {

@@ -26,7 +26,8 @@ export const readersOf = ({ readings }: World, { id }: Message): Session[] =>
 export function isSteady(world: World, { to, from, sentAt, isAccepted, target }: Message): boolean {
   const { conditions } = world;
   const account = bareOf(to);
-  if (!isAccepted || target !== 'account' || sentAt < conditions.restedAt || !world.accounts.includes(account)) return false;
+  if (!isAccepted || target !== 'account' || sentAt < conditions.restedAt || !world.accounts.includes(account))
+    return false;
   if (!conditions.isSteady(account) || !conditions.isReliable(from.jid, to, conditions.restedAt)) return false;
   if (siteOf(to) !== siteOf(from.jid) && !world.areLinksSound) return false;
   const isFiltered = (owner: string, other: string): boolean => conditions.mayBlock(owner, other, conditions.restedAt);
@@ -56,7 +57,8 @@ export function lossOf({ conditions, config }: World, { from, to, sentAt }: Mess
   const isRemote = siteOf(to) !== siteOf(from.jid);
   if (conditions.mayBlock(account, from.account, sentAt)) return 'its sender is blocked';
   if (conditions.happened(['removal'], to, sentAt - REMOVAL_MS)) return 'its recipient is removed';
-  if (isRemote && [from.jid, to].some((jid) => conditions.happened(['crash', 'stop'], jid, sentAt))) return 'a link ends';
+  if (isRemote && [from.jid, to].some((jid) => conditions.happened(['crash', 'stop'], jid, sentAt)))
+    return 'a link ends';
   const isLinkCut = isRemote && conditions.linksFailedUntil >= sentAt;
   if (isLinkCut && config.streamManagement === false) return 'a link without stream management dies';
   const isInMemory = conditions.incidents.some(({ kind, of, at, online }) => {

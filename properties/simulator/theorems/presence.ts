@@ -11,7 +11,8 @@ import { describe } from './messages.ts';
 
 function judgesOf(): (session: Session) => ToldJudge {
   const judges = new Map<Session, ToldJudge>();
-  return (session) => judges.get(session) ?? (judges.set(session, new ToldJudge(session.jid)).get(session) as ToldJudge);
+  return (session) =>
+    judges.get(session) ?? (judges.set(session, new ToldJudge(session.jid)).get(session) as ToldJudge);
 }
 
 /** Whether the stored rosters let a watcher see an account; undefined where the two disagree. */
@@ -25,10 +26,14 @@ function isSubscribed({ rosters }: World, watcher: string, account: string): boo
 /** Whether a session must believe that another is available; undefined where it may or may not. */
 function mustBelieve(world: World, watcher: Session, subject: Session, disagreedAt: number): boolean | undefined {
   const { conditions } = world;
-  const pairs = [[watcher.account, subject.account], [subject.account, watcher.account]] as const;
+  const pairs = [
+    [watcher.account, subject.account],
+    [subject.account, watcher.account],
+  ] as const;
   if (disagreedAt >= watcher.begunAt) return undefined;
   if (pairs.some(([owner, other]) => conditions.hasBlocked(owner, other, world.loop.now))) return false;
-  if (pairs.some(([owner, other]) => conditions.mayBlock(owner, other, Math.min(watcher.begunAt, subject.begunAt)))) return undefined;
+  if (pairs.some(([owner, other]) => conditions.mayBlock(owner, other, Math.min(watcher.begunAt, subject.begunAt))))
+    return undefined;
   const isDirected = [...subject.directed].some((to) => bareOf(to) === watcher.account);
   const isShown = subject.priority !== undefined && !subject.isInvisible;
   if (!isShown) return isDirected ? undefined : false;
@@ -42,8 +47,8 @@ export const beliefs: Theorem = {
   number: 'T6',
   name: 'what is believed of presence is the truth',
   statement:
-    'At rest an available client believes in the available resources of its own account and of its subscriptions, in ' +
-    'no resource that has gone, is invisible or is blocked, and in no other that has not told it directly.',
+    'At rest an available client believes in the available resources of its own account and of its subscriptions, in '
+    + 'no resource that has gone, is invisible or is blocked, and in no other that has not told it directly.',
   exempt: 'an inactive client; sessions that have lived through a failure of the store, or of a link between them',
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, check) => {
@@ -55,11 +60,16 @@ export const beliefs: Theorem = {
     const judge = (watcher: Session, connected: readonly Session[]): void => {
       const { believed } = judgeOf(watcher);
       const isSure = (jid: string): boolean =>
-        !isOfRoom(jid) && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt) && (siteOf(jid) === siteOf(watcher.jid) || world.areLinksSound);
+        !isOfRoom(jid)
+        && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt)
+        && (siteOf(jid) === siteOf(watcher.jid) || world.areLinksSound);
       for (const subject of connected.filter((each) => each !== watcher && isSure(each.jid))) {
-        const must = world.conditions.isKnown(subject) ? mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${subject.account}`) ?? -1) : undefined;
+        const must = world.conditions.isKnown(subject)
+          ? mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${subject.account}`) ?? -1)
+          : undefined;
         const verb = must ? 'does not know' : 'believes wrongly';
-        if (must !== undefined) check(must !== believed.includes(subject.jid) && `${watcher.jid} ${verb} that ${subject.jid} is available`);
+        if (must !== undefined)
+          check(must !== believed.includes(subject.jid) && `${watcher.jid} ${verb} that ${subject.jid} is available`);
       }
       for (const jid of believed.filter(isSure)) {
         const isThere = world.sessions.some((session) => session.jid === jid && !world.hasEnded(session));
@@ -78,7 +88,8 @@ export const beliefs: Theorem = {
           judge.readPresence({ from: jid, to: session.jid, type });
         }
         // Only an available resource is told when others go, so the answer to another's probe holds for the moment.
-        if (from === session.jid && heard.name === 'presence') listening[type === undefined ? 'add' : 'delete'](session);
+        if (from === session.jid && heard.name === 'presence')
+          listening[type === undefined ? 'add' : 'delete'](session);
         if (session.wasInvisible || !listening.has(session)) judge.forgetBroadcasts();
       },
       rested() {
@@ -98,7 +109,8 @@ export const toldOnce: Theorem = {
   number: 'T6',
   name: 'nobody is told twice that a resource has gone',
   statement: 'Between two unavailable presences of a resource or an occupant, a client reads an available one.',
-  exempt: 'directed presence and answers to probes; blocking; invisible clients; after a failure of the store or a link',
+  exempt:
+    'directed presence and answers to probes; blocking; invisible clients; after a failure of the store or a link',
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3'],
   judge: (world, check) => {
     const judgeOf = judgesOf();
@@ -109,7 +121,9 @@ export const toldOnce: Theorem = {
         const { from = '', type, id } = heard.attrs;
         const fault = judgeOf(session).read(heard);
         if (type !== 'unavailable' || id === 'directed' || session.wasInvisible) return;
-        const isBlocked = conditions.mayBlock(session.account, bareOf(from), 0) || conditions.mayBlock(bareOf(from), session.account, 0);
+        const isBlocked =
+          conditions.mayBlock(session.account, bareOf(from), 0)
+          || conditions.mayBlock(bareOf(from), session.account, 0);
         check(!isBlocked && conditions.isReliable(from, session.jid, session.begunAt) && fault);
       },
     };
@@ -120,15 +134,15 @@ export const strangers: Theorem = {
   number: 'T5',
   name: 'a stranger hears nothing of anyone’s presence',
   statement:
-    'Presence of a resource is read only by its own account, by users whose subscription it has approved, and by ' +
-    'those whom it has told directly. Only these may send it requests.',
+    'Presence of a resource is read only by its own account, by users whose subscription it has approved, and by '
+    + 'those whom it has told directly. Only these may send it requests.',
   exempt: 'members of shared groups; requests where `strangersMayAsk` is set; T6 judges subscriptions that have ended',
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.3.1'],
   judge: (world, check) => {
     const mayKnow = (watcher: string, jid: string): boolean =>
-      watcher === bareOf(jid) ||
-      world.conditions.approvals.has(`${bareOf(jid)} ${watcher}`) ||
-      world.sessions.some((session) => session.jid === jid && session.everDirected.has(watcher));
+      watcher === bareOf(jid)
+      || world.conditions.approvals.has(`${bareOf(jid)} ${watcher}`)
+      || world.sessions.some((session) => session.jid === jid && session.everDirected.has(watcher));
     return {
       heard(session, heard) {
         const { from = '', type } = typeof heard === 'string' ? {} : heard.attrs;
@@ -156,12 +170,15 @@ export const blocking: Theorem = {
     return {
       sent({ id, from, to, sentAt, target }) {
         const [a, b] = [from.account, bareOf(to)];
-        if (target === 'account' && (conditions.hasBlocked(a, b, sentAt) || conditions.hasBlocked(b, a, sentAt))) blocked.add(id);
+        if (target === 'account' && (conditions.hasBlocked(a, b, sentAt) || conditions.hasBlocked(b, a, sentAt)))
+          blocked.add(id);
       },
       rested() {
         for (const message of [...blocked].flatMap((id) => world.messages.get(id) ?? [])) {
           const { id, from, to, sentAt } = message;
-          const isStill = conditions.hasBlocked(from.account, bareOf(to), sentAt) || conditions.hasBlocked(bareOf(to), from.account, sentAt);
+          const isStill =
+            conditions.hasBlocked(from.account, bareOf(to), sentAt)
+            || conditions.hasBlocked(bareOf(to), from.account, sentAt);
           const reader = world.readings.get(id)?.find(({ session }) => session.account === bareOf(to))?.session;
           if (isStill) check(reader && `${reader.jid} reads ${describe(message)}, which is blocked`);
         }

@@ -25,8 +25,8 @@ export const reach: Theorem = {
   number: 'T1.a',
   name: 'presence never decides whether a message is delivered',
   statement:
-    'A message to a user with a connected resource that has not opted out is read at once by a client of that user; ' +
-    'one to a connected full JID by that client.',
+    'A message to a user with a connected resource that has not opted out is read at once by a client of that user; '
+    + 'one to a connected full JID by that client.',
   exempt: 'messages that race with a change or a fault, which T3 judges; chat states for an inactive client',
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
   judge: (world, check) =>
@@ -42,18 +42,23 @@ export const reach: Theorem = {
 function chosenFor(message: Message, connected: readonly Session[]): Session[] {
   const due = dueTo(message, connected);
   const eligible = connected.filter(({ jid }) => due.includes(jid));
-  const rankOf = ({ priority }: Session): number => (priority === undefined ? -200 : message.type === 'headline' ? 0 : priority);
+  const rankOf = ({ priority }: Session): number =>
+    priority === undefined ? -200 : message.type === 'headline' ? 0 : priority;
   return eligible.filter((session) => eligible.every((other) => rankOf(other) <= rankOf(session)));
 }
 
-const namesOf = (sessions: readonly Session[]): string => sessions.map(({ jid }) => jid).sort().join(', ') || 'nobody';
+const namesOf = (sessions: readonly Session[]): string =>
+  sessions
+    .map(({ jid }) => jid)
+    .sort()
+    .join(', ') || 'nobody';
 
 export const choice: Theorem = {
   number: 'T1',
   name: 'presence chooses which resources get a message',
   statement:
-    'A message to a bare JID is read by the available resources with the highest priority, or by all connected ones ' +
-    'where none is available, and by no others.',
+    'A message to a bare JID is read by the available resources with the highest priority, or by all connected ones '
+    + 'where none is available, and by no others.',
   exempt: 'as for T1.a',
   spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D3'],
   judge: (world, check) =>
@@ -76,14 +81,19 @@ function judgeCopies(world: World, check: Check, message: Message): void {
     const own = readings.filter((reading) => reading.session === session);
     const isDue = session.hasCarbons && contents[content].isCopied && !own.some(({ how }) => how === 'live');
     const copies = own.filter(({ how }) => how === 'sent' || how === 'received').length;
-    check(copies !== Number(isDue) && !mayWait(world, message) && `${session.jid} has ${copies} copies of ${describe(message)}`);
+    check(
+      copies !== Number(isDue)
+        && !mayWait(world, message)
+        && `${session.jid} has ${copies} copies of ${describe(message)}`,
+    );
   }
 }
 
 export const copies: Theorem = {
   number: 'T13',
   name: 'each device that wants copies has one',
-  statement: 'A client that has enabled carbons, and neither sends nor gets a chat message of its user, reads one copy.',
+  statement:
+    'A client that has enabled carbons, and neither sends nor gets a chat message of its user, reads one copy.',
   exempt: 'as for T1.a',
   spec: ['XEP-0280 §6'],
   judge: (world, check) => eachSteady(world, (message) => judgeCopies(world, check, message)),

@@ -24,7 +24,10 @@ export const nothingStranded: Theorem = {
         const streams = world.streams.filter((stream) => stream.server === server && stream.releasedAt === undefined);
         if (streams.some(({ deafSince }) => deafSince !== undefined)) continue;
         const { held = 0, requests } = server.core.census();
-        check(held + requests > 0 && `${domain} holds ${held} stanzas back and awaits ${requests} answers, and nothing is pending`);
+        check(
+          held + requests > 0
+            && `${domain} holds ${held} stanzas back and awaits ${requests} answers, and nothing is pending`,
+        );
       }
     },
   }),
@@ -39,7 +42,12 @@ export const nothingLeft: Theorem = {
   judge: (world, check) => ({
     rested(phase) {
       for (const { domain, server } of phase === 'empty' ? world.sites : []) {
-        const counts = { ...server.core.census(), sockets: server.sockets.size, connections: server.driver.streams, timeouts: server.timeouts };
+        const counts = {
+          ...server.core.census(),
+          sockets: server.sockets.size,
+          connections: server.driver.streams,
+          timeouts: server.timeouts,
+        };
         const left = Object.entries(counts).flatMap(([what, count]) => (count === 0 ? [] : `${count} ${what}`));
         check(left.length > 0 && `${domain} is left with ${left.join(', ')}`);
       }

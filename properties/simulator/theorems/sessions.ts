@@ -36,19 +36,24 @@ export const continuity: Theorem = {
   number: 'T8',
   name: 'a session ends when it must, and at no other time',
   statement:
-    'A login succeeds, and a client that reads and answers stays connected. A second login with the same resource, a ' +
-    'new password from the operator and a removal end the sessions that they concern.',
+    'A login succeeds, and a client that reads and answers stays connected. A second login with the same resource, a '
+    + 'new password from the operator and a removal end the sessions that they concern.',
   exempt: 'a failing store; limits below the defaults',
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, check) => ({
     loggedIn({ account, begunAt, stream }, session) {
-      const isDue = !stream.wasDeaf && world.isWithinLimits && world.conditions.diskFailedUntil < begunAt && !hasCause(world, account, begunAt);
+      const isDue =
+        !stream.wasDeaf
+        && world.isWithinLimits
+        && world.conditions.diskFailedUntil < begunAt
+        && !hasCause(world, account, begunAt);
       if (isDue) check(session === undefined && `${account} can't log in`);
     },
     heard(session, heard) {
       const { jid, begunAt, streams, stream } = session;
       if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.isWithinLimits) return;
-      const isExempt = streams.some(({ wasDeaf }) => wasDeaf) || hasCause(world, jid, begunAt) || stream.error === 'conflict';
+      const isExempt =
+        streams.some(({ wasDeaf }) => wasDeaf) || hasCause(world, jid, begunAt) || stream.error === 'conflict';
       check(!isExempt && `the server ends the stream of ${jid} without a cause: ${stream.error ?? 'no error'}`);
     },
     rested() {
@@ -59,7 +64,9 @@ export const continuity: Theorem = {
         const incident = conditions.incidents.find(({ kind, of, at, isByOperator }) => {
           return (kind === 'password' || kind === 'removal') && isByOperator && of === bareOf(jid) && at > begunAt;
         });
-        check((isReplaced || incident !== undefined) && `${jid} is still connected after a ${incident?.kind ?? 'conflict'}`);
+        check(
+          (isReplaced || incident !== undefined) && `${jid} is still connected after a ${incident?.kind ?? 'conflict'}`,
+        );
       }
     },
   }),
@@ -68,7 +75,8 @@ export const continuity: Theorem = {
 export const liveness: Theorem = {
   number: 'T8',
   name: 'a silent client is given up',
-  statement: 'The server closes a connection whose client has been written to, and has not read or said anything since.',
+  statement:
+    'The server closes a connection whose client has been written to, and has not read or said anything since.',
   exempt: 'the time of `limits.silenceMs` and `limits.answerMs`, and the intervals at which they are looked at',
   spec: ['RFC 6120 §4.6.1', 'THEOREMS A2'],
   judge: (world, check) => {
@@ -78,10 +86,13 @@ export const liveness: Theorem = {
         const { silenceMs = 0, answerMs = 0 } = world.config.limits;
         for (const { jid, streams } of world.sessions) {
           for (const stream of streams.filter(({ line }) => line.state === 'silent')) {
-            const silentMs = world.loop.now - Math.max(stream.line.acceptor.output.unreadSince ?? Infinity, stream.deafSince ?? 0);
+            const silentMs =
+              world.loop.now - Math.max(stream.line.acceptor.output.unreadSince ?? Infinity, stream.deafSince ?? 0);
             if (judged.has(stream) || silentMs < silenceMs + answerMs + 20_000) continue;
             judged.add(stream);
-            check(stream.releasedAt === undefined && `${jid} has been silent for ${silentMs} ms, and is still connected`);
+            check(
+              stream.releasedAt === undefined && `${jid} has been silent for ${silentMs} ms, and is still connected`,
+            );
           }
         }
       },
@@ -94,8 +105,11 @@ function isAnswerable(world: World, session: Session, to: string | undefined, se
   const { conditions } = world;
   if (to === undefined) return true;
   const isOfClient = to !== bareOf(to) && !(conditions.isSteady(bareOf(to)) && sentAt >= conditions.restedAt);
-  const isBlocked = conditions.mayBlock(session.account, bareOf(to), sentAt) || conditions.mayBlock(bareOf(to), session.account, sentAt);
-  const isLinked = world.siteOf(to) === world.siteOf(session.jid) || (conditions.linksFailedUntil < sentAt && world.areLinksSound);
+  const isBlocked =
+    conditions.mayBlock(session.account, bareOf(to), sentAt)
+    || conditions.mayBlock(bareOf(to), session.account, sentAt);
+  const isLinked =
+    world.siteOf(to) === world.siteOf(session.jid) || (conditions.linksFailedUntil < sentAt && world.areLinksSound);
   return !isOfClient && !isBlocked && isLinked;
 }
 
@@ -109,7 +123,8 @@ export const answers: Theorem = {
     rested() {
       for (const session of world.connected) {
         for (const [id, { to, sentAt, answers: count }] of session.requests) {
-          if (isAnswerable(world, session, to, sentAt)) check(count !== 1 && `${session.jid} has ${count} answers to its request ${id} to ${to ?? 'its server'}`);
+          if (isAnswerable(world, session, to, sentAt))
+            check(count !== 1 && `${session.jid} has ${count} answers to its request ${id} to ${to ?? 'its server'}`);
           if (count > 0) session.requests.delete(id);
         }
       }

@@ -26,7 +26,8 @@ const textOf = ({ jid, name = '', subscription, approved, groups }: RosterRecord
 export const rosters: Theorem = {
   number: 'T7',
   name: 'every client has the roster that is stored',
-  statement: 'At rest the roster of each interested client, fetched or cached, with all pushes since, is the stored one.',
+  statement:
+    'At rest the roster of each interested client, fetched or cached, with all pushes since, is the stored one.',
   exempt: 'shared groups, which are not stored',
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6.3'],
   judge: (world, check) => ({
@@ -58,7 +59,8 @@ export const occupants: Theorem = {
   spec: ['XEP-0045 §7.2.2', 'XEP-0045 §7.14'],
   judge: (world, check) => ({
     rested(phase) {
-      if (world.unresponsive.length > 0 || !(isSettled(world) || (phase === 'last login' && world.areLinksSound))) return;
+      if (world.unresponsive.length > 0 || !(isSettled(world) || (phase === 'last login' && world.areLinksSound)))
+        return;
       for (const room of new Set(world.connected.flatMap(({ view }) => [...view.rooms.keys()]))) {
         const there = occupantsOf(world, room);
         const nicks = [...new Set(there.map(({ view }) => view.rooms.get(room)?.nick))].sort().join(', ');
@@ -91,13 +93,18 @@ export const roomMessages: Theorem = {
         lastRead.set(session, last.set(message.to, message.id));
         if (before === undefined || before === message.id || !isSettled(world)) return;
         successions.add(`${before} ${message.id}`);
-        check(successions.has(`${message.id} ${before}`) && `occupants read ${before} and ${message.id} in different orders`);
+        check(
+          successions.has(`${message.id} ${before}`)
+            && `occupants read ${before} and ${message.id} in different orders`,
+        );
       },
       rested() {
         for (const message of said.splice(0)) {
           const readers = readersOf(world, message);
           if (readers.length === 0 || message.sentAt < world.conditions.restedAt || !isSettled(world)) continue;
-          for (const session of occupantsOf(world, message.to).filter(({ account }) => world.conditions.isSteady(account))) {
+          for (const session of occupantsOf(world, message.to).filter(({ account }) =>
+            world.conditions.isSteady(account),
+          )) {
             check(!readers.includes(session) && `${session.jid} does not read ${describe(message)}`);
           }
         }

@@ -1,5 +1,5 @@
-/** `waystate store copy`: brings all that a server has stored from a data directory to a database, or back. Not here: how rows travel
- *  (src/stores/tables.ts). @module */
+/** `waystate store copy`: brings all that a server has stored from a data directory to a database, or back. Not here:
+ *  how rows travel (src/stores/tables.ts). @module */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
@@ -26,32 +26,57 @@ const passwordHint = 'use --store-password-file or the environment variable PGPA
 export async function copyStore(from: string, to: string, options: CopyOptions = {}): Promise<Outcome> {
   const urls = [from, to].filter(isUrl).map(readUrl);
   if (urls.includes(undefined)) return misused(`A store must be a data directory, or ${urlText}.`);
-  if (urls.some((url) => url?.password)) return misused(`Every user of the machine can read a password in an argument: ${passwordHint}.`);
-  if (nameOf(from) === nameOf(to)) return misused(`Both stores are ${nameOf(from)}: name the old one, then the new one.`);
+  if (urls.some((url) => url?.password))
+    return misused(`Every user of the machine can read a password in an argument: ${passwordHint}.`);
+  if (nameOf(from) === nameOf(to))
+    return misused(`Both stores are ${nameOf(from)}: name the old one, then the new one.`);
   if (!isUrl(from) && !existsSync(databaseFile(from))) return failed(`There is no store in ${resolve(from)}.`);
   let source: Tables | undefined;
   let target: Tables | undefined;
   try {
     source = await open(from, true, options);
     target = await open(to, false, options);
-    if (!(await target.isEmpty())) return failed(`Nothing was copied: ${nameOf(to)} is not empty. ${isUrl(to) ? 'Create a new database.' : 'Move that file away first.'}`);
-    return done(`Copied ${summaryOf(await copyTables(source, target))} from ${nameOf(from)} to ${nameOf(to)}.\n${restOf(from, to)}`);
+    if (!(await target.isEmpty()))
+      return failed(
+        `Nothing was copied: ${nameOf(to)} is not empty. `
+          + `${isUrl(to) ? 'Create a new database.' : 'Move that file away first.'}`,
+      );
+    return done(
+      `Copied ${summaryOf(await copyTables(source, target))} from ${nameOf(from)} to ${nameOf(to)}.\n`
+        + `${restOf(from, to)}`,
+    );
   } catch (error) {
     const { message } = error as Error;
-    return failed(error instanceof DatabaseFailure && error.matter === 'password' ? `${message.slice(0, -1)}: ${passwordHint}.` : message);
+    return failed(
+      error instanceof DatabaseFailure && error.matter === 'password'
+        ? `${message.slice(0, -1)}: ${passwordHint}.`
+        : message,
+    );
   } finally {
     await Promise.all([source?.close(), target?.close()]);
   }
 }
 
-async function open(place: string, mustExist: boolean, { storePasswordFile: passwordFile }: CopyOptions): Promise<Tables> {
+async function open(
+  place: string,
+  mustExist: boolean,
+  { storePasswordFile: passwordFile }: CopyOptions,
+): Promise<Tables> {
   if (!isUrl(place)) return sqliteTables(resolve(place));
-  return postgresTables(await databaseOptions(place, passwordFile === undefined ? {} : { passwordFile }), { mustExist });
+  return postgresTables(await databaseOptions(place, passwordFile === undefined ? {} : { passwordFile }), {
+    mustExist,
+  });
 }
 
 const nouns: readonly (readonly [Table, one: string, many?: string])[] = [
-  ['account', 'account'], ['roster', 'roster entry', 'roster entries'], ['offline', 'offline message'], ['archive', 'archived message'],
-  ['document', 'document'], ['room', 'room'], ['node', 'node'], ['item', 'item'],
+  ['account', 'account'],
+  ['roster', 'roster entry', 'roster entries'],
+  ['offline', 'offline message'],
+  ['archive', 'archived message'],
+  ['document', 'document'],
+  ['room', 'room'],
+  ['node', 'node'],
+  ['item', 'item'],
 ];
 
 function summaryOf(counts: ReadonlyMap<Table, number>): string {
@@ -60,8 +85,11 @@ function summaryOf(counts: ReadonlyMap<Table, number>): string {
 }
 
 function restOf(from: string, to: string): string {
-  const stays = `The secret, the certificates and uploaded files are not part of the store: they stay in ${isUrl(from) ? 'the data directory of the server' : resolve(from)}.`;
+  const stays =
+    'The secret, the certificates and uploaded files are not part of the store: '
+    + `they stay in ${isUrl(from) ? 'the data directory of the server' : resolve(from)}.`;
   return isUrl(to)
     ? `${stays}\nTo use the copy, keep that directory, and give the URL with --store or the key store.`
-    : `${stays}\nTo use the copy, start the server with the data directory ${resolve(to)} and without a URL in store. If that directory is new, copy secret, tls and files into it.`;
+    : `${stays}\nTo use the copy, start the server with the data directory ${resolve(to)} and `
+        + 'without a URL in store. If that directory is new, copy secret, tls and files into it.';
 }

@@ -7,13 +7,23 @@ import { statusAt } from '../control/control.ts';
 import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 export async function showStatus({ memory, data }: Config, json: boolean): Promise<Outcome> {
-  if (memory) return misused('With the key memory, the server has no data directory, and this command can\'t reach it. Use the key health.port instead.');
-  const absent = failed(`No server that this user can reach serves the data directory ${data}. Use --data or --config to name the data directory of the server.`);
+  if (memory)
+    return misused(
+      'With the key memory, the server has no data directory, '
+        + "and this command can't reach it. Use the key health.port instead.",
+    );
+  const absent = failed(
+    `No server that this user can reach serves the data directory ${data}. `
+      + 'Use --data or --config to name the data directory of the server.',
+  );
   const control = ownerOf(data)?.control;
   if (control === undefined) return absent;
   try {
     const status = await statusAt(control);
-    return { ...(status.problems.length === 0 ? done() : failed(status.problems.join(' '))), output: json ? JSON.stringify(status, undefined, 2) : textOf(status) };
+    return {
+      ...(status.problems.length === 0 ? done() : failed(status.problems.join(' '))),
+      output: json ? JSON.stringify(status, undefined, 2) : textOf(status),
+    };
   } catch (error) {
     const { syscall, message } = error as NodeJS.ErrnoException;
     return syscall === 'connect' ? absent : failed(message);
@@ -21,20 +31,53 @@ export async function showStatus({ memory, data }: Config, json: boolean): Promi
 }
 
 function textOf({ domain, problems, nodes, silent, shards }: Status): string {
-  const parts = shards.length === 0 ? 'one process' : `${counted(nodes.length + silent.length, 'node')}, ${counted(shards.length, 'shard')}`;
-  const summary = `${domain} is ${problems.length === 0 ? 'served' : 'not fully served'}: ${parts}, ${counted(nodes.reduce((sum, { sessions }) => sum + sessions, 0), 'session')}.`;
-  const ofNodes = tableOf(['NODE', 'STATE', 'RELEASE', 'CONNECTIONS', 'SESSIONS', 'WAITING'], [
-    ...nodes.map(({ name, state, release, connections, sessions, waiting: { requests, errands, frames } }) => [name, state, release, connections, sessions, waitingOf({ 'store request': requests, errand: errands, frame: frames })]),
-    ...silent.map((name) => [name, 'no answer', '-', '-', '-', '-']),
-  ]);
-  const ofShards = tableOf(['SHARD', 'STATE', 'NODE', 'EPOCH', 'SESSIONS', 'WAITING'],
-    shards.map((each) => [each.shard, each.state, ...('node' in each ? [each.node, each.epoch, each.sessions] : ['-', '-', '-']), waitingOf({ errand: each.errands })]));
+  const parts =
+    shards.length === 0
+      ? 'one process'
+      : `${counted(nodes.length + silent.length, 'node')}, ${counted(shards.length, 'shard')}`;
+  const summary = `${domain} is ${problems.length === 0 ? 'served' : 'not fully served'}: ${parts}, ${counted(
+    nodes.reduce((sum, { sessions }) => sum + sessions, 0),
+    'session',
+  )}.`;
+  const ofNodes = tableOf(
+    ['NODE', 'STATE', 'RELEASE', 'CONNECTIONS', 'SESSIONS', 'WAITING'],
+    [
+      ...nodes.map(({ name, state, release, connections, sessions, waiting: { requests, errands, frames } }) => [
+        name,
+        state,
+        release,
+        connections,
+        sessions,
+        waitingOf({ 'store request': requests, errand: errands, frame: frames }),
+      ]),
+      ...silent.map((name) => [name, 'no answer', '-', '-', '-', '-']),
+    ],
+  );
+  const ofShards = tableOf(
+    ['SHARD', 'STATE', 'NODE', 'EPOCH', 'SESSIONS', 'WAITING'],
+    shards.map((each) => [
+      each.shard,
+      each.state,
+      ...('node' in each ? [each.node, each.epoch, each.sessions] : ['-', '-', '-']),
+      waitingOf({ errand: each.errands }),
+    ]),
+  );
   return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards])].join('\n\n');
 }
 
-const waitingOf = (counts: Readonly<Record<string, number>>): string => Object.entries(counts).flatMap(([noun, count]) => (count === 0 ? [] : counted(count, noun))).join(', ') || '-';
+const waitingOf = (counts: Readonly<Record<string, number>>): string =>
+  Object.entries(counts)
+    .flatMap(([noun, count]) => (count === 0 ? [] : counted(count, noun)))
+    .join(', ') || '-';
 
 function tableOf(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   const widths = heads.map((head, column) => Math.max(head.length, ...rows.map((row) => String(row[column]).length)));
-  return [heads, ...rows].map((row) => row.map((cell, column) => String(cell).padEnd(widths[column] ?? 0)).join('  ').trimEnd()).join('\n');
+  return [heads, ...rows]
+    .map((row) =>
+      row
+        .map((cell, column) => String(cell).padEnd(widths[column] ?? 0))
+        .join('  ')
+        .trimEnd(),
+    )
+    .join('\n');
 }

@@ -60,10 +60,15 @@ const letters = 'abcdefghijkmnpqrstuvwxyz23456789';
 const random = (): string => Array.from({ length: 8 }, () => letters[randomInt(letters.length)]).join('');
 
 /** Checks a server.
- *  @returns 0 when every theorem holds that was seen, 1 when one fails or the server can't be checked, 2 when the command line is wrong */
+ *  @returns 0 when every theorem holds that was seen, 1 when one fails or the server can't be checked, 2 when the
+ *  command line is wrong */
 export async function verifyServer(address: string, options: VerifyOptions, context: VerifyContext): Promise<Outcome> {
   const target = readVerifyTarget(address);
-  if (target === undefined) return misused(`"${address}" is not the address of a server; it must have a host and a port, such as localhost:5222. See docs/reference/cli.md`);
+  if (target === undefined)
+    return misused(
+      `"${address}" is not the address of a server; `
+        + 'it must have a host and a port, such as localhost:5222. See docs/reference/cli.md',
+    );
   const refusal = refusalOf(target, options.iRunThisServer === true);
   if (refusal !== undefined) return misused(refusal);
   const wanted = readAccounts(options.accounts, options.register === true, random);
@@ -73,18 +78,40 @@ export async function verifyServer(address: string, options: VerifyOptions, cont
   const domain = (options.domain ?? (isIP(target.host) === 0 ? target.host : 'localhost')).toLowerCase();
   const other = readOtherTarget(options, { ...target, domain }, options.iRunThisServer === true);
   if (typeof other === 'string') return misused(`${other}. See docs/reference/cli.md`);
-  if ((options.cert === undefined) !== (options.key === undefined) || (options.cert !== undefined && other === undefined)) return misused('--cert and --key belong together, and to --as-server. See docs/reference/cli.md');
+  if (
+    (options.cert === undefined) !== (options.key === undefined)
+    || (options.cert !== undefined && other === undefined)
+  )
+    return misused('--cert and --key belong together, and to --as-server. See docs/reference/cli.md');
   const seed = options.seed ?? randomInt(0x7fffffff);
   const access: Access = { target, domain, isDirect: options.tls === true, ...(ca !== undefined && { ca }) };
   let certificate: OtherServerOptions['certificate'];
   try {
-    if (options.cert !== undefined && options.key !== undefined) certificate = await loadCertificate({ certFile: options.cert, keyFile: options.key });
+    if (options.cert !== undefined && options.key !== undefined)
+      certificate = await loadCertificate({ certFile: options.cert, keyFile: options.key });
   } catch (error) {
     return misused((error as Error).message);
   }
   context.print(`seed ${seed}, profile ${options.profile}, ${options.runs} histories`);
   try {
-    const outcomes = await (context.check ?? checkTheorems)(access, wanted, { profiles: [options.profile], runs: options.runs, seed, ...(other && { other: { ...other, tested: { ...other.tested, domain }, ...(ca !== undefined && { ca }), ...(certificate && { certificate }) } }) }, context);
+    const outcomes = await (context.check ?? checkTheorems)(
+      access,
+      wanted,
+      {
+        profiles: [options.profile],
+        runs: options.runs,
+        seed,
+        ...(other && {
+          other: {
+            ...other,
+            tested: { ...other.tested, domain },
+            ...(ca !== undefined && { ca }),
+            ...(certificate && { certificate }),
+          },
+        }),
+      },
+      context,
+    );
     context.print(textOf(outcomes));
     return save(outcomes, address, options, context.print);
   } catch (error) {
@@ -101,19 +128,25 @@ export interface CheckOptions extends Pick<Campaign, 'profiles' | 'runs' | 'seed
 /** Prepares the accounts, and the other server where there is one, checks the server, and leaves the accounts as they
  *  were.
  *  @throws (rejects) ServerFault when the server can't be checked */
-export async function checkTheorems(access: Access, { accounts, isRegistered }: WantedAccounts, { other: wanted, ...putting }: CheckOptions, { print, progress, signals }: VerifyContext): Promise<Outcomes> {
+export async function checkTheorems(
+  access: Access,
+  { accounts, isRegistered }: WantedAccounts,
+  { other: wanted, ...putting }: CheckOptions,
+  { print, progress, signals }: VerifyContext,
+): Promise<Outcomes> {
   let isOver = false;
   const end = (): void => {
     isOver = true;
     print('Stopping after this history. The accounts are cleaned up first.');
   };
-  const found: Campaign['found'] = ({ name }) => print(`Found a fault in "${name}". The report follows at the end, or after Ctrl-C.`);
+  const found: Campaign['found'] = ({ name }) =>
+    print(`Found a fault in "${name}". The report follows at the end, or after Ctrl-C.`);
   signals.once('SIGINT', end).once('SIGTERM', end);
   const cast = accountsByName(accounts);
-  const registered: typeof accounts[number][] = [];
+  const registered: (typeof accounts)[number][] = [];
   let other: OtherServer | undefined;
   try {
-    other = wanted && await OtherServer.start(wanted);
+    other = wanted && (await OtherServer.start(wanted));
     await other?.meet();
     for (const account of accounts) {
       if (isRegistered) {
@@ -121,22 +154,43 @@ export async function checkTheorems(access: Access, { accounts, isRegistered }: 
         registered.push(account);
       } else {
         const [contact] = await contactsOf(access, account);
-        if (contact !== undefined) throw new ServerFault(`${account.username} has the contact ${contact}. Use accounts for tests only, with empty rosters`);
+        if (contact !== undefined)
+          throw new ServerFault(
+            `${account.username} has the contact ${contact}. Use accounts for tests only, with empty rosters`,
+          );
       }
     }
     try {
-      return await verify({ options: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) }, ...putting, tag: random(), isOver: () => isOver, found, ...(progress && { progress }) });
+      return await verify({
+        options: { access, cast, paceMs: access.target.isHere ? 0 : paceMs, ...(other && { other }) },
+        ...putting,
+        tag: random(),
+        isOver: () => isOver,
+        found,
+        ...(progress && { progress }),
+      });
     } finally {
-      if (!isRegistered) await forgetEachOther(access, cast).catch((error: unknown) => print(`The accounts may still have each other as contacts: ${String(error)}`));
+      if (!isRegistered)
+        await forgetEachOther(access, cast).catch((error: unknown) =>
+          print(`The accounts may still have each other as contacts: ${String(error)}`),
+        );
     }
   } finally {
     signals.off('SIGINT', end).off('SIGTERM', end);
-    for (const account of registered) await unregister(access, account).catch((error: unknown) => print(`The account ${account.username} is still there: ${String(error)}`));
+    for (const account of registered)
+      await unregister(access, account).catch((error: unknown) =>
+        print(`The account ${account.username} is still there: ${String(error)}`),
+      );
     await other?.stop();
   }
 }
 
-function save(outcomes: Outcomes, server: string, { junit, traces }: VerifyOptions, print: (text: string) => void): Outcome {
+function save(
+  outcomes: Outcomes,
+  server: string,
+  { junit, traces }: VerifyOptions,
+  print: (text: string) => void,
+): Outcome {
   const findings = outcomes.judgements.filter(({ finding }) => finding !== undefined);
   try {
     if (junit !== undefined) writeFileSync(junit, junitOf(outcomes, server));
@@ -147,7 +201,11 @@ function save(outcomes: Outcomes, server: string, { junit, traces }: VerifyOptio
       mkdirSync(traces, { recursive: true });
       writeFileSync(`${path}.jsonl`, encodeTrace(traceOf(judgement, finding, server)));
       print(`trace: ${path}.jsonl (waystate inspect shows it)`);
-      const scenario = (isElsewhere(finding.history) ? scenarioElsewhere : scenarioOf)(theorem, finding.fault, finding.history);
+      const scenario = (isElsewhere(finding.history) ? scenarioElsewhere : scenarioOf)(
+        theorem,
+        finding.fault,
+        finding.history,
+      );
       if (scenario === undefined) continue;
       writeFileSync(`${path}.txt`, scenario);
       print(`scenario: ${path}.txt`);
@@ -155,7 +213,9 @@ function save(outcomes: Outcomes, server: string, { junit, traces }: VerifyOptio
   } catch (error) {
     return failed(`can't write the results (${(error as NodeJS.ErrnoException).code ?? String(error)}).`);
   }
-  return findings.length === 0 ? done() : failed(`${findings.length} of ${outcomes.judgements.length} theorems fail on ${server}.`);
+  return findings.length === 0
+    ? done()
+    : failed(`${findings.length} of ${outcomes.judgements.length} theorems fail on ${server}.`);
 }
 
 function textIn(file: string): string | null {

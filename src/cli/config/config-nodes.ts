@@ -31,12 +31,25 @@ interface Beside {
 
 /** The checked key `nodes`; nothing where no source sets it.
  *  @throws ConfigError `config-conflict` */
-export function nodesOf(nodes: WrittenNodes, { memory, store, workers }: Beside, sources: readonly ConfigSource[]): { readonly nodes?: NodesSettings } {
+export function nodesOf(
+  nodes: WrittenNodes,
+  { memory, store, workers }: Beside,
+  sources: readonly ConfigSource[],
+): { readonly nodes?: NodesSettings } {
   const source = sources.findLast(({ value }) => value['nodes'] !== undefined);
   if (source === undefined) return {};
-  if (memory || store.url === undefined) conflict(source, ['nodes'], 'needs a PostgreSQL store', memory ? 'Remove memory.' : 'Set store to the database that all nodes share.');
-  if (workers !== 1) conflict(source, ['nodes'], 'contradicts workers', 'To use more cores, run several nodes on the machine.');
-  if (nodes.secret === undefined && nodes.secretFile === undefined) conflict(source, ['nodes'], 'has no secret', 'Add nodes.secretFile.');
-  if (nodes.secret !== undefined && nodes.secretFile !== undefined) conflict(source, ['nodes', 'secret'], 'contradicts nodes.secretFile', 'Keep one of them.');
+  if (memory || store.url === undefined)
+    conflict(
+      source,
+      ['nodes'],
+      'needs a PostgreSQL store',
+      memory ? 'Remove memory.' : 'Set store to the database that all nodes share.',
+    );
+  if (workers !== 1)
+    conflict(source, ['nodes'], 'contradicts workers', 'To use more cores, run several nodes on the machine.');
+  if (nodes.secret === undefined && nodes.secretFile === undefined)
+    conflict(source, ['nodes'], 'has no secret', 'Add nodes.secretFile.');
+  if (nodes.secret !== undefined && nodes.secretFile !== undefined)
+    conflict(source, ['nodes', 'secret'], 'contradicts nodes.secretFile', 'Keep one of them.');
   return { nodes: { ...nodes, nats: [nodes.nats].flat() } };
 }

@@ -43,7 +43,11 @@ export function faultsOf(value: unknown, written: SchemaNode, path: KeyPath = []
   const node = resolved(written);
   if (node.anyOf !== undefined) return faultsOfChoices(value, node.anyOf, path);
   const own: readonly Fault[] = isAllowed(value, node) ? [] : [{ kind: 'value', path }];
-  if (Array.isArray(value)) return [...own, ...value.flatMap((item, index) => (node.items ? faultsOf(item, node.items, [...path, index]) : []))];
+  if (Array.isArray(value))
+    return [
+      ...own,
+      ...value.flatMap((item, index) => (node.items ? faultsOf(item, node.items, [...path, index]) : [])),
+    ];
   return isObject(value) ? [...own, ...faultsInside(value, node, path)] : own;
 }
 
@@ -56,31 +60,57 @@ function faultsOfChoices(value: unknown, choices: readonly SchemaNode[], path: K
 }
 
 function faultsInside(value: Readonly<Record<string, unknown>>, node: SchemaNode, path: KeyPath): readonly Fault[] {
-  const { properties = {}, additionalProperties: others = true, propertyNames, required = [], dependentRequired = {} } = node;
+  const {
+    properties = {},
+    additionalProperties: others = true,
+    propertyNames,
+    required = [],
+    dependentRequired = {},
+  } = node;
   const keys = Object.keys(value).filter((key) => value[key] !== undefined);
   const lacks = (key: string): boolean => !keys.includes(key);
   const at = (key: string): KeyPath => [...path, key];
   const strange = keys.filter((key) => !Object.hasOwn(properties, key));
   return [
     ...required.filter(lacks).map((missing) => ({ kind: 'lacks a key', path, missing }) as const),
-    ...keys.filter((key) => propertyNames && !isAllowed(key, propertyNames)).map((key) => ({ kind: 'name of a key', path: at(key) }) as const),
-    ...strange.flatMap((key) => (others === false ? [{ kind: 'unknown key', path: at(key) } as const] : others === true ? [] : faultsOf(value[key], others, at(key)))),
-    ...Object.entries(properties).flatMap(([key, property]) => (lacks(key) ? [] : faultsOf(value[key], property, at(key)))),
-    ...Object.entries(dependentRequired).flatMap(([key, needed]) => (lacks(key) ? [] : needed.filter(lacks).map((missing) => ({ kind: 'needs another key', path: at(key), missing }) as const))),
+    ...keys
+      .filter((key) => propertyNames && !isAllowed(key, propertyNames))
+      .map((key) => ({ kind: 'name of a key', path: at(key) }) as const),
+    ...strange.flatMap((key) =>
+      others === false
+        ? [{ kind: 'unknown key', path: at(key) } as const]
+        : others === true
+          ? []
+          : faultsOf(value[key], others, at(key)),
+    ),
+    ...Object.entries(properties).flatMap(([key, property]) =>
+      lacks(key) ? [] : faultsOf(value[key], property, at(key)),
+    ),
+    ...Object.entries(dependentRequired).flatMap(([key, needed]) =>
+      lacks(key)
+        ? []
+        : needed.filter(lacks).map((missing) => ({ kind: 'needs another key', path: at(key), missing }) as const),
+    ),
   ];
 }
 
 /** Whether a value meets the schema, without regard to its members. */
 function isAllowed(value: unknown, node: SchemaNode): boolean {
   if (typeof node.type === 'object') return node.type.some((type) => isAllowed(value, { ...node, type }));
-  if (node.type !== undefined && node.type !== typeOf(value) && !(node.type === 'integer' && Number.isInteger(value))) return false;
+  if (node.type !== undefined && node.type !== typeOf(value) && !(node.type === 'integer' && Number.isInteger(value)))
+    return false;
   if (node.enum !== undefined && !node.enum.includes(value)) return false;
   if (node.const !== undefined && node.const !== value) return false;
   if (typeof value === 'number') return value >= (node.minimum ?? -Infinity) && value <= (node.maximum ?? Infinity);
-  if (typeof value === 'string') return value.length >= (node.minLength ?? 0) && (node.format === undefined || formats[node.format]?.(value) === true);
+  if (typeof value === 'string')
+    return (
+      value.length >= (node.minLength ?? 0) && (node.format === undefined || formats[node.format]?.(value) === true)
+    );
   if (!Array.isArray(value)) return true;
   const different = node.uniqueItems ? new Set(value.map((item) => JSON.stringify(item))).size : value.length;
-  return value.length >= (node.minItems ?? 0) && value.length <= (node.maxItems ?? Infinity) && different === value.length;
+  return (
+    value.length >= (node.minItems ?? 0) && value.length <= (node.maxItems ?? Infinity) && different === value.length
+  );
 }
 
 const typeOf = (value: unknown): string => (value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);

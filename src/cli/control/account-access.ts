@@ -16,7 +16,12 @@ const stepMs = 200;
 /** Runs some work on the accounts of a data directory.
  *  @param patienceMs how long a server that is just starting or stopping is waited for
  *  @throws (rejects) with one sentence when the accounts can't be reached */
-export async function withAccounts<T>(config: Config, log: Log, work: (accounts: Accounts) => Promise<T>, patienceMs = defaultPatienceMs): Promise<T> {
+export async function withAccounts<T>(
+  config: Config,
+  log: Log,
+  work: (accounts: Accounts) => Promise<T>,
+  patienceMs = defaultPatienceMs,
+): Promise<T> {
   for (let waitedMs = 0; ; waitedMs += stepMs) {
     const store = await openAlone(config, log);
     if (!(store instanceof Error)) {
@@ -34,7 +39,11 @@ export async function withAccounts<T>(config: Config, log: Log, work: (accounts:
         if (!isUnreachable(error)) throw error;
       }
     }
-    if (waitedMs >= patienceMs) throw new Error(`${store.message} This command can't reach that process. Run the command on the same machine and as the same user, or stop the process first.`);
+    if (waitedMs >= patienceMs)
+      throw new Error(
+        `${store.message} This command can't reach that process. `
+          + 'Run the command on the same machine and as the same user, or stop the process first.',
+      );
     await sleep(stepMs);
   }
 }
@@ -59,4 +68,5 @@ function alone(store: Store, { data }: Config, log: Log): Accounts {
 }
 
 /** Whether an error means that no server listens on the control socket. */
-const isUnreachable = (error: unknown): boolean => ['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');
+const isUnreachable = (error: unknown): boolean =>
+  ['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '');

@@ -18,7 +18,10 @@ export interface Accounts {
 
 /** The accounts of a store.
  *  @param server knows which of the accounts are connected */
-export function accountsOf(store: Store, server: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>): Accounts {
+export function accountsOf(
+  store: Store,
+  server: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>,
+): Accounts {
   return {
     list: (domain) => store.perform({ op: 'account.list', domain }),
     async add(account, credentials) {

@@ -37,8 +37,12 @@ const statusMs = 20_000;
  *  @throws (rejects) when no socket can be opened */
 export async function openControl(calls: Calls, directory: string): Promise<Control> {
   const server = createServer((socket) => void answer(calls, socket));
-  const path = process.platform === 'win32' ? await listening(server, `\\\\.\\pipe\\waystate-${randomUUID()}`)
-    : await inFolder(server, () => emptied(join(directory, 'control'))).catch(() => inFolder(server, () => mkdtemp(join(tmpdir(), 'waystate-'))));
+  const path =
+    process.platform === 'win32'
+      ? await listening(server, `\\\\.\\pipe\\waystate-${randomUUID()}`)
+      : await inFolder(server, () => emptied(join(directory, 'control'))).catch(() =>
+          inFolder(server, () => mkdtemp(join(tmpdir(), 'waystate-'))),
+        );
   return {
     path,
     async close() {
@@ -83,8 +87,10 @@ async function answer(calls: Calls, socket: Socket): Promise<void> {
 async function carriedOut(calls: Calls, line: string): Promise<Answer> {
   try {
     const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
-    if (!Object.hasOwn(calls, call)) return { error: `the server does not know the call ${call}; it may be another release` };
-    if (call !== 'list' && call !== 'status' && parseBare(String(given[0])) !== given[0]) return { error: 'this is not the address of an account' };
+    if (!Object.hasOwn(calls, call))
+      return { error: `the server does not know the call ${call}; it may be another release` };
+    if (call !== 'list' && call !== 'status' && parseBare(String(given[0])) !== given[0])
+      return { error: 'this is not the address of an account' };
     const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };
   } catch (error) {
@@ -110,20 +116,29 @@ function lineOf(socket: Socket, most = Infinity): Promise<string | undefined> {
  *  @example
  *  await accountsAt(path).add(account, credentials); */
 export function accountsAt(path: string): Accounts {
-  const call = (name: keyof Accounts) => (...given: readonly unknown[]): Promise<never> => callAt(path, name, given);
+  const call =
+    (name: keyof Accounts) =>
+    (...given: readonly unknown[]): Promise<never> =>
+      callAt(path, name, given);
   return { list: call('list'), add: call('add'), changePassword: call('changePassword'), remove: call('remove') };
 }
 
 /** The status of a running server. A server that hangs is not waited for. */
 export const statusAt = (path: string): Promise<Status> => callAt(path, 'status', [], AbortSignal.timeout(statusMs));
 
-async function callAt(path: string, call: keyof Calls, given: readonly unknown[], signal?: AbortSignal): Promise<never> {
+async function callAt(
+  path: string,
+  call: keyof Calls,
+  given: readonly unknown[],
+  signal?: AbortSignal,
+): Promise<never> {
   const socket = connect({ path, signal });
   await once(socket, 'connect');
   socket.write(`${JSON.stringify({ call, given })}\n`);
   const line = await lineOf(socket);
   socket.destroy();
-  if (line === undefined) throw new Error(signal?.aborted === true ? 'the server does not answer' : 'the server stopped before it answered');
+  if (line === undefined)
+    throw new Error(signal?.aborted === true ? 'the server does not answer' : 'the server stopped before it answered');
   const answer = JSON.parse(line) as Answer;
   if ('error' in answer) throw new Error(answer.error);
   return answer.result as never;

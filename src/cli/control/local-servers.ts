@@ -18,9 +18,13 @@ export interface LocalServer {
  *  @throws where the folder can't be made, or is another user's */
 function folder(): string {
   const { XDG_RUNTIME_DIR: runtime } = process.env;
-  const path = runtime === undefined ? join(tmpdir(), `waystate-of-${process.getuid?.() ?? userInfo().username}`) : join(runtime, 'waystate');
+  const path =
+    runtime === undefined
+      ? join(tmpdir(), `waystate-of-${process.getuid?.() ?? userInfo().username}`)
+      : join(runtime, 'waystate');
   makeDirectory(path, 0o700);
-  if (process.getuid !== undefined && lstatSync(path).uid !== process.getuid()) throw new Error(`${path} belongs to another user`);
+  if (process.getuid !== undefined && lstatSync(path).uid !== process.getuid())
+    throw new Error(`${path} belongs to another user`);
   return path;
 }
 

@@ -34,20 +34,35 @@ export async function removeOffline(account: BareJid, store: OpenedStore, data: 
   const domain = domainOf(account);
   const rooms = (await domainsOf(store, data)).filter((kept) => kept.rooms > 0).map((kept) => kept.domain);
   const { records } = await store.perform({ op: 'roster.read', account });
-  const elsewhere = new Set(records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)));
+  const elsewhere = new Set(
+    records.map(({ jid }) => domainOf(jid)).filter((other) => other !== domain && !rooms.includes(other)),
+  );
   const unsent: string[] = [];
   const core = createCore({ domain, ...defaultConfig, secret: makeSecret() }, [
     ...rooms.map((of) => answering((host) => roomsService(host, { domain: of }))),
-    ...[...elsewhere].map((of) => answering(() => ({ domain: of, receive: (stanza) => void unsent.push(serialize(stanza)) }))),
+    ...[...elsewhere].map((of) =>
+      answering(() => ({ domain: of, receive: (stanza) => void unsent.push(serialize(stanza)) })),
+    ),
   ]);
-  const driver = createDriver({ core, store, log, deriveCredentials, authenticator: { mechanisms: () => [], begin: () => undefined } });
+  const driver = createDriver({
+    core,
+    store,
+    log,
+    deriveCredentials,
+    authenticator: { mechanisms: () => [], begin: () => undefined },
+  });
   try {
     const isRemoved = await new Removals(core, driver).remove(account);
     if (isRemoved) await forgetFiles(data, account);
     return isRemoved;
   } finally {
     await driver.stop(graceMs);
-    if (unsent.length > 0) await writeFile(unsentFile(data), unsent.map((stanza) => `${stanza}\n`), { flag: 'a', mode: 0o600 });
+    if (unsent.length > 0)
+      await writeFile(
+        unsentFile(data),
+        unsent.map((stanza) => `${stanza}\n`),
+        { flag: 'a', mode: 0o600 },
+      );
   }
 }
 

@@ -40,14 +40,18 @@ export class Overview {
 
   constructor(own: Own) {
     this.#own = own;
-    this.#ask = own.member.adminQueries.open<Questions>({
-      report: () => this.#report(),
-      metrics: () => own.metrics?.values() ?? [],
-      regroup: () => {
-        this.driver?.feed({ type: 'groups.changed' });
-        return null;
+    this.#ask = own.member.adminQueries.open<Questions>(
+      {
+        report: () => this.#report(),
+        metrics: () => own.metrics?.values() ?? [],
+        regroup: () => {
+          this.driver?.feed({ type: 'groups.changed' });
+          return null;
+        },
       },
-    }, answerMs, own.failed);
+      answerMs,
+      own.failed,
+    );
   }
 
   async status(): Promise<Status> {
@@ -72,12 +76,17 @@ export class Overview {
       changePassword: async (account, credentials, endsSessions) => {
         const isKnown = await inner.changePassword(account, credentials, endsSessions);
         // The query travels behind the request that ends the sessions.
-        if (isKnown && endsSessions) await this.#requireHome(account, 'The password is changed, but open sessions may go on');
+        if (isKnown && endsSessions)
+          await this.#requireHome(account, 'The password is changed, but open sessions may go on');
         return isKnown;
       },
       remove: async (account) => {
         await this.#requireHome(account, 'Nothing was removed');
-        return within(removalMs, inner.remove(account), `The home of ${account} has not confirmed the removal. See waystate status, then try again.`);
+        return within(
+          removalMs,
+          inner.remove(account),
+          `The home of ${account} has not confirmed the removal. See waystate status, then try again.`,
+        );
       },
     };
   }
@@ -85,16 +94,40 @@ export class Overview {
   async #requireHome(account: BareJid, otherwise: string): Promise<void> {
     const shard = shardOf(account, this.#own.shards);
     const { shards } = await this.status();
-    if (shards[shard]?.state !== 'serving') throw new Error(`${otherwise}: shard ${shard}, which has ${account}, is not served. See waystate status, then try again.`);
+    if (shards[shard]?.state !== 'serving')
+      throw new Error(
+        `${otherwise}: shard ${shard}, which has ${account}, is not served. See waystate status, then try again.`,
+      );
   }
 
   #report(): Report {
-    const { member: { node }, shards, state } = this.#own;
+    const {
+      member: { node },
+      shards,
+      state,
+    } = this.#own;
     const { cores, requests, frames } = node.snapshot();
-    const homes = cores.filter(({ address }) => address.shard !== PRE_AUTH).map((home) => ({ shard: home.address.shard, state: home.state, epoch: home.address.epoch, sessions: home.core.census().resources }));
+    const homes = cores
+      .filter(({ address }) => address.shard !== PRE_AUTH)
+      .map((home) => ({
+        shard: home.address.shard,
+        state: home.state,
+        epoch: home.address.epoch,
+        sessions: home.core.census().resources,
+      }));
     const errands = Array.from({ length: shards }, (_, shard) => sum(cores.map(({ sender }) => sender.openFor(shard))));
     const waiting = { requests, errands: sum(errands), frames };
-    return { homes, errands, node: { release: version, state: state(), connections: this.driver?.streams ?? 0, sessions: sum(homes.map(({ sessions }) => sessions)), waiting } };
+    return {
+      homes,
+      errands,
+      node: {
+        release: version,
+        state: state(),
+        connections: this.driver?.streams ?? 0,
+        sessions: sum(homes.map(({ sessions }) => sessions)),
+        waiting,
+      },
+    };
   }
 }
 

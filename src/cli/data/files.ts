@@ -1,5 +1,5 @@
-/** Files that users send each other, as a configuration has them: whether they can be had at all, at which address, and where they are kept. Not here: slots
- *  (src/core/features/upload/upload.ts), the bytes (src/runtime/files). @module */
+/** Files that users send each other, as a configuration has them: whether they can be had at all, at which address, and
+ *  where they are kept. Not here: slots (src/core/features/upload/upload.ts), the bytes (src/runtime/files). @module */
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { FilesConfig } from '../../core/config.ts';
@@ -21,7 +21,8 @@ export const folderIn = (data: string): string => join(data, 'files');
 const memoryBytes = 268_435_456;
 
 /** Where a server keeps its files. */
-export const storageOf = ({ memory, data, nodes }: Config): FileStorage => (memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(data), ...(nodes && { writer: nodes.name }) }));
+export const storageOf = ({ memory, data, nodes }: Config): FileStorage =>
+  memory ? memoryFiles(memoryBytes) : diskFiles({ directory: folderIn(data), ...(nodes && { writer: nodes.name }) });
 
 /** The files of one server. */
 export class Files {
@@ -33,7 +34,8 @@ export class Files {
   private constructor(config: Config, { maxBytes, accountBytes, days }: FilesSettings, domain: string) {
     this.#config = config;
     this.core = {
-      domain, accountBytes,
+      domain,
+      accountBytes,
       maxBytes: config.memory ? Math.min(maxBytes, memoryBytes) : maxBytes,
       time: (days ?? config.archive?.days ?? 30) * 86_400_000,
       url: (isSecure) => this.#addressFor(isSecure),
@@ -45,7 +47,7 @@ export class Files {
     const { files } = config;
     if (files?.enabled !== true || files.domain === undefined || files.domain === false) return undefined;
     if (hasAddress(config)) return new Files(config, files, files.domain);
-    log.info({}, 'users can\'t send files: there is no HTTPS port, and files.url doesn\'t name an address');
+    log.info({}, "users can't send files: there is no HTTPS port, and files.url doesn't name an address");
     return undefined;
   }
 
@@ -60,13 +62,15 @@ export class Files {
     this.#listening = addresses;
   }
 
-  /** Clients that have no TLS are on this machine, like all others then: a page there would refuse the server's own certificate. */
+  /** Clients that have no TLS are on this machine, like all others then: a page there would refuse the server's own
+   *  certificate. */
   #addressFor(isSecure: boolean): string {
     const { domain, files } = this.#config;
     if (files?.url !== undefined) return files.url.replace(/\/+$/, '');
     const plain = isLoopbackOnly(this.#config) ? this.#listening.find(({ kind }) => kind === 'http') : undefined;
     const secure = this.#listening.find(({ kind }) => kind === 'https');
-    if (secure !== undefined && (isSecure || plain === undefined)) return new URL(path, `https://${domain}:${secure.port}`).href;
+    if (secure !== undefined && (isSecure || plain === undefined))
+      return new URL(path, `https://${domain}:${secure.port}`).href;
     const name = domain === 'localhost' ? domain : isIP(plain?.host ?? '') === 6 ? `[${plain?.host}]` : plain?.host;
     return `http://${name}:${plain?.port}${path}`;
   }
@@ -81,4 +85,5 @@ function hasAddress(config: Config): boolean {
 
 /** Removes the files of an account whose server doesn't run.
  *  @param data the directory of the store */
-export const forgetFiles = (data: string, account: BareJid): Promise<void> => diskFiles({ directory: folderIn(data) }).forget(account);
+export const forgetFiles = (data: string, account: BareJid): Promise<void> =>
+  diskFiles({ directory: folderIn(data) }).forget(account);

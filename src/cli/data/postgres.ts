@@ -10,16 +10,29 @@ import { readSecret } from './secret.ts';
 
 /** The options for opening a database.
  *  @throws (rejects) when the file of the password can't be read */
-export async function databaseOptions(url: string, { passwordFile, patienceMs }: Partial<Config['store']>): Promise<PostgresStoreOptions> {
-  const password = passwordFile === undefined ? undefined : await readSecret(passwordFile).catch(({ code = 'not UTF-8' }: NodeJS.ErrnoException) => {
-    throw new DatabaseFailure(url, `needs the password in ${passwordFile}, which can't be read (${code})`, 'password');
-  });
+export async function databaseOptions(
+  url: string,
+  { passwordFile, patienceMs }: Partial<Config['store']>,
+): Promise<PostgresStoreOptions> {
+  const password =
+    passwordFile === undefined
+      ? undefined
+      : await readSecret(passwordFile).catch(({ code = 'not UTF-8' }: NodeJS.ErrnoException) => {
+          throw new DatabaseFailure(
+            url,
+            `needs the password in ${passwordFile}, which can't be read (${code})`,
+            'password',
+          );
+        });
   return { url, ...(password !== undefined && { password }), ...(patienceMs !== undefined && { patienceMs }) };
 }
 
 /** Opens a database, and owns the data directory while it is open: files and the secret are still there, and that is
  *  where commands find the server. */
-export async function openPostgres(options: PostgresStoreOptions, directory: SqliteStoreOptions): Promise<FullStore & Pick<GroupedStore, 'failure' | 'domains'>> {
+export async function openPostgres(
+  options: PostgresStoreOptions,
+  directory: SqliteStoreOptions,
+): Promise<FullStore & Pick<GroupedStore, 'failure' | 'domains'>> {
   const letGo = own(directory);
   const store = await GroupedStore.open(options).catch((error: unknown) => {
     letGo();

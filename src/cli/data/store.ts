@@ -1,4 +1,5 @@
-/** Opens the store of a configuration. A thread or a database does that, so a start begins with it and loads the server meanwhile. @module */
+/** Opens the store of a configuration. A thread or a database does that, so a start begins with it and loads the server
+ *  meanwhile. @module */
 import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 import { domainsIn, type KeptDomain } from '../../stores/sqlite/domains.ts';
@@ -12,7 +13,11 @@ export type OpenedStore = Store & { readonly failure?: Promise<Error>; domains?(
 
 /** @param exclusive `briefly` for a command, which others wait for
  *  @throws (rejects) when the store can't be read, or another server has it */
-export async function openStore({ memory, data, store }: Config, log: Log, exclusive: true | 'briefly' = true): Promise<OpenedStore> {
+export async function openStore(
+  { memory, data, store }: Config,
+  log: Log,
+  exclusive: true | 'briefly' = true,
+): Promise<OpenedStore> {
   if (memory) return memoryStore();
   if (store.url === undefined) return sqliteStore({ directory: data, synchronous: store.synchronous, exclusive });
   // Loaded only here: the module brings the PostgreSQL driver with it.
@@ -21,7 +26,9 @@ export async function openStore({ memory, data, store }: Config, log: Log, exclu
 }
 
 /** The domains that a store has anything of. */
-export const domainsOf = async (store: OpenedStore, data: string): Promise<readonly KeptDomain[]> => store.domains?.() ?? domainsIn(data);
+export const domainsOf = async (store: OpenedStore, data: string): Promise<readonly KeptDomain[]> =>
+  store.domains?.() ?? domainsIn(data);
 
 /** Where the store is, for a message. */
-export const placeOf = ({ data, store: { url } }: Config): string => (url === undefined ? data : `the ${databaseName(url)}`);
+export const placeOf = ({ data, store: { url } }: Config): string =>
+  url === undefined ? data : `the ${databaseName(url)}`;

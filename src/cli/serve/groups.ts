@@ -1,5 +1,5 @@
-/** The groups of the configuration, from the server's start to its end: a file with them is read again when it has changed. Not here: what groups do (src/core/presence/groups.ts).
- *  @module */
+/** The groups of the configuration, from the server's start to its end: a file with them is read again when it has
+ *  changed. Not here: what groups do (src/core/presence/groups.ts). @module */
 import { readFile } from 'node:fs/promises';
 import type { Groups } from '../../core/groups.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
@@ -21,7 +21,16 @@ const shape: SchemaNode = schemaAt(['groups'])?.anyOf?.find(({ type }) => type =
 export function groupsIn(text: string, file: string): Groups {
   const source = fileSource(text, file);
   const [fault] = faultsOf(source.value, shape);
-  if (fault !== undefined) throw new ConfigError({ code: 'config-bad-value', key: pathText(fault.path), problem: 'is not allowed', allowed: allowedText(fault.path.length < 2 ? shape : { format: 'member' }) }, source.place(fault.path));
+  if (fault !== undefined)
+    throw new ConfigError(
+      {
+        code: 'config-bad-value',
+        key: pathText(fault.path),
+        problem: 'is not allowed',
+        allowed: allowedText(fault.path.length < 2 ? shape : { format: 'member' }),
+      },
+      source.place(fault.path),
+    );
   return source.value as Groups;
 }
 
@@ -67,16 +76,24 @@ export class GroupsKeeper {
       await this.read();
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#said) this.#log.error({ err: error }, `the groups could not be read, and stay as they are: ${message}`);
+      if (message !== this.#said)
+        this.#log.error({ err: error }, `the groups could not be read, and stay as they are: ${message}`);
       this.#said = message;
     }
   }
 
   #use(written: Groups): void {
     const { domain } = this.#config;
-    const groups = Object.fromEntries(Object.entries(written).map(([name, members]) => [name, members.map((member) => parseBare(member) ?? member)]));
-    const strangers = new Set(Object.values(groups).flat().filter((member) => member !== '@all' && !member.endsWith(`@${domain}`)));
-    if (strangers.size > 0) this.#log.warn({}, `groups can only have accounts of ${domain}, not ${[...strangers].join(', ')}`);
+    const groups = Object.fromEntries(
+      Object.entries(written).map(([name, members]) => [name, members.map((member) => parseBare(member) ?? member)]),
+    );
+    const strangers = new Set(
+      Object.values(groups)
+        .flat()
+        .filter((member) => member !== '@all' && !member.endsWith(`@${domain}`)),
+    );
+    if (strangers.size > 0)
+      this.#log.warn({}, `groups can only have accounts of ${domain}, not ${[...strangers].join(', ')}`);
     this.#set(groups);
     this.#log.info({ groups: Object.keys(groups).length }, 'groups read');
   }

@@ -1,5 +1,5 @@
-/** Starts a server as one node of a cluster. It brings the clients of PostgreSQL and NATS with it, so it is loaded only for the key `nodes`.
- *  Not here: what a node does (src/cluster/network). @module */
+/** Starts a server as one node of a cluster. It brings the clients of PostgreSQL and NATS with it, so it is loaded only
+ *  for the key `nodes`. Not here: what a node does (src/cluster/network). @module */
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,10 +20,12 @@ import { startServer } from './start.ts';
  *  open */
 export async function startNode(config: Config, { log }: { readonly log: Log }): Promise<RunningServer> {
   const letGo = own({ directory: config.data, exclusive: true });
-  const cluster = await optionsOf(config, log).then((options) => Membership.open(options)).catch((error: unknown) => {
-    letGo();
-    throw error;
-  });
+  const cluster = await optionsOf(config, log)
+    .then((options) => Membership.open(options))
+    .catch((error: unknown) => {
+      letGo();
+      throw error;
+    });
   let closed: Promise<void> | undefined;
   const store = { ...cluster.store, close: () => (closed ??= cluster.store.close().finally(letGo)) };
   return startServer(config, { log, cluster, store: Promise.resolve(store) });
@@ -31,28 +33,44 @@ export async function startNode(config: Config, { log }: { readonly log: Log }):
 
 async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {
   const { nodes, store, domain, data } = config;
-  if (nodes === undefined || store.url === undefined) throw new Error('A node needs the key nodes and a PostgreSQL store.');
+  if (nodes === undefined || store.url === undefined)
+    throw new Error('A node needs the key nodes and a PostgreSQL store.');
   if (nodes.caFile !== undefined) await readFile(nodes.caFile).catch(unreadable(nodes.caFile, 'nodes.caFile'));
   const secret = await secretOf(nodes);
   const file = join(data, 'secret');
-  if (await readSecret(file).catch(() => secret) !== secret) {
-    log.warn({ file }, 'a single server has left another secret than the cluster has; its login tokens and the ids of its archived messages stay valid only if nodes.secretFile is a copy of that file');
+  if ((await readSecret(file).catch(() => secret)) !== secret) {
+    log.warn(
+      { file },
+      'a single server has left another secret than the cluster has; its login tokens and the '
+        + 'ids of its archived messages stay valid only if nodes.secretFile is a copy of that file',
+    );
   }
-  return { ...nodes, secret, domain, log, database: { ...(await databaseOptions(store.url, store)), log }, ...(await filesOf(config)) };
+  return {
+    ...nodes,
+    secret,
+    domain,
+    log,
+    database: { ...(await databaseOptions(store.url, store)), log },
+    ...(await filesOf(config)),
+  };
 }
 
-const unreadable = (file: string, key: string) => ({ code = 'not UTF-8' }: NodeJS.ErrnoException): never => {
-  throw new Error(`${file} (${key}) can't be read (${code}).`);
-};
+const unreadable =
+  (file: string, key: string) =>
+  ({ code = 'not UTF-8' }: NodeJS.ErrnoException): never => {
+    throw new Error(`${file} (${key}) can't be read (${code}).`);
+  };
 
 async function secretOf({ secret = '', secretFile }: NodesSettings): Promise<string> {
   if (secretFile === undefined) return secret;
   const read = await readSecret(secretFile).catch(unreadable(secretFile, 'nodes.secretFile'));
-  if (read.length < leastCharacters) throw new Error(`The secret in ${secretFile} (nodes.secretFile) is shorter than ${leastCharacters} characters.`);
+  if (read.length < leastCharacters)
+    throw new Error(`The secret in ${secretFile} (nodes.secretFile) is shorter than ${leastCharacters} characters.`);
   return read;
 }
 
-/** Nodes that hand out the same address for files must have the same files. A random mark among them tells whether two directories are one. */
+/** Nodes that hand out the same address for files must have the same files. A random mark among them tells whether two
+ *  directories are one. */
 async function filesOf({ files, ports: { https }, domain, data }: Config): Promise<Pick<NodeOptions, 'files'>> {
   const address = files?.url?.replace(/\/+$/, '') ?? (https ? `https://${domain}:${https}/files` : undefined);
   if (files?.enabled !== true || files.domain === false || address === undefined) return {};

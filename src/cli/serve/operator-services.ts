@@ -27,26 +27,46 @@ interface OperatedServer {
 /** Starts the services.
  *  @param address where clients connect
  *  @returns a function that stops them, to be called before the server stops */
-export async function startOperatorServices({ data, domain, nodes, store: { url } }: Config, { server, engine, store, log }: OperatedServer, address: string | undefined): Promise<() => Promise<void>> {
+export async function startOperatorServices(
+  { data, domain, nodes, store: { url } }: Config,
+  { server, engine, store, log }: OperatedServer,
+  address: string | undefined,
+): Promise<() => Promise<void>> {
   // A node may have lost its first lease already. It joins again, and can do without these hints.
-  const domains = await domainsOf(store, data).catch((error: unknown) => (nodes === undefined ? Promise.reject(error) : undefined));
+  const domains = await domainsOf(store, data).catch((error: unknown) =>
+    nodes === undefined ? Promise.reject(error) : undefined,
+  );
   logOtherDomains(domains ?? [], url === undefined ? 'data directory' : 'database', domain, log);
   if (url !== undefined && domains?.length === 0 && existsSync(databaseFile(data))) {
-    log.warn({ directory: data }, 'the database has no accounts, and the store in the data directory is not used; to bring it over: waystate store copy');
+    log.warn(
+      { directory: data },
+      'the database has no accounts, and the store in the data directory is not used; '
+        + 'to bring it over: waystate store copy',
+    );
   }
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const accounts = accountsOf(store, {
     endSessions: (account) => server.endSessions(account),
     setGroups: () => server.setGroups(),
-    removeAccount: (account) => (isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log)),
+    removeAccount: (account) =>
+      isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
   });
-  const control = await openControl({ ...(engine.accounts?.(accounts) ?? accounts), status: () => engine.status() }, data).catch((error: unknown) => {
-    log.warn({ err: error }, 'the account commands can\'t reach this server');
+  const control = await openControl(
+    { ...(engine.accounts?.(accounts) ?? accounts), status: () => engine.status() },
+    data,
+  ).catch((error: unknown) => {
+    log.warn({ err: error }, "the account commands can't reach this server");
     return undefined;
   });
   const owner = ownerOf(data);
-  if (owner !== undefined) describe(data, { ...owner, domain, ...(address !== undefined && { address }), ...(control && { control: control.path }) });
+  if (owner !== undefined)
+    describe(data, {
+      ...owner,
+      domain,
+      ...(address !== undefined && { address }),
+      ...(control && { control: control.path }),
+    });
   const unregister = control === undefined ? () => {} : registerServer(data);
   return async () => {
     unregister();
@@ -61,7 +81,9 @@ function logOtherDomains(domains: readonly KeptDomain[], place: string, domain: 
   const hasOwn = kept.some((each) => each.domain === domain);
   for (const { domain: other, accounts } of kept) {
     if (other === domain) continue;
-    const sentence = `the ${place} has accounts of ${other}, which can't log in at ${domain}; to move them: waystate account move ${other} ${domain}`;
+    const sentence =
+      `the ${place} has accounts of ${other}, which can't log in at ${domain}; `
+      + `to move them: waystate account move ${other} ${domain}`;
     if (hasOwn) log.info({ domain: other, accounts }, sentence);
     else log.warn({ domain: other, accounts }, sentence);
   }

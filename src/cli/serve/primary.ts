@@ -1,5 +1,6 @@
-/** The primary of a server with workers. It serves no client, and has what there is only one of: the store, uploaded files, the secret, the self-signed
- *  certificate and the log. Not here: a worker (worker.ts), how workers are kept alive (src/cluster/workers/supervisor.ts). @module */
+/** The primary of a server with workers. It serves no client, and has what there is only one of: the store, uploaded
+ *  files, the secret, the self-signed certificate and the log. Not here: a worker (worker.ts), how workers are kept
+ *  alive (src/cluster/workers/supervisor.ts). @module */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { FIRST_SHARD } from '../../core/shards.ts';
@@ -55,7 +56,15 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
   const store = await openStore(config, options.log);
   try {
     const server = await supervise(config, store, options);
-    return { ...server, stop: () => cleanUp(() => server.stop(), () => store.close()), ...(store.failure && { failure: store.failure }) };
+    return {
+      ...server,
+      stop: () =>
+        cleanUp(
+          () => server.stop(),
+          () => store.close(),
+        ),
+      ...(store.failure && { failure: store.failure }),
+    };
   } catch (error) {
     await store.close().catch(() => {});
     throw error;
@@ -66,7 +75,8 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
   const { workers: shards, log, showInspector } = options;
   let reported: WorkerAddresses | undefined;
   const shared: Shared = {
-    ...options, config,
+    ...options,
+    config,
     secret: config.memory ? makeSecret() : await keptSecret(config.data),
     store: new SharedStore(store, () => domainsOf(store, config.data)),
     files: new SharedFiles(storageOf(config)),
@@ -77,7 +87,12 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     },
   };
   const directory = await makeMeshDirectory();
-  const supervisor = new Supervisor({ shards, directory, log, start: (slot, calls) => startWorker(slot, calls, shared) });
+  const supervisor = new Supervisor({
+    shards,
+    directory,
+    log,
+    start: (slot, calls) => startWorker(slot, calls, shared),
+  });
   const leaveNothing = (): void => {
     process.off('exit', leaveNothing);
     supervisor.kill();
@@ -91,13 +106,17 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     throw error;
   });
   return {
-    addresses: {}, ...reported, stop,
-    renewCertificates: async () => void await Promise.all(supervisor.workers.map(({ call }) => call('renewCertificates'))),
-    readGroups: async () => void await Promise.allSettled(supervisor.workers.map(({ call }) => call('readGroups'))),
+    addresses: {},
+    ...reported,
+    stop,
+    renewCertificates: async () =>
+      void (await Promise.all(supervisor.workers.map(({ call }) => call('renewCertificates')))),
+    readGroups: async () => void (await Promise.allSettled(supervisor.workers.map(({ call }) => call('readGroups')))),
   };
 }
 
-/** Workers that ask at the same time get the same certificate: clients remember the one that their users have accepted. */
+/** Workers that ask at the same time get the same certificate: clients remember the one that their users have
+ *  accepted. */
 async function certificateMaker(config: Config, log: Log): Promise<() => Promise<KeyAndCertificate>> {
   const certificates = new Certificates(config, log);
   // The first read happens in the primary, where an error still has its details and can be explained.
@@ -106,15 +125,28 @@ async function certificateMaker(config: Config, log: Log): Promise<() => Promise
   return () => (reading ??= certificates.read().finally(() => (reading = undefined)));
 }
 
-function startWorker(slot: WorkerSlot, calls: MemberCalls, shared: Shared): Worker & { readonly call: Call<WorkerCalls> } {
+function startWorker(
+  slot: WorkerSlot,
+  calls: MemberCalls,
+  shared: Shared,
+): Worker & { readonly call: Call<WorkerCalls> } {
   const { config, secret, log, logFile, ownCertificate } = shared;
   const { pid, port, ended, admit, kill } = forkWorker(shared.env);
   const store = shared.store.serve();
   const call: Call<WorkerCalls> = (name, ...args) => channel.call(name, ...args);
-  const channel = new Channel<PrimaryCalls, WorkerCalls>(port, { ...calls, ...store.calls, ...shared.files.serve(call), ownCertificate, log: (line) => logFile.write(line) });
+  const channel = new Channel<PrimaryCalls, WorkerCalls>(port, {
+    ...calls,
+    ...store.calls,
+    ...shared.files.serve(call),
+    ownCertificate,
+    log: (line) => logFile.write(line),
+  });
   void ended.then((reason) => channel.close(new Error(`A worker has ended unexpectedly (${reason}).`)));
   return {
-    pid, ended, kill, call,
+    pid,
+    ended,
+    kill,
+    call,
     started: call('start', { version, config, slot, secret }).then((reported) => {
       admit();
       if (slot.shard === FIRST_SHARD) shared.onAddresses(reported);
@@ -122,7 +154,9 @@ function startWorker(slot: WorkerSlot, calls: MemberCalls, shared: Shared): Work
     setMembers: (names) => call('setMembers', names),
     ping: () => call('ping'),
     async stop() {
-      await call('stop').catch((error: unknown) => log.error({ err: error, worker: slot.shard }, 'a worker has not stopped in order'));
+      await call('stop').catch((error: unknown) =>
+        log.error({ err: error, worker: slot.shard }, 'a worker has not stopped in order'),
+      );
       await call('exit');
     },
     async release() {

@@ -1,5 +1,5 @@
-/** How `serve` serves: in this process alone, with workers, or as a node of a cluster. Each way is loaded only when it is chosen, and when signals are heard
- *  already. @module */
+/** How `serve` serves: in this process alone, with workers, or as a node of a cluster. Each way is loaded only when it
+ *  is chosen, and when signals are heard already. @module */
 import { availableParallelism } from 'node:os';
 import { configKeys } from '../config/config-schema.ts';
 import type { Config } from '../config/config.ts';
@@ -9,18 +9,23 @@ import { openStore } from '../data/store.ts';
 
 const mark = 'WAYSTATE_WORKER';
 
-/** Whether a primary has started this process. Under a process manager, a whole server may be a worker of node:cluster. */
+/** Whether a primary has started this process. Under a process manager, a whole server may be a worker of
+ *  node:cluster. */
 export const isWorker = process.env[mark] !== undefined && process.send !== undefined;
 
 const mostWorkers = configKeys.get('workers')?.anyOf?.[0]?.maximum ?? Infinity;
 
 /** Starts the server that a configuration describes.
  *  @throws (rejects) as `startServer` does */
-export async function startProcesses(config: Config, options: Omit<PrimaryOptions, 'workers' | 'env'>): Promise<RunningServer> {
+export async function startProcesses(
+  config: Config,
+  options: Omit<PrimaryOptions, 'workers' | 'env'>,
+): Promise<RunningServer> {
   const { log } = options;
   if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, { log });
-  const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : config.workers ?? 1;
-  if (workers > 1) return (await import('./primary.ts')).startPrimary(config, { ...options, workers, env: { [mark]: '1' } });
+  const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : (config.workers ?? 1);
+  if (workers > 1)
+    return (await import('./primary.ts')).startPrimary(config, { ...options, workers, env: { [mark]: '1' } });
   const store = openStore(config, log);
   // `startServer` reports a failure to open the store.
   store.catch(() => {});

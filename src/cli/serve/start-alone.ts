@@ -25,7 +25,9 @@ export async function startAlone(config: Config, { coreConfig, log, phase, atSto
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
   const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors);
   atStop(() => inspector?.stop());
-  const metrics = isCounted(config) ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors) : undefined;
+  const metrics = isCounted(config)
+    ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors)
+    : undefined;
   return {
     driven: { core, ...(metrics && { metrics }) },
     inspector: inspector?.address,
@@ -37,25 +39,49 @@ export async function startAlone(config: Config, { coreConfig, log, phase, atSto
 
 function statusOf({ domain }: Config, core: Core, state: NodeState): Status {
   const { streams, peers, resources, requests } = core.census();
-  const node = { name: hostname(), release: version, state, connections: streams + peers, sessions: resources, waiting: { requests, errands: 0, frames: 0 } };
+  const node = {
+    name: hostname(),
+    release: version,
+    state,
+    connections: streams + peers,
+    sessions: resources,
+    waiting: { requests, errands: 0, frames: 0 },
+  };
   return { domain, problems: [], nodes: [node], silent: [], shards: [] };
 }
 
 /** Wraps a core in the monitors, which log each broken theorem. */
 async function monitored(core: Core, log: Log): Promise<Monitors> {
   const monitors = await import('../../monitors/monitors.ts');
-  return new monitors.Monitors(core, { onViolation: ({ theorem, sentence, steps }) => log.error({ theorem, steps }, `a theorem is broken: ${sentence}`) });
+  return new monitors.Monitors(core, {
+    onViolation: ({ theorem, sentence, steps }) => log.error({ theorem, steps }, `a theorem is broken: ${sentence}`),
+  });
 }
 
 /** The core, and the inspector that looks at it where there is one. */
-async function inspected({ inspector: { host, port, bodies } }: Config, core: Core, monitors: Monitors | undefined): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
+async function inspected(
+  { inspector: { host, port, bodies } }: Config,
+  core: Core,
+  monitors: Monitors | undefined,
+): Promise<{ readonly core: Core; readonly inspector?: Inspector }> {
   if (port === false) return { core };
   // Loaded only here: a server that nobody can look at needs no inspector, and most of it loads at the first visit.
-  const [{ Recorder }, { loadedLater, openPort }] = await Promise.all([import('../../inspector/record/recorder.ts'), import('../../inspector/http/port.ts')]);
+  const [{ Recorder }, { loadedLater, openPort }] = await Promise.all([
+    import('../../inspector/record/recorder.ts'),
+    import('../../inspector/http/port.ts'),
+  ]);
   const recorder = new Recorder(core, { keepBodies: bodies });
   const load = async (gate: Gate): Promise<SharedInspector> => {
-    const [{ inspectorBehind }, { counterexamples }] = await Promise.all([import('../../inspector/server.ts'), import('../traces/counterexamples.ts')]);
-    return inspectorBehind(gate, { recorder, path: '/', traces: { ...counterexamples() }, ...(monitors && { monitors }) });
+    const [{ inspectorBehind }, { counterexamples }] = await Promise.all([
+      import('../../inspector/server.ts'),
+      import('../traces/counterexamples.ts'),
+    ]);
+    return inspectorBehind(gate, {
+      recorder,
+      path: '/',
+      traces: { ...counterexamples() },
+      ...(monitors && { monitors }),
+    });
   };
   return { core: recorder.core, inspector: await openPort({ host, port }, () => loadedLater(load)) };
 }
@@ -65,6 +91,11 @@ function openRecordOf(config: Config, coreConfig: CoreConfig, log: Log): RecordF
   const { directory, bodies, maxBytes } = config.record;
   if (directory === undefined) return undefined;
   const registration = registrationOf(config);
-  const header = sessionHeader({ config: coreConfig, features: featuresOf(config), keepBodies: bodies, ...(registration && { registration }) });
+  const header = sessionHeader({
+    config: coreConfig,
+    features: featuresOf(config),
+    keepBodies: bodies,
+    ...(registration && { registration }),
+  });
   return openRecord({ directory, maxBytes, header, log });
 }

@@ -1,6 +1,13 @@
 /** What a configuration says of the core: its settings and its extensions. @module */
 import { defaultConfig } from '../../core/config.ts';
-import type { CallsConfig, ComponentConfig, CoreConfig, FederationConfig, PubsubConfig, ResumptionLimits } from '../../core/config.ts';
+import type {
+  CallsConfig,
+  ComponentConfig,
+  CoreConfig,
+  FederationConfig,
+  PubsubConfig,
+  ResumptionLimits,
+} from '../../core/config.ts';
 import { standardFeatures } from '../../core/features/all.ts';
 import { passwordChange, register } from '../../core/features/register.ts';
 import type { RegistrationLimit } from '../../core/features/register.ts';
@@ -16,7 +23,7 @@ export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedA
 /** Reads the secrets that a configuration names, and makes the core's configuration.
  *  @param sharedSecret what all processes of a cluster have in the place of a secret of their own */
 export async function coreConfigOf(config: Config, sharedSecret: string | undefined): Promise<CoreConfig> {
-  const calls = config.calls && await callsOf(config.calls);
+  const calls = config.calls && (await callsOf(config.calls));
   const secret = sharedSecret ?? (config.memory ? makeSecret() : await keptSecret(config.data));
   const components = await Promise.all(config.components.map(componentOf));
   return coreConfigWith(config, { secret, components, startedAt: Date.now(), ...(calls && { calls }) });
@@ -28,8 +35,12 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
   const { s2s, privacy, resumption, streamManagement = true, strangersMayAsk = false, contacts, admins = [] } = config;
   const { registrationsPerHour: _, ...accounts } = config.accounts;
   const delays = {
-    ...defaultConfig.delays, drainTimeout: drainTimeoutMs, unauthenticatedTimeout: unauthenticatedTimeoutMs, closeTimeout: limits.closeTimeoutMs,
-    linkTimeout: s2s.waitMs, idleTimeout: s2s.idleMs,
+    ...defaultConfig.delays,
+    drainTimeout: drainTimeoutMs,
+    unauthenticatedTimeout: unauthenticatedTimeoutMs,
+    closeTimeout: limits.closeTimeoutMs,
+    linkTimeout: s2s.waitMs,
+    idleTimeout: s2s.idleMs,
     ...(resumption !== undefined && { resumptionTimeout: resumption.seconds * 1000 }),
   };
   return {
@@ -41,7 +52,9 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     delays,
     offlineLimit: offline.limit,
     asideTime: offline.asideDays * 86_400_000,
-    ...(archive !== undefined && { archive: { accounts: archive.accounts, rooms: archive.rooms, time: archive.days * 86_400_000 } }),
+    ...(archive !== undefined && {
+      archive: { accounts: archive.accounts, rooms: archive.rooms, time: archive.days * 86_400_000 },
+    }),
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),
     ...(pubsub?.enabled === true && { pubsub: pubsubOf(pubsub, config) }),
@@ -58,21 +71,38 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
   };
 }
 
-const pubsubOf = ({ domain, nodeLimit, itemLimit, itemLength }: PubsubSettings, { without = [] }: Config): PubsubConfig => ({
+const pubsubOf = (
+  { domain, nodeLimit, itemLimit, itemLength }: PubsubSettings,
+  { without = [] }: Config,
+): PubsubConfig => ({
   ...(typeof domain === 'string' && { domain }),
   limits: { nodes: nodeLimit, items: itemLimit, itemCharacters: itemLength },
   convertsAvatars: !without.includes('avatar-conversion'),
   convertsBookmarks: !without.includes('bookmark-conversion'),
 });
 
-const resumptionOf = ({ longestSeconds, sessions, queueBytes, waitingBytes }: Required<Config>['resumption']): Partial<ResumptionLimits> =>
-  ({ longest: longestSeconds * 1000, sessions, queue: queueBytes, waiting: waitingBytes });
+const resumptionOf = ({
+  longestSeconds,
+  sessions,
+  queueBytes,
+  waitingBytes,
+}: Required<Config>['resumption']): Partial<ResumptionLimits> => ({
+  longest: longestSeconds * 1000,
+  sessions,
+  queue: queueBytes,
+  waiting: waitingBytes,
+});
 
 async function componentOf({ domain, secret = '', secretFile }: ComponentSettings): Promise<ComponentConfig> {
   return { domain, secret: secretFile === undefined ? secret : await secretIn(secretFile, `the component ${domain}`) };
 }
 
-async function callsOf({ host, ports: { plain, tls }, secretFile, secret: given }: CallsSettings): Promise<CallsConfig | undefined> {
+async function callsOf({
+  host,
+  ports: { plain, tls },
+  secretFile,
+  secret: given,
+}: CallsSettings): Promise<CallsConfig | undefined> {
   if (host === undefined) return undefined;
   const secret = secretFile === undefined ? given : await secretIn(secretFile, 'the server for calls');
   return { host, port: plain, ...(tls !== false && { tlsPort: tls }), ...(secret !== undefined && { secret }) };
@@ -84,15 +114,38 @@ async function secretIn(file: string, of: string): Promise<string> {
   return read;
 }
 
-function federationOf({ allow, deny, requireTls, dialback, queueLimit, linkLimit, unacknowledgedLimit }: S2sConfig): FederationConfig {
-  return { deny, tlsRequired: requireTls, dialback, queueLimit, linkLimit, ...(unacknowledgedLimit !== undefined && { unacknowledgedLimit }), ...(allow && { allow }) };
+function federationOf({
+  allow,
+  deny,
+  requireTls,
+  dialback,
+  queueLimit,
+  linkLimit,
+  unacknowledgedLimit,
+}: S2sConfig): FederationConfig {
+  return {
+    deny,
+    tlsRequired: requireTls,
+    dialback,
+    queueLimit,
+    linkLimit,
+    ...(unacknowledgedLimit !== undefined && { unacknowledgedLimit }),
+    ...(allow && { allow }),
+  };
 }
 
 export function featuresOf(config: Config): readonly Feature[] {
-  return [...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true), config.registration ? register(registrationOf(config)) : passwordChange];
+  return [
+    ...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true),
+    config.registration ? register(registrationOf(config)) : passwordChange,
+  ];
 }
 
 /** What limits registration; undefined when it is off, or open to all. */
-export function registrationOf({ registration, openRegistration, accounts: { registrationsPerHour } }: Config): RegistrationLimit | undefined {
+export function registrationOf({
+  registration,
+  openRegistration,
+  accounts: { registrationsPerHour },
+}: Config): RegistrationLimit | undefined {
   return registration && !openRegistration ? { accounts: registrationsPerHour, perMs: 3_600_000 } : undefined;
 }

@@ -22,15 +22,27 @@ import { stopTimeoutOf } from './start-runtime.ts';
 /** How long a page waits for a node. */
 const inspectorTimeoutMs = 3_000;
 
-export async function startMember(config: Config, cluster: Cluster, { coreConfig, log, servesOperators, phase, atStop }: EngineParts): Promise<Engine> {
+export async function startMember(
+  config: Config,
+  cluster: Cluster,
+  { coreConfig, log, servesOperators, phase, atStop }: EngineParts,
+): Promise<Engine> {
   const { shards } = cluster;
-  const monitors = isMonitored(config) ? new HomeMonitors(({ theorem, sentence, steps }, shard) => log.error({ theorem, steps, shard }, `a theorem is broken: ${sentence}`)) : undefined;
+  const monitors = isMonitored(config)
+    ? new HomeMonitors(({ theorem, sentence, steps }, shard) =>
+        log.error({ theorem, steps, shard }, `a theorem is broken: ${sentence}`),
+      )
+    : undefined;
   const inspectors = new WeakMap<Core, HomeInspector>();
   const coreOf = (home: HomeConfig): Core => {
     const core = createCore({ ...coreConfig, home }, featuresOf(config));
     // The theorems are about sessions, and the pre-authentication core has none. Every core gets a recorder, since any
     // node's inspector may query it.
-    const recorder = recorderOf(config, shards, monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard));
+    const recorder = recorderOf(
+      config,
+      shards,
+      monitors === undefined || home.shard === PRE_AUTH ? core : monitors.watch(core, home.shard),
+    );
     inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;
   };
@@ -38,21 +50,29 @@ export async function startMember(config: Config, cluster: Cluster, { coreConfig
   const { node, adminQueries } = member;
 
   const failed = (error: unknown): void => log.error({ err: error }, 'a question of an operator could not be answered');
-  const state = (): NodeState => (phase() !== 'serving' || (node.hasJoined && cluster.hasLease()) ? phase() : 'without lease');
+  const state = (): NodeState =>
+    phase() !== 'serving' || (node.hasJoined && cluster.hasLease()) ? phase() : 'without lease';
   const metrics = isCounted(config) ? new Metrics(node, monitors) : undefined;
   const overview = new Overview({ domain: config.domain, shards, member, metrics, state, failed });
-  const ask = adminQueries.open(answerersOf(
-    () => node.snapshot().cores.flatMap(({ core }) => inspectors.get(core) ?? []),
-    () => (monitors === undefined ? [] : [{ lights: monitors.lights(), violations: [...monitors.violations] }]),
-  ), inspectorTimeoutMs, failed);
-  const inspector = servesOperators ? await openInspector(config, { ask, shards, status: () => overview.status() }) : undefined;
+  const ask = adminQueries.open(
+    answerersOf(
+      () => node.snapshot().cores.flatMap(({ core }) => inspectors.get(core) ?? []),
+      () => (monitors === undefined ? [] : [{ lights: monitors.lights(), violations: [...monitors.violations] }]),
+    ),
+    inspectorTimeoutMs,
+    failed,
+  );
+  const inspector = servesOperators
+    ? await openInspector(config, { ask, shards, status: () => overview.status() })
+    : undefined;
   atStop(() => inspector?.stop());
 
   let hasBegun = false;
   atStop(() => hasBegun && cluster.end());
   return {
     driven: {
-      core: member, ...(metrics && { metrics }),
+      core: member,
+      ...(metrics && { metrics }),
       onDriver(driver) {
         member.feed = (input) => driver.feed(input);
         overview.driver = driver;
@@ -73,11 +93,29 @@ export async function startMember(config: Config, cluster: Cluster, { coreConfig
 
 /** All homes together keep about as many steps as one process does. */
 const recorderOf = ({ inspector }: Config, shards: number, core: Core): Recorder =>
-  new Recorder(core, { keepBodies: inspector.bodies }, { ...recorderLimits, total: Math.max(2_000, Math.ceil(recorderLimits.total / shards)) });
+  new Recorder(
+    core,
+    { keepBodies: inspector.bodies },
+    { ...recorderLimits, total: Math.max(2_000, Math.ceil(recorderLimits.total / shards)) },
+  );
 
-async function openInspector({ inspector: { host, port }, domain, rooms }: Config, cluster: Omit<InspectedCluster, 'domains' | 'traces'>): Promise<Inspector | undefined> {
-  return port === false ? undefined : openPort({ host, port }, () => loadedLater(async (gate) => {
-    const [{ clusterInspector }, { counterexamples }] = await Promise.all([import('../../inspector/cluster/server.ts'), import('../traces/counterexamples.ts')]);
-    return clusterInspector(gate, { ...cluster, domains: rooms.domain === false ? [domain] : [domain, rooms.domain], traces: { ...counterexamples() } });
-  }));
+async function openInspector(
+  { inspector: { host, port }, domain, rooms }: Config,
+  cluster: Omit<InspectedCluster, 'domains' | 'traces'>,
+): Promise<Inspector | undefined> {
+  return port === false
+    ? undefined
+    : openPort({ host, port }, () =>
+        loadedLater(async (gate) => {
+          const [{ clusterInspector }, { counterexamples }] = await Promise.all([
+            import('../../inspector/cluster/server.ts'),
+            import('../traces/counterexamples.ts'),
+          ]);
+          return clusterInspector(gate, {
+            ...cluster,
+            domains: rooms.domain === false ? [domain] : [domain, rooms.domain],
+            traces: { ...counterexamples() },
+          });
+        }),
+      );
 }

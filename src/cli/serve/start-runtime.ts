@@ -19,10 +19,18 @@ const stopGraceMs = 5_000;
 export const stopTimeoutOf = ({ drainTimeoutMs, limits }: Config): number =>
   drainTimeoutMs + lingerOf(limits) + stopGraceMs;
 
-export async function runtimeOptionsOf(config: Config, store: Store, secret: string | undefined): Promise<Omit<ServerOptions, 'core' | 'log'>> {
+export async function runtimeOptionsOf(
+  config: Config,
+  store: Store,
+  secret: string | undefined,
+): Promise<Omit<ServerOptions, 'core' | 'log'>> {
   const { auth, domain, limits, insecurePlain, webSocket } = config;
   return {
-    store, domain, limits, insecurePlain, webSocket,
+    store,
+    domain,
+    limits,
+    insecurePlain,
+    webSocket,
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations),
     listeners: listenersOf(config),
@@ -35,7 +43,11 @@ export async function runtimeOptionsOf(config: Config, store: Store, secret: str
 export function saslOptionsOf({ auth }: Config, store: Store, secret: string | undefined): SaslOptions {
   const { anonymous, mechanisms, iterations, downgradeProtection = true, tokenDays = 21, tokenLimit = 50 } = auth;
   return {
-    store, anonymous, iterations, downgradeProtection, tokenLimit,
+    store,
+    anonymous,
+    iterations,
+    downgradeProtection,
+    tokenLimit,
     mechanisms: anonymous ? [...mechanisms, 'ANONYMOUS'] : mechanisms,
     tokenLifetimeMs: tokenDays * 86_400_000,
     ...(secret !== undefined && { decoySecret: secret }),

@@ -1,5 +1,5 @@
-/** One worker of a server: a process that the primary has started, and tells what to do. It reads no configuration, so that a replacement has that of the
- *  others. Not here: the primary (primary.ts). @module */
+/** One worker of a server: a process that the primary has started, and tells what to do. It reads no configuration, so
+ *  that a replacement has that of the others. Not here: the primary (primary.ts). @module */
 import { rmSync } from 'node:fs';
 import { FIRST_SHARD } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
@@ -52,18 +52,28 @@ export function runWorker(): void {
   let server: Promise<RunningServer> | undefined;
   const channel: Channel<WorkerCalls, PrimaryCalls> = new Channel<WorkerCalls, PrimaryCalls>(process as Port, {
     async start({ config, slot, secret, version: running }) {
-      if (running !== version) throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
+      if (running !== version)
+        throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
       // A primary that was killed has left the sockets' directory behind.
       process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
       const store = new RemoteStore(call);
       const log = logOf(config, slot, call);
       cluster = new Membership(slot, secret, call);
-      const surroundings = { log, cluster, fileStorage, store: Promise.resolve(store), servesOperators: slot.shard === FIRST_SHARD, ownCertificate: () => call('ownCertificate') };
+      const surroundings = {
+        log,
+        cluster,
+        fileStorage,
+        store: Promise.resolve(store),
+        servesOperators: slot.shard === FIRST_SHARD,
+        ownCertificate: () => call('ownCertificate'),
+      };
       server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
-      return addressesOf(await server.catch((error: unknown) => {
-        log.debug({ err: error }, 'stopped by an error');
-        throw new Error(explainError(error, config));
-      }));
+      return addressesOf(
+        await server.catch((error: unknown) => {
+          log.debug({ err: error }, 'stopped by an error');
+          throw new Error(explainError(error, config));
+        }),
+      );
     },
     setMembers: (names) => cluster?.setMembers(names),
     ping: () => {},
@@ -77,11 +87,21 @@ export function runWorker(): void {
   const fileStorage = remoteFiles(call);
 }
 
-const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses => ({ addresses, ...(inspector !== undefined && { inspector }) });
+const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses => ({
+  addresses,
+  ...(inspector !== undefined && { inspector }),
+});
 
 /** A worker's log, in which each line names the worker. Standard error is that of the primary. */
 function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): Log {
-  const log = createLog({ level, plain: process.stderr.isTTY, destination: { write: (line) => void call('log', line) } });
-  const named = (line: LogLine): LogLine => (facts, sentence) => line({ worker: shard, ...facts }, sentence);
+  const log = createLog({
+    level,
+    plain: process.stderr.isTTY,
+    destination: { write: (line) => void call('log', line) },
+  });
+  const named =
+    (line: LogLine): LogLine =>
+    (facts, sentence) =>
+      line({ worker: shard, ...facts }, sentence);
   return { debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
 }

@@ -1,44 +1,57 @@
-/** Bounds the young generation of the heap, which Node lets grow to 64 MB: it is otherwise a session's largest cost in memory. The
- *  flag for it counts only when a process begins. A first line `#!/usr/bin/env -S node --max-semi-space-size=8` would give it, and
- *  is not understood everywhere, such as by BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
+/** Bounds the young generation of the heap, which Node lets grow to 64 MB: it is otherwise a session's largest cost in
+ *  memory. The flag for it counts only when a process begins. A first line
+ *  `#!/usr/bin/env -S node --max-semi-space-size=8` would give it, and is not understood everywhere, such as by
+ *  BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
 
 const flags = ['--max-semi-space-size=8', '--expose-gc'];
 
-/** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same process to
- *  everybody else: its number, its streams, and who hears its signals. Where that can't be done, the size stays what it is: under
- *  Windows, and with a channel to a parent, which would end (`fork`).
+/** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same
+ *  process to everybody else: its number, its streams, and who hears its signals. Where that can't be done, the size
+ *  stays what it is: under Windows, and with a channel to a parent, which would end (`fork`).
  *  @param program gives the file to begin with */
 export function boundYoungGeneration(program: () => string): void {
   const given = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   if (/semi[-_]space/.test(given) || process.connected) return;
   try {
-    process.execve?.(process.execPath, [process.execPath, ...process.execArgv, ...flags, program(), ...process.argv.slice(2)]);
+    process.execve?.(process.execPath, [
+      process.execPath,
+      ...process.execArgv,
+      ...flags,
+      program(),
+      ...process.argv.slice(2),
+    ]);
   } catch {
     // Under Windows `execve` exists, and throws.
   }
 }
 
-/** Takes the flags back once they have had their effect on this thread. Under any flag V8 refuses the compiled code that Node has of its own
- *  modules, and the size would overrule the smaller one that the store asks for its thread. */
+/** Takes the flags back once they have had their effect on this thread. Under any flag V8 refuses the compiled code
+ *  that Node has of its own modules, and the size would overrule the smaller one that the store asks for its thread. */
 export function resetFlags(): void {
   setFlags('--max-semi-space-size=0 --no-expose-gc');
 }
 
 /** A process with flags of somebody else's choice is left as it is. */
 function setFlags(text: string): void {
-  if (flags.every((flag) => process.execArgv.includes(flag))) process.getBuiltinModule('node:v8').setFlagsFromString(text);
+  if (flags.every((flag) => process.execArgv.includes(flag)))
+    process.getBuiltinModule('node:v8').setFlagsFromString(text);
 }
 
 /** The V8 flags that are set after the start. */
 const restMs = 1_000;
 
-/** Collects what the start has left behind. In a server that has nothing to do V8 never looks for it, and 10 MB stay; in one that has
- *  clients already it may look so late that messages cost a fifth more until then.
+/** Collects what the start has left behind. In a server that has nothing to do V8 never looks for it, and 10 MB stay;
+ *  in one that has clients already it may look so late that messages cost a fifth more until then.
  *  @param isAlone whether nobody is connected: then all is given back, which takes longer */
 export function collectAfterStart(isAlone: () => boolean): void {
-  // Messages that wait for the disk outlive the young generation, and V8 would let the heap grow to four times what is alive.
+  // Messages that wait for the disk outlive the young generation, and V8 would let the heap grow to four times what is
+  // alive.
   setFlags('--heap-growing-percent=100');
-  // After one moment in which stanzas had to wait, V8 would make all later ones in the old generation: a quarter more time for each.
+  // After one moment in which stanzas had to wait, V8 would make all later ones in the old generation: a quarter more
+  // time for each.
   setFlags('--no-allocation-site-pretenuring');
-  setTimeout(() => globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' }), restMs).unref();
+  setTimeout(
+    () => globalThis.gc?.({ type: 'major', execution: 'sync', flavor: isAlone() ? 'last-resort' : 'regular' }),
+    restMs,
+  ).unref();
 }

@@ -12,7 +12,7 @@ export interface VerifyAccount {
 }
 
 /** The accounts, by their names in histories. */
-export type AccountsByName = Readonly<Record<typeof NAMES[number], VerifyAccount>>;
+export type AccountsByName = Readonly<Record<(typeof NAMES)[number], VerifyAccount>>;
 
 /** The addresses of one history. */
 export class Addresses {
@@ -28,9 +28,14 @@ export class Addresses {
     this.#tag = tag;
     this.#bare = new Map([
       ...NAMES.map((name) => [`${cast[name].username}@${domain}`, `${name}@localhost`] as const),
-      ...(other === undefined ? [] : [VISITED, 'answers', 'silent', 'dies'].map((name) => [`${name}@${other}`, `${name}@${ELSEWHERE}`] as const)),
+      ...(other === undefined
+        ? []
+        : [VISITED, 'answers', 'silent', 'dies'].map((name) => [`${name}@${other}`, `${name}@${ELSEWHERE}`] as const)),
     ]);
-    this.#theirs = new RegExp(`(?<![^"'>\\s])(${[...this.#bare.keys()].map(escaped).join('|')})(?:/(\\w+)-${tag})?(?=["'<])`, 'g');
+    this.#theirs = new RegExp(
+      `(?<![^"'>\\s])(${[...this.#bare.keys()].map(escaped).join('|')})(?:/(\\w+)-${tag})?(?=["'<])`,
+      'g',
+    );
   }
 
   /** The resourcepart that is requested from the server. */
@@ -63,15 +68,22 @@ export class Addresses {
     const { from, id = '' } = element.attrs;
     if (from !== undefined && element.name !== 'iq' && !this.#isOurs(from)) return undefined;
     if (element.name === 'message' && !id.startsWith(`${this.#tag}-`)) return undefined;
-    let xml = String(element).replace(this.#theirs, (_, bare: string, resource?: string) => `${this.#bare.get(bare) ?? bare}${resource === undefined ? '' : `/${resource}`}`);
-    for (const [given, jid] of this.#renamed) if (jid.includes('@localhost/')) xml = xml.replaceAll(`"${given}"`, `"${jid}"`);
+    let xml = String(element).replace(
+      this.#theirs,
+      (_, bare: string, resource?: string) =>
+        `${this.#bare.get(bare) ?? bare}${resource === undefined ? '' : `/${resource}`}`,
+    );
+    for (const [given, jid] of this.#renamed)
+      if (jid.includes('@localhost/')) xml = xml.replaceAll(`"${given}"`, `"${jid}"`);
     return element.name === 'message' ? xml.replace(` id="${this.#tag}-`, ' id="') : xml;
   }
 
   /** Whether a JID is the address of an account, or of a resource that this history has. */
   #isOurs(jid: string): boolean {
     const [bare = '', resource] = jid.split('/');
-    return this.#renamed.has(jid) || (this.#bare.has(bare) && (resource === undefined || resource.endsWith(`-${this.#tag}`)));
+    return (
+      this.#renamed.has(jid) || (this.#bare.has(bare) && (resource === undefined || resource.endsWith(`-${this.#tag}`)))
+    );
   }
 }
 

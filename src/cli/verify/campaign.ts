@@ -1,5 +1,6 @@
-/** Plays histories on a server, judges each by every theorem, and looks for the shortest dialogue that shows a fault. Not here: how a history reaches the
- *  server (remote-server.ts), what it is judged by (properties/server/profile.ts), how the outcome is told (report.ts). @module */
+/** Plays histories on a server, judges each by every theorem, and looks for the shortest dialogue that shows a fault.
+ *  Not here: how a history reaches the server (remote-server.ts), what it is judged by (properties/server/profile.ts),
+ *  how the outcome is told (report.ts). @module */
 import type { History } from '../../../properties/arbitrary/history.ts';
 import { playOn } from '../../../properties/server/play.ts';
 import { isElsewhere } from '../../../properties/server/elsewhere.ts';
@@ -68,7 +69,8 @@ interface Played {
 type Timeouts = Pick<PlayOptions, 'quietMs' | 'endMs' | 'markMs'>;
 
 const usual: Timeouts = { endMs: 1_500, markMs: 4_500 };
-/** How long a server may take to close the stream of somebody who is in a room elsewhere (properties/server/elsewhere.ts). */
+/** How long a server may take to close the stream of somebody who is in a room elsewhere
+ *  (properties/server/elsewhere.ts). */
 const longestCloseMs = 10_000;
 /** A failed history is replayed with this much silence after each act. */
 const patient: Timeouts = { ...usual, quietMs: 40 };
@@ -82,7 +84,18 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
   for (const { choice, history } of questions) {
     const { run, failure } = await player.play(history);
     choices[choice] = run === undefined ? 'lost' : outcomeOf(run, 1);
-    if (run === undefined) return { choices: undefined, played: 1, judgements: [{ theorem: answers, seen: 1, finding: { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } } }] };
+    if (run === undefined)
+      return {
+        choices: undefined,
+        played: 1,
+        judgements: [
+          {
+            theorem: answers,
+            seen: 1,
+            finding: { fault: failure ?? '', history, run, again: { failed: 1, played: 1 } },
+          },
+        ],
+      };
   }
   const elsewhere = campaign.options.other !== undefined;
   const theorems = distinct(campaign.profiles.flatMap((profile) => theoremsOf(profile, choices as Choices, elsewhere)));
@@ -95,18 +108,27 @@ export async function verify(campaign: Campaign): Promise<Outcomes> {
     played += 1;
     for (const theorem of theorems) {
       if (findings.has(theorem) || theorem.speaksOf?.(history) === false) continue;
-      if (outcome.run !== undefined) seen.set(theorem, (seen.get(theorem) ?? 0) + theorem.witness(outcome.run, history));
+      if (outcome.run !== undefined)
+        seen.set(theorem, (seen.get(theorem) ?? 0) + theorem.witness(outcome.run, history));
       const fault = faultOf(theorem, outcome, history);
       if (fault === undefined) continue;
       campaign.found?.(theorem);
-      findings.set(theorem, await player.smallest(theorem, { fault, history, run: outcome.run, again: { failed: 0, played: 0 } }));
+      findings.set(
+        theorem,
+        await player.smallest(theorem, { fault, history, run: outcome.run, again: { failed: 0, played: 0 } }),
+      );
     }
   }
-  return { choices: choices as Choices, played, judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })) };
+  return {
+    choices: choices as Choices,
+    played,
+    judgements: theorems.map((theorem) => ({ theorem, seen: seen.get(theorem) ?? 0, finding: findings.get(theorem) })),
+  };
 }
 
 /** Removes duplicates, so that a theorem of two profiles is judged once. */
-const distinct = (theorems: readonly ServerTheorem[]): readonly ServerTheorem[] => theorems.filter((theorem, index) => theorems.findIndex((other) => isSame(theorem, other)) === index);
+const distinct = (theorems: readonly ServerTheorem[]): readonly ServerTheorem[] =>
+  theorems.filter((theorem, index) => theorems.findIndex((other) => isSame(theorem, other)) === index);
 
 function faultOf(theorem: ServerTheorem, { run, failure }: Played, history: History): string | undefined {
   if (theorem === answers) return failure;
@@ -128,7 +150,13 @@ class Player {
     this.#played += 1;
     progress?.(this.#played);
     const { other, ...near } = options;
-    const server = new RemoteServer({ ...near, ...timeouts, observed: this.#observed, ...(isElsewhere(history) && other !== undefined && { other, closeMs: longestCloseMs }), tag: `${tag}${this.#played.toString(36)}` });
+    const server = new RemoteServer({
+      ...near,
+      ...timeouts,
+      observed: this.#observed,
+      ...(isElsewhere(history) && other !== undefined && { other, closeMs: longestCloseMs }),
+      tag: `${tag}${this.#played.toString(36)}`,
+    });
     try {
       const run = { ...(await playOn(server, history)), rooms: server.rooms };
       if (server.isMarked) await forgetEachOther(options.access, options.cast);
@@ -175,6 +203,6 @@ class Player {
       else if (best.history.length === before) break;
     }
     // A failure found with short timeouts must also occur with long ones.
-    return best === whole ? whole : (await judge(best.history, patient)) ?? whole;
+    return best === whole ? whole : ((await judge(best.history, patient)) ?? whole);
   }
 }

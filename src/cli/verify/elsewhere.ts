@@ -15,7 +15,10 @@ const manners: readonly RoomManner[] = ['answers', 'silent', 'dies'];
 /** The rooms, and the way to the user. */
 export class Elsewhere {
   /** The joins and leaves that each room has received. */
-  readonly rooms: readonly (Session & { readonly heard: Element[] })[] = manners.map((manner) => ({ jid: `${manner}@${ELSEWHERE}`, heard: [] }));
+  readonly rooms: readonly (Session & { readonly heard: Element[] })[] = manners.map((manner) => ({
+    jid: `${manner}@${ELSEWHERE}`,
+    heard: [],
+  }));
   /** The connections are broken, and nobody has seen to it that there are new ones. */
   isCut = false;
   /** The user is there for messages; otherwise they go back. */
@@ -53,7 +56,9 @@ export class Elsewhere {
   }
 
   #receive(presence: Element, room: number): void {
-    const { attrs: { from = '', to = '', type } } = presence;
+    const {
+      attrs: { from = '', to = '', type },
+    } = presence;
     const xml = this.#addresses.heard(presence);
     if (xml === undefined || (type !== undefined && type !== 'unavailable')) return;
     this.rooms[room]?.heard.push(parse(xml));
@@ -62,12 +67,19 @@ export class Elsewhere {
       this.isCut = true;
       this.#other.cut();
     } else if (!gone || manners[room] === 'answers') {
-      this.#other.send(`<presence from="${to}" to="${from}"${gone ? ' type="unavailable"' : ''}><x xmlns="${NS.mucUser}"><item affiliation="none" role="${gone ? 'none' : 'participant'}"/><status code="110"/></x></presence>`);
+      this.#other.send(
+        `<presence from="${to}" to="${from}"${gone ? ' type="unavailable"' : ''}><x xmlns="${NS.mucUser}">`
+          + `<item affiliation="none" role="${gone ? 'none' : 'participant'}"/><status code="110"/></x></presence>`,
+      );
     }
   }
 
   #refuse({ attrs: { id = '', from = '', to = '', type } }: Element): void {
-    if (type !== 'error') this.#other.send(`<message type="error" id="${id}" from="${to}" to="${from}"><error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error></message>`);
+    if (type !== 'error')
+      this.#other.send(
+        `<message type="error" id="${id}" from="${to}" to="${from}"><error type="cancel">`
+          + `<service-unavailable xmlns="${NS.stanzas}"/></error></message>`,
+      );
   }
 
   #answer({ attrs: { id = '', from = '', to = '', type } }: Element): void {

@@ -1,5 +1,6 @@
-/** The other server: our own core, which serves the domain of `--as-server`, and speaks with the server that is checked and with no other. Spec: RFC 6120 §10.4,
- *  XEP-0220. Not here: the rooms and the user that it has (elsewhere.ts). @module */
+/** The other server: our own core, which serves the domain of `--as-server`, and speaks with the server that is checked
+ *  and with no other. Spec: RFC 6120 §10.4, XEP-0220. Not here: the rooms and the user that it has (elsewhere.ts).
+ *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { defaultConfig, defaultFederation } from '../../core/config.ts';
@@ -53,7 +54,11 @@ export class OtherServer {
   #asked = 0;
   #answered: (answer: Element) => void = () => {};
 
-  private constructor(options: OtherServerOptions, server: RunningServer, relays: readonly [inward: Relay, outward: Relay]) {
+  private constructor(
+    options: OtherServerOptions,
+    server: RunningServer,
+    relays: readonly [inward: Relay, outward: Relay],
+  ) {
     this.#options = options;
     this.domain = options.domain;
     this.#server = server;
@@ -70,14 +75,34 @@ export class OtherServer {
     try {
       let receive: (stanza: Element) => void = () => {};
       // An answer is another input of the core.
-      const served: Feature = { name: 'other-server', service: () => ({ domain, receive: (stanza) => queueMicrotask(() => receive(stanza)) }) };
+      const served: Feature = {
+        name: 'other-server',
+        service: () => ({ domain, receive: (stanza) => queueMicrotask(() => receive(stanza)) }),
+      };
       // The core's own domain is unused, and never shown to the checked server.
       const own = `core.${domain}`;
       const server = await startServer({
-        core: createCore({ ...defaultConfig, domain: own, secret: makeSecret(), federation: { ...defaultFederation, allow: [tested.domain] } }, [served]),
-        store, deriveCredentials, authenticator: saslAuthenticator({ store }), domain: own, log: silent,
-        listeners: [{ kind: 's2s', host: here, port: 0 }], tls: certificate ?? await signCertificate(domain), stopTimeoutMs: 1_000,
-        s2s: { targets: new Map([[tested.domain, { host: here, port: outward.port, tls: false }]]), ...(ca !== undefined && { authorities: ca }) },
+        core: createCore(
+          {
+            ...defaultConfig,
+            domain: own,
+            secret: makeSecret(),
+            federation: { ...defaultFederation, allow: [tested.domain] },
+          },
+          [served],
+        ),
+        store,
+        deriveCredentials,
+        authenticator: saslAuthenticator({ store }),
+        domain: own,
+        log: silent,
+        listeners: [{ kind: 's2s', host: here, port: 0 }],
+        tls: certificate ?? (await signCertificate(domain)),
+        stopTimeoutMs: 1_000,
+        s2s: {
+          targets: new Map([[tested.domain, { host: here, port: outward.port, tls: false }]]),
+          ...(ca !== undefined && { authorities: ca }),
+        },
       });
       ended.unshift(() => server.stop());
       const inward = await Relay.open(listen, { host: here, port: server.addresses[0]?.port ?? 0 });
@@ -86,7 +111,10 @@ export class OtherServer {
       return other;
     } catch (error) {
       for (const end of ended) await end();
-      throw new ServerFault(`the other server can't listen on ${listen.host}:${listen.port} (${(error as NodeJS.ErrnoException).code ?? String(error)}). Choose another address with --listen`);
+      throw new ServerFault(
+        `the other server can't listen on ${listen.host}:${listen.port} `
+          + `(${(error as NodeJS.ErrnoException).code ?? String(error)}). Choose another address with --listen`,
+      );
     }
   }
 
@@ -107,9 +135,13 @@ export class OtherServer {
     const { tested, patienceMs = 20_000 } = this.#options;
     for (const end = performance.now() + patienceMs; performance.now() < end;) {
       const id = `meet-${(this.#asked += 1)}`;
-      const answer = new Promise<Element>((resolve) => (this.#answered = (given) => void (given.attrs.id === id && resolve(given))));
-      this.send(`<iq type="get" id="${id}" from="${this.domain}" to="${tested.domain}"><ping xmlns="${NS.ping}"/></iq>`);
-      if (await within(answer, askMs) && !isUnreached(await answer)) return;
+      const answer = new Promise<Element>(
+        (resolve) => (this.#answered = (given) => void (given.attrs.id === id && resolve(given))),
+      );
+      this.send(
+        `<iq type="get" id="${id}" from="${this.domain}" to="${tested.domain}"><ping xmlns="${NS.ping}"/></iq>`,
+      );
+      if ((await within(answer, askMs)) && !isUnreached(await answer)) return;
       // An error of our own comes at once.
       await new Promise((resolve) => setTimeout(resolve, askMs / 10));
     }
@@ -130,10 +162,16 @@ export class OtherServer {
   #complaint(): string {
     const { listen, tested } = this.#options;
     const at = `${listen.host}:${listen.port}`;
-    if (this.#outward.count.come === this.#outward.count.lost) return `nothing takes streams of other servers on ${tested.host}:${tested.port}. Name the address with --s2s`;
-    if (this.#inward.count.come === 0) return `it does not connect to ${this.domain} on ${at}. Tell your server that ${this.domain} is there`;
-    return `it connects to ${this.domain} on ${at}, and no stanza comes through. Let your server accept dialback (XEP-0220), or give ${this.domain} a certificate that your server trusts`;
+    if (this.#outward.count.come === this.#outward.count.lost)
+      return `nothing takes streams of other servers on ${tested.host}:${tested.port}. Name the address with --s2s`;
+    if (this.#inward.count.come === 0)
+      return `it does not connect to ${this.domain} on ${at}. Tell your server that ${this.domain} is there`;
+    return (
+      `it connects to ${this.domain} on ${at}, and no stanza comes through. `
+      + `Let your server accept dialback (XEP-0220), or give ${this.domain} a certificate that your server trusts`
+    );
   }
 }
 
-const isUnreached = (answer: Element): boolean => unreached.some((condition) => answer.getChild('error')?.getChild(condition) !== undefined);
+const isUnreached = (answer: Element): boolean =>
+  unreached.some((condition) => answer.getChild('error')?.getChild(condition) !== undefined);

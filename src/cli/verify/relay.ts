@@ -1,4 +1,5 @@
-/** A relay between two servers on their way to each other: its connections can be broken. Not here: who is at either end (other-server.ts). @module */
+/** A relay between two servers on their way to each other: its connections can be broken. Not here: who is at either
+ *  end (other-server.ts). @module */
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
@@ -20,16 +21,25 @@ export class Relay {
   private constructor(target: Place) {
     this.#server = createServer({ noDelay: true }, (near) => {
       this.count.come += 1;
-      const far = connect({ ...target, noDelay: true, ...(target.host.toLowerCase() === 'localhost' && { lookup: lookUpHere }) });
+      const far = connect({
+        ...target,
+        noDelay: true,
+        ...(target.host.toLowerCase() === 'localhost' && { lookup: lookUpHere }),
+      });
       let isThere = false;
       far.once('connect', () => (isThere = true));
       far.once('close', () => void (isThere || (this.count.lost += 1)));
-      for (const [socket, other] of [[near, far], [far, near]] as const) {
+      for (const [socket, other] of [
+        [near, far],
+        [far, near],
+      ] as const) {
         this.#sockets.add(socket);
-        socket.on('error', () => {}).on('close', () => {
-          this.#sockets.delete(socket);
-          other.destroy();
-        });
+        socket
+          .on('error', () => {})
+          .on('close', () => {
+            this.#sockets.delete(socket);
+            other.destroy();
+          });
         socket.pipe(other);
       }
     });

@@ -1,7 +1,8 @@
-/** A server behind sockets, for one history. After each act it waits until everything has come that the act brings about, and it does so by
- *  barriers: a marked IQ takes the way of what is tested. A server processes what comes on a stream in its order (RFC 6120 §10.1), and delivers results to the
- *  resource that they are for (RFC 6121 §8.5.3.1), so what has not come before the mark does not come. Only the end of a stream can leave no mark.
- *  Not here: who logs in (accounts.ts), what is done and judged (campaign.ts). @module */
+/** A server behind sockets, for one history. After each act it waits until everything has come that the act brings
+ *  about, and it does so by barriers: a marked IQ takes the way of what is tested. A server processes what comes on a
+ *  stream in its order (RFC 6120 §10.1), and delivers results to the resource that they are for (RFC 6121 §8.5.3.1), so
+ *  what has not come before the mark does not come. Only the end of a stream can leave no mark. Not here: who logs in
+ *  (accounts.ts), what is done and judged (campaign.ts). @module */
 import type { Element } from 'ltx';
 import { parse } from 'ltx';
 import { ELSEWHERE, VISITED } from '../../../properties/arbitrary/history.ts';
@@ -44,8 +45,8 @@ const [leastMarkMs, muchMs] = [150, 1_000];
 
 /** What a server has been seen to do, in any history. */
 export interface ObservedBehaviour {
-  /** Whether requests to resources that are gone come back (RFC 6121 §8.5.3.2.3); undefined until there was one. A server that has returned one is waited for
-   *  from then on: it may be busy. */
+  /** Whether requests to resources that are gone come back (RFC 6121 §8.5.3.2.3); undefined until there was one. A
+   *  server that has returned one is waited for from then on: it may be busy. */
   returnsLost: boolean | undefined;
   /** The number of histories in which the server has lost a mark despite ample time. Each time the next one is waited
    *  for half as long. */
@@ -92,8 +93,15 @@ export class RemoteServer implements TestedServer {
     this.#options = options;
     this.#addresses = new Addresses(cast, access.domain, tag, other?.domain);
     const jid = `${VISITED}@${ELSEWHERE}/a`;
-    const send = (xml: string): void => void (xml.startsWith('</') || this.#elsewhere?.send(xml, this.#addresses.there(jid)));
-    this.#visited = { jid, stream: { send, gone: new Promise(() => {}), isGone: false, leave: async () => {}, cut() {} }, heard: [], hear: () => {}, isOver: false };
+    const send = (xml: string): void =>
+      void (xml.startsWith('</') || this.#elsewhere?.send(xml, this.#addresses.there(jid)));
+    this.#visited = {
+      jid,
+      stream: { send, gone: new Promise(() => {}), isGone: false, leave: async () => {}, cut() {} },
+      heard: [],
+      hear: () => {},
+      isOver: false,
+    };
     this.#elsewhere = other && new Elsewhere(other, this.#addresses, (stanza) => this.#hear(this.#visited, stanza));
   }
 
@@ -152,7 +160,10 @@ export class RemoteServer implements TestedServer {
     const beside = isSocial ? others.filter(({ jid }) => jid.split('/')[0] === pending.by.jid.split('/')[0]) : [];
     await this.#reach([by, ...others].map((to) => [by, to]));
     // The stanzas that a client received may have made its other resources send, or other clients answer.
-    await this.#reach([...beside.flatMap((from) => others.filter((to) => to !== from).map((to) => [from, to] as const)), ...others.map((from) => [from, by] as const)]);
+    await this.#reach([
+      ...beside.flatMap((from) => others.filter((to) => to !== from).map((to) => [from, to] as const)),
+      ...others.map((from) => [from, by] as const),
+    ]);
     await this.#quiet();
     const stanzas = 2 * (others.length + 1);
     const early = stanzas * this.#options.paceMs - (performance.now() - began);
@@ -164,25 +175,38 @@ export class RemoteServer implements TestedServer {
   }
 
   get #live(): readonly ClientConnection[] {
-    return [...this.#lines.filter(({ isOver, stream }) => !isOver && !stream.isGone), ...(this.#elsewhere === undefined ? [] : [this.#visited])];
+    return [
+      ...this.#lines.filter(({ isOver, stream }) => !isOver && !stream.isGone),
+      ...(this.#elsewhere === undefined ? [] : [this.#visited]),
+    ];
   }
 
   /** Sends a mark on each of some ways, and waits for all. */
   async #reach(ways: readonly (readonly [from: ClientConnection, to: ClientConnection])[]): Promise<void> {
     const { markMs, observed } = this.#options;
-    await Promise.all(ways.filter(([, to]) => !this.#deaf.has(to)).map(async ([from, to]) => {
-      const id = `${this.#options.tag}.${(this.#marked += 1)}`;
-      const passed = new Promise<void>((resolve) => this.#marks.set(id, resolve));
-      // The server may take a client's mark to itself for its own, so the server is asked instead.
-      from.stream.send(from === to
-        ? `<iq id="${id}" type="get" to="${this.#options.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
-        : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`);
-      const patienceMs = this.fault === undefined ? Math.max(leastMarkMs, markMs / 2 ** observed.losses) : leastMarkMs;
-      if (await within(Promise.race([passed, from.stream.gone, to.stream.gone]), patienceMs)) return;
-      if (this.fault === undefined && patienceMs >= muchMs) observed.losses += 1;
-      this.#deaf.add(to);
-      this.fault ??= from === to ? `${from.jid} then asks the server something, and has no answer (RFC 6120 §8.2.3)` : `${from.jid} then sends an IQ of type result to ${to.jid}, and it does not arrive (RFC 6121 §8.5.3.1)`;
-    }));
+    await Promise.all(
+      ways
+        .filter(([, to]) => !this.#deaf.has(to))
+        .map(async ([from, to]) => {
+          const id = `${this.#options.tag}.${(this.#marked += 1)}`;
+          const passed = new Promise<void>((resolve) => this.#marks.set(id, resolve));
+          // The server may take a client's mark to itself for its own, so the server is asked instead.
+          from.stream.send(
+            from === to
+              ? `<iq id="${id}" type="get" to="${this.#options.access.domain}"><ping xmlns="${NS.ping}"/></iq>`
+              : `<iq id="${id}" type="result" to="${this.#addresses.there(to.jid)}"/>`,
+          );
+          const patienceMs =
+            this.fault === undefined ? Math.max(leastMarkMs, markMs / 2 ** observed.losses) : leastMarkMs;
+          if (await within(Promise.race([passed, from.stream.gone, to.stream.gone]), patienceMs)) return;
+          if (this.fault === undefined && patienceMs >= muchMs) observed.losses += 1;
+          this.#deaf.add(to);
+          this.fault ??=
+            from === to
+              ? `${from.jid} then asks the server something, and has no answer (RFC 6120 §8.2.3)`
+              : `${from.jid} then sends an IQ of type result to ${to.jid}, and it does not arrive (RFC 6121 §8.5.3.1)`;
+        }),
+    );
   }
 
   /** Waits until the server has ended a stream, and everybody who believed in its resource has heard of that. */
@@ -254,7 +278,9 @@ export class RemoteServer implements TestedServer {
     }
     if (type === 'get' || type === 'set') {
       const isKnown = iq.getChild('ping', NS.ping) !== undefined || iq.getChild('query', NS.roster) !== undefined;
-      const answer = isKnown ? 'type="result"/>' : `type="error"><error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error></iq>`;
+      const answer = isKnown
+        ? 'type="result"/>'
+        : `type="error"><error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error></iq>`;
       stream.send(`<iq id="${id}"${from === undefined ? '' : ` to="${from}"`} ${answer}`);
     }
     const xml = this.#addresses.heard(iq);

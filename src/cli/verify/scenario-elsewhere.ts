@@ -1,5 +1,5 @@
-/** A fault between two servers as a scenario of two servers (test/scenarios/federated). What Waystate says there is known by rule: the histories that are left are
- *  short. Not here: scenarios of one server (scenario.ts). @module */
+/** A fault between two servers as a scenario of two servers (test/scenarios/federated). What Waystate says there is
+ *  known by rule: the histories that are left are short. Not here: scenarios of one server (scenario.ts). @module */
 import { deedOf, ELSEWHERE, jidOf, VISITED } from '../../../properties/arbitrary/history.ts';
 import type { AnyDeed, History } from '../../../properties/arbitrary/history.ts';
 import type { Theorem } from '../../../properties/theorem.ts';
@@ -17,7 +17,11 @@ interface Client {
  *  @param fault what the other server does
  *  @returns undefined for what a scenario has no line for: a room that is silent or dies, a message to somebody who is
  *  away, two clients of one user */
-export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement' | 'spec'>, fault: string, history: History): string | undefined {
+export function scenarioElsewhere(
+  { statement, spec }: Pick<Theorem, 'statement' | 'spec'>,
+  fault: string,
+  history: History,
+): string | undefined {
   const clients = new Map<string, Client>();
   const lines: string[] = [];
   let messages = 0;
@@ -38,14 +42,25 @@ export function scenarioElsewhere({ statement, spec }: Pick<Theorem, 'statement'
     if (deed.do === 'close' || deed.do === 'cut') clients.delete(jid);
   }
   for (const client of clients.values()) lines.push(...(linesOf(client, { do: 'close' }) ?? []));
-  const accounts = [...new Set(history.map(({ by: { name } }) => name))].map((name) => `account ${name} at ${name === VISITED ? 'there' : 'here'}`);
-  return [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`, ...accounts, ...lines, ''].join('\n');
+  const accounts = [...new Set(history.map(({ by: { name } }) => name))].map(
+    (name) => `account ${name} at ${name === VISITED ? 'there' : 'here'}`,
+  );
+  return [
+    `# ${statement} (${spec.join(', ')})`,
+    `# The server that was checked differs: ${fault}`,
+    ...accounts,
+    ...lines,
+    '',
+  ].join('\n');
 }
 
 /** What a client hears when it becomes unavailable.
  *  @param isTold whether the client hears its own unavailable presence */
 const goodbyes = ({ who, name, rooms }: Client, isTold: boolean): readonly string[] => {
-  const said = [...(isTold ? [`  <presence from="{${who}}" type="unavailable"/>`] : []), ...[...rooms].map((room) => `  <presence from="${room}/${name}" type="unavailable"/>`)];
+  const said = [
+    ...(isTold ? [`  <presence from="{${who}}" type="unavailable"/>`] : []),
+    ...[...rooms].map((room) => `  <presence from="${room}/${name}" type="unavailable"/>`),
+  ];
   rooms.clear();
   return said.length === 0 ? [] : [`${who} receives in any order`, ...said];
 };
@@ -54,14 +69,24 @@ function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
   const { who, name, rooms } = client;
   // Each client gets a room of its own: nobody else is heard there.
   const room = `${name}@{rooms.there}`;
-  const sends = [`${who} sends`, ...stanzaOf(deed, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`)];
+  const sends = [
+    `${who} sends`,
+    ...stanzaOf(deed, 0, name).map((xml) => `  ${xml.replace(`answers@${ELSEWHERE}`, room)}`),
+  ];
   switch (deed.do) {
     case 'enter':
       if (deed.room !== 'answers' || rooms.has(room)) return undefined;
       rooms.add(room);
-      return [...sends, `${who} receives`, `  <presence from="${room}/${name}"/>`, `  <message from="${room}" type="groupchat"/>`];
+      return [
+        ...sends,
+        `${who} receives`,
+        `  <presence from="${room}/${name}"/>`,
+        `  <message from="${room}" type="groupchat"/>`,
+      ];
     case 'leave':
-      return rooms.delete(room) ? [...sends, `${who} receives`, `  <presence from="${room}/${name}" type="unavailable"/>`] : undefined;
+      return rooms.delete(room)
+        ? [...sends, `${who} receives`, `  <presence from="${room}/${name}" type="unavailable"/>`]
+        : undefined;
     case 'available':
       client.isAvailable = true;
       return [...sends, `${who} receives`, `  <presence from="{${who}}"/>`];
@@ -69,15 +94,28 @@ function linesOf(client: Client, deed: AnyDeed): readonly string[] | undefined {
       client.isAvailable = false;
       // Unavailable presence is echoed, even to a client that was not available.
       return [...sends, ...goodbyes(client, true)];
-    case 'close': return [`${who} closes`, ...goodbyes(client, client.isAvailable), `${who} is closed`];
-    case 'cut': return [`${who} is cut off`];
-    default: return undefined;
+    case 'close':
+      return [`${who} closes`, ...goodbyes(client, client.isAvailable), `${who} is closed`];
+    case 'cut':
+      return [`${who} is cut off`];
+    default:
+      return undefined;
   }
 }
 
-function messageLines({ who }: Client, deed: Extract<AnyDeed, { do: 'message' }>, id: number, clients: ReadonlyMap<string, Client>): readonly string[] | undefined {
+function messageLines(
+  { who }: Client,
+  deed: Extract<AnyDeed, { do: 'message' }>,
+  id: number,
+  clients: ReadonlyMap<string, Client>,
+): readonly string[] | undefined {
   const [, to] = [...clients].find(([jid]) => jid === deed.to || jid.startsWith(`${deed.to}/`)) ?? [];
   if (to === undefined) return undefined;
   const address = deed.to.includes('/') ? `{${to.who}}` : `${to.name}@{${to.name === VISITED ? 'there' : 'here'}}`;
-  return [`${who} sends`, ...stanzaOf(deed, id).map((xml) => `  ${xml.replace(deed.to, address)}`), `${to.who} receives`, `  <message from="{${who}}" id="${id}"/>`];
+  return [
+    `${who} sends`,
+    ...stanzaOf(deed, id).map((xml) => `  ${xml.replace(deed.to, address)}`),
+    `${to.who} receives`,
+    `  <message from="{${who}}" id="${id}"/>`,
+  ];
 }

@@ -1,5 +1,6 @@
-/** A fault as a scenario (docs/guides/scenarios.md): what the clients do is the dialogue that was found, and what they expect is what Waystate says to them.
- *  So the scenario comes true on Waystate, and shows where the other server differs. @module */
+/** A fault as a scenario (docs/guides/scenarios.md): what the clients do is the dialogue that was found, and what they
+ *  expect is what Waystate says to them. So the scenario comes true on Waystate, and shows where the other server
+ *  differs. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { labelsOf } from '../../../properties/arbitrary/history.ts';
@@ -13,7 +14,11 @@ const nameOf = ({ by: { name, resource } }: Act): string => `${name}/${resource}
 
 /** Writes a fault as a scenario.
  *  @param fault what the other server does */
-export function scenarioOf({ statement, spec }: Pick<Theorem, 'statement' | 'spec'>, fault: string, found: History): string {
+export function scenarioOf(
+  { statement, spec }: Pick<Theorem, 'statement' | 'spec'>,
+  fault: string,
+  found: History,
+): string {
   const history = [...found, ...closing(found)];
   const { steps } = play(history);
   const labels = labelsOf(history);
@@ -28,8 +33,16 @@ export function scenarioOf({ statement, spec }: Pick<Theorem, 'statement' | 'spe
     if (deed.do === 'message') messages += 1;
     return [`${who} sends`, ...stanzaOf(deed, messages).map((xml) => `  ${xml}`), ...heard(shown)];
   });
-  const accounts = [...new Set(history.flatMap((act) => [act.by.name, ...('to' in act.deed ? [act.deed.to.replace(/@.*/s, '')] : [])]))];
-  return [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`, ...accounts.map((name) => `account ${name}`), ...lines, ''].join('\n');
+  const accounts = [
+    ...new Set(history.flatMap((act) => [act.by.name, ...('to' in act.deed ? [act.deed.to.replace(/@.*/s, '')] : [])])),
+  ];
+  return [
+    `# ${statement} (${spec.join(', ')})`,
+    `# The server that was checked differs: ${fault}`,
+    ...accounts.map((name) => `account ${name}`),
+    ...lines,
+    '',
+  ].join('\n');
 }
 
 /** Whoever is connected at the end closes its stream. */

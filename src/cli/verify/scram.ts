@@ -1,10 +1,14 @@
-/** The client's side of SCRAM. Spec: RFC 5802 §3, §5; RFC 7677. Not here: the server's side (src/runtime/sasl/scram.ts). @module */
+/** The client's side of SCRAM. Spec: RFC 5802 §3, §5; RFC 7677. Not here: the server's side
+ *  (src/runtime/sasl/scram.ts). @module */
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { H, HMAC, Hi } from '../../runtime/sasl/hash.ts';
 import type { HashName } from '../../runtime/sasl/hash.ts';
 
 /** The mechanisms, the better first. */
-export const scramMechanisms: ReadonlyMap<string, HashName> = new Map([['SCRAM-SHA-256', 'sha256'], ['SCRAM-SHA-1', 'sha1']]);
+export const scramMechanisms: ReadonlyMap<string, HashName> = new Map([
+  ['SCRAM-SHA-256', 'sha256'],
+  ['SCRAM-SHA-1', 'sha1'],
+]);
 
 /** One exchange. */
 export interface ScramExchange {
@@ -31,15 +35,21 @@ function saltedOf(hash: HashName, password: string, salt: string, iterations: nu
 }
 
 /** Begins an exchange without channel binding. */
-export function beginScram(hash: HashName, username: string, password: string, nonce = randomBytes(18).toString('base64')): ScramExchange {
+export function beginScram(
+  hash: HashName,
+  username: string,
+  password: string,
+  nonce = randomBytes(18).toString('base64'),
+): ScramExchange {
   const bare = `n=${username.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`;
   let signature: Uint8Array = Buffer.alloc(0);
   return {
     first: `n,,${bare}`,
     async final(serverFirst) {
       const [, r = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(serverFirst) ?? [];
-      if (!r.startsWith(nonce) || r === nonce) throw new Error('the server\'s SCRAM message has another nonce');
-      if (!(Number(count) >= 1 && Number(count) <= maxIterations)) throw new Error(`the server asks for ${count} iterations`);
+      if (!r.startsWith(nonce) || r === nonce) throw new Error("the server's SCRAM message has another nonce");
+      if (!(Number(count) >= 1 && Number(count) <= maxIterations))
+        throw new Error(`the server asks for ${count} iterations`);
       const key = await saltedOf(hash, password, salt, Number(count));
       const withoutProof = `c=biws,r=${r}`;
       const message = `${bare},${serverFirst},${withoutProof}`;

@@ -1,5 +1,5 @@
-/** One client's stream over TCP: opened, secured, authenticated, bound. Spec: RFC 6120 §4 to §7. Not here: SCRAM (scram.ts), what is sent then
- *  (remote-server.ts). @module */
+/** One client's stream over TCP: opened, secured, authenticated, bound. Spec: RFC 6120 §4 to §7. Not here: SCRAM
+ *  (scram.ts), what is sent then (remote-server.ts). @module */
 import { connect } from 'node:net';
 import type { LookupFunction, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -24,8 +24,9 @@ export interface Access {
 
 /** The last TLS session with each server: to take it up again costs far less than a new one (RFC 8446 §2.2). */
 const sessions = new WeakMap<Access, Buffer>();
-/** A server that writes twice may wait for the acknowledgement of what it has written first, and this machine acknowledges after 40 ms, or with what it says
- *  itself (RFC 1122 §4.2.3.2, §4.2.3.4): so it says a space (RFC 6120 §4.6.1). */
+/** A server that writes twice may wait for the acknowledgement of what it has written first, and this machine
+ *  acknowledges after 40 ms, or with what it says itself (RFC 1122 §4.2.3.2, §4.2.3.4): so it says a space
+ *  (RFC 6120 §4.6.1). */
 const keepalive = ' ';
 /** The silence after which the keepalive is sent. */
 const keepaliveMs = 4;
@@ -34,9 +35,13 @@ const patienceMs = 10_000;
 const limits = { maxStanzaBytes: 4_000_000, maxDepth: 200, maxAttributes: 200 };
 
 /** `localhost` is this machine, whatever the resolver says. */
-export const lookUpHere: LookupFunction = (_host, { all }, done) => (all === true
-  ? done(null, [{ address: '127.0.0.1', family: 4 }, { address: '::1', family: 6 }])
-  : done(null, '127.0.0.1', 4));
+export const lookUpHere: LookupFunction = (_host, { all }, done) =>
+  all === true
+    ? done(null, [
+        { address: '127.0.0.1', family: 4 },
+        { address: '::1', family: 6 },
+      ])
+    : done(null, '127.0.0.1', 4);
 
 /** An error that tells a server's operator what has gone wrong. */
 export class ServerFault extends Error {
@@ -69,8 +74,16 @@ export class ClientStream {
   /** Connects, and secures the connection.
    *  @throws (rejects) ServerFault when nobody answers, or the connection can't be trusted with a password */
   static async open(access: Access): Promise<ClientStream> {
-    const { target: { host, port, isHere }, isDirect } = access;
-    const socket = connect({ host, port, noDelay: true, ...(host.toLowerCase() === 'localhost' && { lookup: lookUpHere }) });
+    const {
+      target: { host, port, isHere },
+      isDirect,
+    } = access;
+    const socket = connect({
+      host,
+      port,
+      noDelay: true,
+      ...(host.toLowerCase() === 'localhost' && { lookup: lookUpHere }),
+    });
     await arrival(socket, 'connect', `can't connect to ${host}:${port}`);
     const stream = new ClientStream(access, socket);
     if (isDirect) await stream.#secure();
@@ -93,8 +106,11 @@ export class ClientStream {
   /** Opens the stream, or opens it anew, and waits for the features. */
   async openStream(): Promise<Element> {
     this.#reader = new StreamReader(limits);
-    const header = `<?xml version="1.0"?><stream:stream xmlns="${NS.client}" xmlns:stream="${NS.streams}" to="${escapeXML(this.#access.domain)}" version="1.0">`;
-    // Where a client negotiates TLS or SASL it may not say that (RFC 6120 §5.3.3, §6.3.5): until the features have come it does neither.
+    const header =
+      `<?xml version="1.0"?><stream:stream xmlns="${NS.client}" `
+      + `xmlns:stream="${NS.streams}" to="${escapeXML(this.#access.domain)}" version="1.0">`;
+    // Where a client negotiates TLS or SASL it may not say that (RFC 6120 §5.3.3, §6.3.5): until the features have come
+    // it does neither.
     const waiting = this.#access.target.isHere ? setTimeout(() => this.send(keepalive), keepaliveMs) : undefined;
     try {
       return (this.features = await this.ask(header, 'features'));
@@ -105,32 +121,48 @@ export class ClientStream {
 
   /** Logs in, by SCRAM where it is offered, else by PLAIN. */
   async authenticate(name: string, password: string): Promise<void> {
-    const offered = (this.features?.getChild('mechanisms', NS.sasl)?.getChildren('mechanism') ?? []).map((mechanism) => mechanism.getText());
+    const offered = (this.features?.getChild('mechanisms', NS.sasl)?.getChildren('mechanism') ?? []).map((mechanism) =>
+      mechanism.getText(),
+    );
     const found = [...scramMechanisms].find(([mechanism]) => offered.includes(mechanism));
-    const begin = (mechanism: string, data: string): string => `<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${base64(data)}</auth>`;
+    const begin = (mechanism: string, data: string): string =>
+      `<auth xmlns="${NS.sasl}" mechanism="${mechanism}">${base64(data)}</auth>`;
     if (found !== undefined) {
       const [mechanism, hash] = found;
       const scram = beginScram(hash, name, password);
       const challenge = await this.ask(begin(mechanism, scram.first), 'challenge');
-      const final = await scram.final(textOf(challenge)).catch((error: unknown) => Promise.reject(new ServerFault(`no log-in by ${mechanism}: ${(error as Error).message}`)));
+      const final = await scram
+        .final(textOf(challenge))
+        .catch((error: unknown) =>
+          Promise.reject(new ServerFault(`no log-in by ${mechanism}: ${(error as Error).message}`)),
+        );
       const success = await this.ask(`<response xmlns="${NS.sasl}">${base64(final)}</response>`, 'success');
-      if (!scram.accepts(textOf(success))) throw new ServerFault('the server does not prove that it knows the password (RFC 5802 §3)');
+      if (!scram.accepts(textOf(success)))
+        throw new ServerFault('the server does not prove that it knows the password (RFC 5802 §3)');
     } else if (offered.includes('PLAIN')) await this.ask(begin('PLAIN', `\0${name}\0${password}`), 'success');
-    else throw new ServerFault(`the server offers none of SCRAM-SHA-256, SCRAM-SHA-1 and PLAIN, but ${offered.join(', ') || 'nothing'}`);
+    else
+      throw new ServerFault(
+        `the server offers none of SCRAM-SHA-256, SCRAM-SHA-1 and PLAIN, but ${offered.join(', ') || 'nothing'}`,
+      );
     await this.openStream();
   }
 
   /** Binds a resource.
    *  @returns the full JID that the server has given */
   async bind(resource: string): Promise<string> {
-    const bound = await this.request('set', `<bind xmlns="${NS.bind}"><resource>${escapeXML(resource)}</resource></bind>`);
+    const bound = await this.request(
+      'set',
+      `<bind xmlns="${NS.bind}"><resource>${escapeXML(resource)}</resource></bind>`,
+    );
     const jid = bound.getChild('bind')?.getChildText('jid');
     if (jid == null) throw new ServerFault(`the server binds no resource: ${quoted(bound)}`);
     // Messages to another domain would leave the server.
     const domain = jid.replace(/^[^@]*@|\/.*$/gs, '');
-    if (domain !== this.#access.domain) throw new ServerFault(`it serves ${domain}, not ${this.#access.domain}. Add --domain ${domain}`);
+    if (domain !== this.#access.domain)
+      throw new ServerFault(`it serves ${domain}, not ${this.#access.domain}. Add --domain ${domain}`);
     const session = this.features?.getChild('session', NS.session);
-    if (session !== undefined && session.getChild('optional') === undefined) await this.request('set', `<session xmlns="${NS.session}"/>`);
+    if (session !== undefined && session.getChild('optional') === undefined)
+      await this.request('set', `<session xmlns="${NS.session}"/>`);
     return jid;
   }
 
@@ -180,7 +212,10 @@ export class ClientStream {
     const asked = nameIn(question);
     if (this.#fault !== undefined) return Promise.reject(new ServerFault(`${this.#fault}, asked for <${asked}>`));
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#wake?.(new ServerFault(`the server does not answer <${asked}>`)), patienceMs);
+      const timer = setTimeout(
+        () => this.#wake?.(new ServerFault(`the server does not answer <${asked}>`)),
+        patienceMs,
+      );
       this.#wake = (error) => {
         clearTimeout(timer);
         this.#wake = undefined;
@@ -192,9 +227,20 @@ export class ClientStream {
   }
 
   async #secure(): Promise<void> {
-    const { target: { host, port, isHere }, domain, ca } = this.#access;
+    const {
+      target: { host, port, isHere },
+      domain,
+      ca,
+    } = this.#access;
     this.#socket.removeAllListeners();
-    const socket = connectTls({ socket: this.#socket, servername: domain, ALPNProtocols: ['xmpp-client'], rejectUnauthorized: !isHere || ca !== undefined, ...(ca !== undefined && { ca }), ...(sessions.has(this.#access) && { session: sessions.get(this.#access) }) });
+    const socket = connectTls({
+      socket: this.#socket,
+      servername: domain,
+      ALPNProtocols: ['xmpp-client'],
+      rejectUnauthorized: !isHere || ca !== undefined,
+      ...(ca !== undefined && { ca }),
+      ...(sessions.has(this.#access) && { session: sessions.get(this.#access) }),
+    });
     socket.on('session', (session) => void sessions.set(this.#access, session));
     await arrival(socket, 'secureConnect', `no TLS with ${host}:${port}`);
     this.#socket = socket;
@@ -252,8 +298,10 @@ async function arrival(socket: Socket, event: string, complaint: string): Promis
   throw new ServerFault(`${complaint} within ${patienceMs / 1000} seconds`);
 }
 
-/** An answer for an error sentence: not too long, nothing that commands a terminal, and no password, which an error may send back (RFC 6120 §8.3.1). */
-export const quoted = (answer: Element): string => printable(String(answer).replace(/<password\b[^>]*>[^<]*/g, '<password>…')).replace(/^(.{600}).+$/s, '$1…');
+/** An answer for an error sentence: not too long, nothing that commands a terminal, and no password, which an error may
+ *  send back (RFC 6120 §8.3.1). */
+export const quoted = (answer: Element): string =>
+  printable(String(answer).replace(/<password\b[^>]*>[^<]*/g, '<password>…')).replace(/^(.{600}).+$/s, '$1…');
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const textOf = (element: Element): string => Buffer.from(element.getText(), 'base64').toString();

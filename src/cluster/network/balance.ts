@@ -10,7 +10,10 @@
 export function balance(owners: readonly (string | null)[], takers: readonly string[]): readonly (string | null)[] {
   const share = Math.floor(owners.length / takers.length);
   const hasMore = (taker: string): boolean => owners.filter((owner) => owner === taker).length > share;
-  const favoured = [...takers.filter(hasMore), ...takers.filter((taker) => !hasMore(taker))].slice(0, owners.length % takers.length);
+  const favoured = [...takers.filter(hasMore), ...takers.filter((taker) => !hasMore(taker))].slice(
+    0,
+    owners.length % takers.length,
+  );
   const places = takers.flatMap((taker) => Array<string | null>(share + Number(favoured.includes(taker))).fill(taker));
   const kept = owners.map((owner) => (places.includes(owner) ? places.splice(places.indexOf(owner), 1)[0] : undefined));
   return kept.map((owner) => owner ?? places.shift() ?? null);

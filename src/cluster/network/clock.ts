@@ -1,5 +1,5 @@
-/** This machine's clock beside the database's. Archived messages are numbered by their time, and numbers only grow: one node that is an hour ahead would give
- *  its time to the messages of all, and remove them an hour early. @module */
+/** This machine's clock beside the database's. Archived messages are numbered by their time, and numbers only grow: one
+ *  node that is an hour ahead would give its time to the messages of all, and remove them an hour early. @module */
 import type { Log } from '../../runtime/log.ts';
 
 /** By how much the clocks may differ.
@@ -7,7 +7,8 @@ import type { Log } from '../../runtime/log.ts';
 export const toleranceMs = 5_000;
 
 /** @internal */
-export const differenceText = (aheadMs: number): string => `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the database's`;
+export const differenceText = (aheadMs: number): string =>
+  `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the database's`;
 
 /** Carries the database's time forward by the monotonic clock, so that a jump of this machine's is known at once.
  *  @internal */
@@ -26,7 +27,8 @@ export class DatabaseClock {
   note(time: number, askedAt: number): void {
     [this.#earliest, this.#latest] = [time - performance.now(), time - askedAt];
     const { aheadMs } = this;
-    if (aheadMs !== 0 && !this.#wasOff) this.#log.error({}, `the clock of this machine is ${differenceText(aheadMs)}; set both by NTP`);
+    if (aheadMs !== 0 && !this.#wasOff)
+      this.#log.error({}, `the clock of this machine is ${differenceText(aheadMs)}; set both by NTP`);
     this.#wasOff = aheadMs !== 0;
   }
 

@@ -15,7 +15,12 @@ export interface SharedSettings extends Pick<NodeOptions, 'domain' | 'shards' | 
 }
 
 /** @internal */
-export function sharedSettingsOf({ domain, shards, secret, files }: Pick<NodeOptions, 'domain' | 'shards' | 'secret' | 'files'>): SharedSettings {
+export function sharedSettingsOf({
+  domain,
+  shards,
+  secret,
+  files,
+}: Pick<NodeOptions, 'domain' | 'shards' | 'secret' | 'files'>): SharedSettings {
   const fingerprint = createHmac('sha256', secret).update('waystate nodes fingerprint').digest('base64url');
   return { domain, shards, fingerprint, frames: frameVersion, schema: schemaVersion, ...(files && { files }) };
 }
@@ -25,14 +30,31 @@ export function sharedSettingsOf({ domain, shards, secret, files }: Pick<NodeOpt
 export function incompatibilityWith(node: string, theirs: SharedSettings, own: SharedSettings): string | undefined {
   const other = `The running node ${node}`;
   if (theirs.frames.written < own.frames.oldestRead || own.frames.written < theirs.frames.oldestRead) {
-    return `${other} writes frames of version ${theirs.frames.written} and this release of version ${own.frames.written}, which don't work together: upgrade one release at a time, or stop all nodes first.`;
+    return (
+      `${other} writes frames of version ${theirs.frames.written} and this release of version `
+      + `${own.frames.written}, which don't work together: upgrade one release at a time, or stop all nodes first.`
+    );
   }
-  if (theirs.schema.written < own.schema.oldestBeside) return `${other} can't work with the tables of this release: stop all nodes for this upgrade.`;
-  if (theirs.domain !== own.domain) return `${other} serves ${theirs.domain}, not ${own.domain}: the key domain must be the same on all nodes.`;
-  if (theirs.fingerprint !== own.fingerprint) return `${other} has another secret: nodes.secretFile or nodes.secret must give all nodes the same one.`;
-  if (theirs.shards !== own.shards) return `${other} has ${theirs.shards} shards, not ${own.shards}: nodes.shards can change only while all nodes are stopped.`;
-  if (own.files !== undefined && theirs.files?.address === own.files.address && theirs.files.directory !== own.files.directory) {
-    return `${other} serves ${own.files.address} from another directory: share the folder files of the data directory between all nodes, give each node its own files.url, or set files.enabled to false.`;
+  if (theirs.schema.written < own.schema.oldestBeside)
+    return `${other} can't work with the tables of this release: stop all nodes for this upgrade.`;
+  if (theirs.domain !== own.domain)
+    return `${other} serves ${theirs.domain}, not ${own.domain}: the key domain must be the same on all nodes.`;
+  if (theirs.fingerprint !== own.fingerprint)
+    return `${other} has another secret: nodes.secretFile or nodes.secret must give all nodes the same one.`;
+  if (theirs.shards !== own.shards)
+    return (
+      `${other} has ${theirs.shards} shards, not ${own.shards}: `
+      + 'nodes.shards can change only while all nodes are stopped.'
+    );
+  if (
+    own.files !== undefined
+    && theirs.files?.address === own.files.address
+    && theirs.files.directory !== own.files.directory
+  ) {
+    return (
+      `${other} serves ${own.files.address} from another directory: share the folder files of the data `
+      + 'directory between all nodes, give each node its own files.url, or set files.enabled to false.'
+    );
   }
   return undefined;
 }

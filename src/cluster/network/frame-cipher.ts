@@ -28,14 +28,21 @@ export class FrameCipher {
   constructor(secret: string, self: string) {
     this.#secret = secret;
     this.#self = self;
-    this.#header = Buffer.concat([Buffer.of(frameVersion.written), Buffer.alloc(12), Buffer.of(self.length), Buffer.from(self, 'latin1')]);
+    this.#header = Buffer.concat([
+      Buffer.of(frameVersion.written),
+      Buffer.alloc(12),
+      Buffer.of(self.length),
+      Buffer.from(self, 'latin1'),
+    ]);
   }
 
   encrypt(to: string, text: string): Buffer {
     const header = this.#header;
-    header.writeBigUInt64BE(this.#count += 1n, lengthAt - 8);
+    header.writeBigUInt64BE((this.#count += 1n), lengthAt - 8);
     const plain = Buffer.from(text);
-    const cipher = createCipheriv(algorithm, this.#keyOf(this.#self, to), header.subarray(1, lengthAt), { authTagLength }).setAAD(header, { plaintextLength: plain.length });
+    const cipher = createCipheriv(algorithm, this.#keyOf(this.#self, to), header.subarray(1, lengthAt), {
+      authTagLength,
+    }).setAAD(header, { plaintextLength: plain.length });
     return Buffer.concat([header, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
   }
 
@@ -45,7 +52,9 @@ export class FrameCipher {
     const [textAt, tagAt] = [nameAt + (bytes[lengthAt] ?? 0), bytes.length - authTagLength];
     if (tagAt < textAt || (bytes[0] ?? 0) < frameVersion.oldestRead) return undefined;
     const from = bytes.toString('latin1', nameAt, textAt);
-    const decipher = createDecipheriv(algorithm, this.#keyOf(from, this.#self), bytes.subarray(1, lengthAt), { authTagLength });
+    const decipher = createDecipheriv(algorithm, this.#keyOf(from, this.#self), bytes.subarray(1, lengthAt), {
+      authTagLength,
+    });
     decipher.setAAD(bytes.subarray(0, textAt), { plaintextLength: tagAt - textAt }).setAuthTag(bytes.subarray(tagAt));
     try {
       const plain = decipher.update(bytes.subarray(textAt, tagAt));
@@ -58,7 +67,9 @@ export class FrameCipher {
 
   #keyOf(from: string, to: string): KeyObject {
     const pair = `${from} ${to}`;
-    const key = this.#keys.get(pair) ?? createSecretKey(Buffer.from(hkdfSync('sha256', this.#secret, 'waystate nodes frames', pair, 32)));
+    const key =
+      this.#keys.get(pair)
+      ?? createSecretKey(Buffer.from(hkdfSync('sha256', this.#secret, 'waystate nodes frames', pair, 32)));
     if (this.#keys.size >= mostKeys) this.#keys.clear();
     this.#keys.set(pair, key);
     return key;

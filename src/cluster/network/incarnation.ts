@@ -15,7 +15,8 @@ import type { NodeOptions } from './options.ts';
 import { PeerChannel } from './peer-channel.ts';
 import { isMember, recentlyRenewed, Reachability } from './reachability.ts';
 
-/** The part of a lease that a member uses, counted from before it has asked: clocks don't run at quite the same rate, and a step takes time. */
+/** The part of a lease that a member uses, counted from before it has asked: clocks don't run at quite the same rate,
+ *  and a step takes time. */
 const usable = 0.9;
 /** The least pause between two reads of the table, however many change notifications come; and after a failure. */
 const leastPauseMs = 2;
@@ -62,7 +63,10 @@ export class Incarnation {
     this.#resources = resources;
     this.#keeper = new LeaseKeeper(options.database, id, options.leaseMs);
     this.#reachability = new Reachability(id, options.leaseMs);
-    this.#channel = new PeerChannel(id, transport, options, { echoed: (from, askedAt) => this.#echoed(from, askedAt), tableChanged: () => this.wake() });
+    this.#channel = new PeerChannel(id, transport, options, {
+      echoed: (from, askedAt) => this.#echoed(from, askedAt),
+      tableChanged: () => this.wake(),
+    });
     void store.failure.then(({ message }) => this.#resign(message));
     this.ended = this.#run();
   }
@@ -109,11 +113,14 @@ export class Incarnation {
     this.wake();
     await shards.settle();
     let table = await this.#readTable();
-    while (table !== undefined && await shards.shed(table)) table = await this.#readTable();
+    while (table !== undefined && (await shards.shed(table))) table = await this.#readTable();
     await shards.shut(async () => {
       this.#state = 'drained';
       // Homes that still drain have goodbyes for this node's homes.
-      const isDraining = (seen: MembershipTable): boolean => recentlyRenewed(seen).some(({ id, state }) => state === 'leaving' && seen.homes.some(({ life: incarnation }) => incarnation === id));
+      const isDraining = (seen: MembershipTable): boolean =>
+        recentlyRenewed(seen).some(
+          ({ id, state }) => state === 'leaving' && seen.homes.some(({ life: incarnation }) => incarnation === id),
+        );
       for (let seen = await this.#readTable(); seen !== undefined && isDraining(seen);) seen = await this.#next.promise;
     });
   }
@@ -128,33 +135,46 @@ export class Incarnation {
   /** Reads the table now. It tries twice, since the first read may only find out that the connection has ended. */
   async #readTable(): Promise<MembershipTable | undefined> {
     this.wake();
-    return await this.#next.promise ?? this.#next.promise;
+    return (await this.#next.promise) ?? this.#next.promise;
   }
 
   async #run(): Promise<void> {
-    const heartbeat = setInterval(() => {
-      for (const { id } of this.#table.incarnations) this.#ping(id);
-      this.wake();
-    }, Math.min(1_000, this.#resources.options.leaseMs / 10));
+    const heartbeat = setInterval(
+      () => {
+        for (const { id } of this.#table.incarnations) this.#ping(id);
+        this.wake();
+      },
+      Math.min(1_000, this.#resources.options.leaseMs / 10),
+    );
     while (!this.#isOver) {
       const asked = this.#next;
       [this.#next, this.#woken] = [Promise.withResolvers(), Promise.withResolvers()];
       const table = await this.#renew();
       asked.resolve(table);
-      if (table?.incarnations.some(({ renewed, lease }) => renewed + lease < table.now)) await this.#keeper.endLapsed().then(() => this.announce(), () => {});
+      if (table?.incarnations.some(({ renewed, lease }) => renewed + lease < table.now))
+        await this.#keeper.endLapsed().then(
+          () => this.announce(),
+          () => {},
+        );
       await (table === undefined ? sleep(retryMs) : Promise.all([sleep(leastPauseMs), this.#woken.promise]));
     }
     clearInterval(heartbeat);
     // Where this request fails the lease lapses, or the next incarnation ends this one.
-    await this.#keeper.end().then(() => this.announce(), () => {});
+    await this.#keeper.end().then(
+      () => this.announce(),
+      () => {},
+    );
   }
 
   async #renew(): Promise<MembershipTable | undefined> {
     const { member, clock, epochs } = this.#resources;
     const [askedAt, before] = [performance.now(), this.#table];
-    if (this.#state === 'starting' && member !== undefined && this.#reachability.hearsAll(before, askedAt)) this.#state = 'serving';
+    if (this.#state === 'starting' && member !== undefined && this.#reachability.hearsAll(before, askedAt))
+      this.#state = 'serving';
     // A failure is not logged here: the store logs an unreachable database.
-    const table = await this.#keeper.renew(this.#state, this.#reachability.count(before, askedAt)).catch(() => undefined);
+    const table = await this.#keeper
+      .renew(this.#state, this.#reachability.count(before, askedAt))
+      .catch(() => undefined);
     if (table === undefined || this.#isOver) return undefined;
     const [was, own] = [before, table].map(({ incarnations }) => incarnations.find(({ id }) => id === this.id));
     if (own === undefined) return void this.#resign('The other nodes have taken this one for dead.');
@@ -163,15 +183,24 @@ export class Incarnation {
     table.homes.forEach(({ epoch }, shard) => (epochs[shard] = Math.max(epoch, epochs[shard] ?? 0)));
     for (const { id } of table.incarnations) if (!before.incarnations.some((known) => known.id === id)) this.#ping(id);
     if (own.state !== was?.state) this.announce();
-    if (member !== undefined && (this.#shards !== undefined || this.#state === 'serving')) this.#serve(member, table, askedAt);
+    if (member !== undefined && (this.#shards !== undefined || this.#state === 'serving'))
+      this.#serve(member, table, askedAt);
     return this.#isOver ? undefined : table;
   }
 
   #serve(member: Member, table: MembershipTable, askedAt: number): void {
-    const { options: { leaseMs, log }, epochs } = this.#resources;
-    const lapse = (): void => this.#resign(`The lease was not renewed within ${leaseMs} ms (nodes.leaseMs): the database was away, or this process was held up.`);
+    const {
+      options: { leaseMs, log },
+      epochs,
+    } = this.#resources;
+    const lapse = (): void =>
+      this.#resign(
+        `The lease was not renewed within ${leaseMs} ms (nodes.leaseMs): `
+          + 'the database was away, or this process was held up.',
+      );
     if (this.#shards !== undefined && !this.hasLease()) return lapse();
-    if (this.#reachability.mustYield(table, performance.now())) return this.#resign('This node can\'t reach the others through NATS.');
+    if (this.#reachability.mustYield(table, performance.now()))
+      return this.#resign("This node can't reach the others through NATS.");
     this.#leaseEnd = askedAt + usable * leaseMs;
     if (!this.hasLease()) return lapse();
     clearTimeout(this.#lapse);
@@ -182,7 +211,11 @@ export class Incarnation {
       log.info({ life: this.id }, 'this node has joined the cluster');
       this.#resources.joined();
     }
-    this.#channel.setMembers(member, table.incarnations.filter(isMember).map(({ id }) => id), askedAt);
+    this.#channel.setMembers(
+      member,
+      table.incarnations.filter(isMember).map(({ id }) => id),
+      askedAt,
+    );
     if (this.#state === 'serving') this.#shards.consider(table);
   }
 
@@ -202,7 +235,10 @@ export class Incarnation {
     if (this.#isOver) return;
     this.#stop();
     if (this.#shards === undefined) return;
-    this.#resources.options.log.error({ life: this.id, reason }, 'this node has lost its place in the cluster; it disconnects its clients, and joins again when it can');
+    this.#resources.options.log.error(
+      { life: this.id, reason },
+      'this node has lost its place in the cluster; it disconnects its clients, and joins again when it can',
+    );
     this.#resources.member?.depose();
   }
 

@@ -6,8 +6,17 @@ import type { IncarnationRequest } from '../../stores/postgres/cluster/functions
 
 /** @param incarnation takes the lock; its requests reject once it has ended
  *  @internal */
-export async function withLock<T>(incarnation: { requestWithRetry(request: IncarnationRequest): Promise<unknown> }, account: BareJid, change: () => Promise<T>): Promise<T> {
-  for (let pauseMs = 5; await incarnation.requestWithRetry({ op: 'lock.take', account }) !== true; pauseMs = Math.min(2 * pauseMs, 200)) await sleep(pauseMs);
+export async function withLock<T>(
+  incarnation: { requestWithRetry(request: IncarnationRequest): Promise<unknown> },
+  account: BareJid,
+  change: () => Promise<T>,
+): Promise<T> {
+  for (
+    let pauseMs = 5;
+    (await incarnation.requestWithRetry({ op: 'lock.take', account })) !== true;
+    pauseMs = Math.min(2 * pauseMs, 200)
+  )
+    await sleep(pauseMs);
   try {
     return await change();
   } finally {

@@ -29,11 +29,23 @@ export class Membership implements Cluster {
   #left: Promise<void> | undefined;
   #ended: Promise<void> | undefined;
 
-  private constructor(options: NodeOptions, transport: NatsTransport, run: string, leaving: AbortController, first: Admitted) {
+  private constructor(
+    options: NodeOptions,
+    transport: NatsTransport,
+    run: string,
+    leaving: AbortController,
+    first: Admitted,
+  ) {
     this.shards = options.shards;
     this.secret = options.secret;
     this.#leaving = leaving;
-    this.#resources = { options, transport, clock: new DatabaseClock(options.log), epochs: [], joined: () => this.#joined.resolve(undefined) };
+    this.#resources = {
+      options,
+      transport,
+      clock: new DatabaseClock(options.log),
+      epochs: [],
+      joined: () => this.#joined.resolve(undefined),
+    };
     this.#incarnation = new Incarnation(first, this.#resources);
     this.store = nodeStore(() => this.#incarnation, { failure: this.#failed.promise, close: () => this.end() });
     void this.#rejoinUntilLeaving(run);
@@ -68,8 +80,13 @@ export class Membership implements Cluster {
     this.#incarnation.wake();
     // After this time, a member that keeps this node from joining has left the cluster.
     const waitMs = 2 * this.#resources.options.leaseMs + 5_000;
-    const overdue = sleep(waitMs, undefined, { ref: false }).then(() => new Error(
-      `This node could not join the others in ${Math.round(waitMs / 1000)} s: all must reach the database, and nodes.nats must name servers of one NATS cluster that allow the subjects waystate.*.`));
+    const overdue = sleep(waitMs, undefined, { ref: false }).then(
+      () =>
+        new Error(
+          `This node could not join the others in ${Math.round(waitMs / 1000)} s: all must reach the database, `
+            + 'and nodes.nats must name servers of one NATS cluster that allow the subjects waystate.*.',
+        ),
+    );
     const failure = await Promise.race([this.#joined.promise, this.#failed.promise, overdue]);
     if (failure !== undefined) throw failure;
   }
@@ -93,7 +110,8 @@ export class Membership implements Cluster {
       if (signal.aborted) return outcome instanceof Error ? undefined : new Incarnation(outcome, this.#resources).end();
       if (outcome instanceof Refusal) return this.#failed.resolve(outcome);
       if (outcome instanceof Error) {
-        if (outcome.message !== told) options.log.warn({ reason: outcome.message }, 'this node can\'t join the cluster yet');
+        if (outcome.message !== told)
+          options.log.warn({ reason: outcome.message }, "this node can't join the cluster yet");
         told = outcome.message;
         await sleep(pauseMs);
       } else [this.#incarnation, told] = [new Incarnation(outcome, this.#resources), undefined];

@@ -42,8 +42,14 @@ export class NatsTransport {
 
   private constructor(options: Options) {
     this.#options = options;
-    this.#warnOfDrop = rateLimitedWarning(options.log, 'NATS does not take frames as fast as they come; some are dropped, and sent again later');
-    this.#warnOfSubject = rateLimitedWarning(options.log, 'NATS refuses the subscription: the user in nodes.nats must be allowed to publish and subscribe to waystate.*');
+    this.#warnOfDrop = rateLimitedWarning(
+      options.log,
+      'NATS does not take frames as fast as they come; some are dropped, and sent again later',
+    );
+    this.#warnOfSubject = rateLimitedWarning(
+      options.log,
+      'NATS refuses the subscription: the user in nodes.nats must be allowed to publish and subscribe to waystate.*',
+    );
   }
 
   /** @throws (rejects) Error of one sentence, without a password, when none of the servers can be used */
@@ -73,7 +79,10 @@ export class NatsTransport {
     const sent = (session.sent += data.length);
     if (sent - session.asked < confirmBytes) return;
     session.asked = sent;
-    session.connection.flush().then(() => (session.confirmed = sent), () => {});
+    session.connection.flush().then(
+      () => (session.confirmed = sent),
+      () => {},
+    );
   }
 
   /** Closes the connection, after at most a second for pending frames to leave. */
@@ -130,7 +139,13 @@ export class NatsTransport {
 async function dial(url: URL, { name, caFile, leaseMs }: Options, timeout: number): Promise<NatsConnection | string> {
   try {
     const connection = await connect({
-      servers: url.host, name: `waystate ${name}`, timeout, reconnect: false, ignoreClusterUpdates: true, pingInterval: Math.max(500, leaseMs / 8), maxPingOut: 3,
+      servers: url.host,
+      name: `waystate ${name}`,
+      timeout,
+      reconnect: false,
+      ignoreClusterUpdates: true,
+      pingInterval: Math.max(500, leaseMs / 8),
+      maxPingOut: 3,
       ...credentialsIn(url),
       ...((url.protocol === 'tls:' || caFile !== undefined) && { tls: caFile === undefined ? {} : { caFile } }),
     });
@@ -151,6 +166,7 @@ function problemOf({ name, message, code = '', cause }: NodeJS.ErrnoException): 
   if (cause instanceof Error) return problemOf(cause);
   if (name === 'AuthorizationError') return 'refuses the user, the password or the token';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'has a certificate for another name';
-  if (/CERT|SIGNATURE/.test(code)) return `has a certificate that no trusted authority (nodes.caFile) vouches for (${code})`;
+  if (/CERT|SIGNATURE/.test(code))
+    return `has a certificate that no trusted authority (nodes.caFile) vouches for (${code})`;
   return message.includes("'tls'") ? 'offers no TLS' : `can't be reached (${code || name})`;
 }

@@ -20,7 +20,10 @@ export interface ShardOwner {
   announce(): void;
 }
 
-const takersIn = (table: MembershipTable): readonly string[] => recentlyRenewed(table).filter(({ state, reach }) => state === 'serving' && reach > 0).map(({ id }) => id);
+const takersIn = (table: MembershipTable): readonly string[] =>
+  recentlyRenewed(table)
+    .filter(({ state, reach }) => state === 'serving' && reach > 0)
+    .map(({ id }) => id);
 
 /** @internal */
 export class OwnedShards {
@@ -50,9 +53,13 @@ export class OwnedShards {
     const wanted = balance(owners, takers);
     const free = wanted.findIndex((successor, shard) => successor === id && owners[shard] === null);
     if (free >= 0) this.#taking ??= this.#take(free).finally(() => (this.#taking = undefined));
-    const spare = wanted.findLastIndex((successor, shard) => owners[shard] === id && successor !== id && successor !== null && this.#owner.hears(successor));
+    const spare = wanted.findLastIndex(
+      (successor, shard) =>
+        owners[shard] === id && successor !== id && successor !== null && this.#owner.hears(successor),
+    );
     // A handover waits until every shard has a home, so that a node that hangs is given no second shard.
-    if (spare >= 0 && !owners.includes(null)) this.#giving ??= this.#handOver(spare).finally(() => (this.#giving = undefined));
+    if (spare >= 0 && !owners.includes(null))
+      this.#giving ??= this.#handOver(spare).finally(() => (this.#giving = undefined));
   }
 
   /** Waits for the takeover and the handover that are under way. */
@@ -80,7 +87,9 @@ export class OwnedShards {
   }
 
   async #take(shard: number): Promise<void> {
-    const epoch = await this.#owner.requestWithRetry({ op: 'home.take', shard, above: this.#epochs[shard] ?? 0 }).catch(() => {});
+    const epoch = await this.#owner
+      .requestWithRetry({ op: 'home.take', shard, above: this.#epochs[shard] ?? 0 })
+      .catch(() => {});
     if (typeof epoch === 'number' && this.#owner.hasLease()) {
       this.#held.add(shard);
       this.#epochs[shard] = epoch;

@@ -38,7 +38,8 @@ export class PeerChannel {
     transport.listen(self, (data) => {
       const opened = this.#cipher.decrypt(data);
       if (opened === undefined) warn();
-      else if (!this.#isStopped && !this.#dead.has(opened.from)) this.#receive(opened.from, opened.text.charAt(0), opened.text.slice(1));
+      else if (!this.#isStopped && !this.#dead.has(opened.from))
+        this.#receive(opened.from, opened.text.charAt(0), opened.text.slice(1));
     });
   }
 
@@ -51,9 +52,15 @@ export class PeerChannel {
   setMembers(member: Member, members: readonly string[], askedAt: number): void {
     const [before, early] = [this.#members, this.#early];
     for (const name of before) if (!members.includes(name)) this.#dead.add(name);
-    [this.#member, this.#members, this.#early, this.#earlyLength] = [member, members.filter((name) => !this.#dead.has(name)), [], 0];
+    [this.#member, this.#members, this.#early, this.#earlyLength] = [
+      member,
+      members.filter((name) => !this.#dead.has(name)),
+      [],
+      0,
+    ];
     if (this.#members.join() !== before.join()) member.setMembers(this.#members);
-    for (const { from, frame, at } of early) if (at >= askedAt || this.#members.includes(from)) this.#deliver(from, frame, at);
+    for (const { from, frame, at } of early)
+      if (at >= askedAt || this.#members.includes(from)) this.#deliver(from, frame, at);
   }
 
   stopReceiving(): void {

@@ -11,7 +11,8 @@ export const isMember = ({ state }: IncarnationRow): boolean => state !== 'start
 /** The incarnations that have renewed their leases lately. The others are likely dead, so nothing is given to them and
  *  nobody waits for them.
  *  @internal */
-export const recentlyRenewed = ({ now, incarnations }: MembershipTable): readonly IncarnationRow[] => incarnations.filter(({ renewed, lease }) => now - renewed < lease / 2);
+export const recentlyRenewed = ({ now, incarnations }: MembershipTable): readonly IncarnationRow[] =>
+  incarnations.filter(({ renewed, lease }) => now - renewed < lease / 2);
 
 /** @internal */
 export class Reachability {
@@ -37,12 +38,19 @@ export class Reachability {
   }
 
   count({ incarnations }: MembershipTable, at: number): number {
-    return incarnations.filter((incarnation) => (isMember(incarnation) || incarnation.id === this.#self) && this.hears(incarnation.id, at)).length;
+    return incarnations.filter(
+      (incarnation) => (isMember(incarnation) || incarnation.id === this.#self) && this.hears(incarnation.id, at),
+    ).length;
   }
 
   /** Whether this incarnation reaches all members, and so may become one. */
   hearsAll(table: MembershipTable, at: number): boolean {
-    return this.hears(this.#self, at) && recentlyRenewed(table).filter(isMember).every(({ id }) => this.hears(id, at));
+    return (
+      this.hears(this.#self, at)
+      && recentlyRenewed(table)
+        .filter(isMember)
+        .every(({ id }) => this.hears(id, at))
+    );
   }
 
   /** Whether this incarnation must leave; asked at each read of the table. A rival must have gone on renewing its
@@ -50,10 +58,13 @@ export class Reachability {
   mustYield(table: MembershipTable, at: number): boolean {
     const [own, place] = [this.count(table, at), table.incarnations.findIndex(({ id }) => id === this.#self)];
     const isBetterOff = ({ state, reach }: IncarnationRow, index: number): boolean =>
-      (own === 0 ? reach > 0 : state === 'serving' && (reach > own || (reach === own && index < place)));
-    const rivals = table.incarnations.filter((incarnation, index) => index !== place && !this.hears(incarnation.id, at) && isBetterOff(incarnation, index));
+      own === 0 ? reach > 0 : state === 'serving' && (reach > own || (reach === own && index < place));
+    const rivals = table.incarnations.filter(
+      (incarnation, index) => index !== place && !this.hears(incarnation.id, at) && isBetterOff(incarnation, index),
+    );
     this.#rivals = new Map(rivals.map(({ id }) => [id, this.#rivals.get(id) ?? table.now]));
-    for (const incarnation of this.#answered.keys()) if (!this.hears(incarnation, at)) this.#answered.delete(incarnation);
+    for (const incarnation of this.#answered.keys())
+      if (!this.hears(incarnation, at)) this.#answered.delete(incarnation);
     return rivals.some(({ id, renewed }) => renewed - (this.#rivals.get(id) ?? table.now) >= this.#halfLeaseMs);
   }
 }

@@ -13,7 +13,9 @@ interface Operations extends AllOperations, NoteOperations {}
 
 /** @internal */
 export interface NodeStore extends FullStore, AccountLocks {
-  perform<O extends keyof Operations>(request: { readonly op: O } & Operations[O]['request']): Promise<Operations[O]['reply']>;
+  perform<O extends keyof Operations>(
+    request: { readonly op: O } & Operations[O]['request'],
+  ): Promise<Operations[O]['reply']>;
   domains(): Promise<readonly KeptDomain[]>;
   /** Settles, with the reason, when the node has lost its membership and may not join again. */
   readonly failure: Promise<Error>;
@@ -23,7 +25,9 @@ export interface NodeStore extends FullStore, AccountLocks {
  *  @internal */
 export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'failure' | 'close'>): NodeStore {
   const perform = (request: { readonly op: string }): Promise<unknown> =>
-    (isForNotes(request) ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list') : present().store.perform(request as AnyRequest));
+    isForNotes(request)
+      ? present().store.ask(JSON.stringify(request, representable), request.op !== 'note.list')
+      : present().store.perform(request as AnyRequest);
   return {
     ...ending,
     keepsArchives: true,

@@ -2,7 +2,8 @@
  *  has a deadline. Not here: which questions there are (src/cli/control/overview.ts, src/inspector/cluster). @module */
 import type { AdminQuery } from './envelope.ts';
 
-/** Questions by their names. What each takes and gives is JSON, and no answer is undefined. A release may add questions and fields, and changes none. */
+/** Questions by their names. What each takes and gives is JSON, and no answer is undefined. A release may add questions
+ *  and fields, and changes none. */
 type Questions<Q> = Record<keyof Q, (given: never) => unknown>;
 
 /** The replies to a query. */
@@ -14,7 +15,10 @@ export interface Replies<A> {
 }
 
 /** Asks every member, this one included. It never rejects. */
-export type AskAll<Q extends Questions<Q>> = <K extends keyof Q & string>(question: K, given: Parameters<Q[K]>[0]) => Promise<Replies<ReturnType<Q[K]>>>;
+export type AskAll<Q extends Questions<Q>> = <K extends keyof Q & string>(
+  question: K,
+  given: Parameters<Q[K]>[0],
+) => Promise<Replies<ReturnType<Q[K]>>>;
 
 /** The member that asks and answers. */
 interface Links {
@@ -53,13 +57,18 @@ export class AdminQueries {
 
   receive(from: string, query: AdminQuery): void {
     const { id } = query;
-    if ('question' in query) this.#links.send(from, { id, answer: this.#answerers.get(query.question)?.(query.given as never) });
+    if ('question' in query)
+      this.#links.send(from, { id, answer: this.#answerers.get(query.question)?.(query.given as never) });
     else this.#waiting.get(id)?.(query.answer);
   }
 
   async #askAll<A>(question: string, given: unknown, deadlineMs: number): Promise<Replies<A>> {
     const { name, others } = this.#links.snapshot();
-    const all = await Promise.all([name, ...others].sort().map(async (member) => [nodeOf(member), await this.#ask(member, question, given, deadlineMs) as A] as const));
+    const all = await Promise.all(
+      [name, ...others]
+        .sort()
+        .map(async (member) => [nodeOf(member), (await this.#ask(member, question, given, deadlineMs)) as A] as const),
+    );
     const answers = new Map(all.filter(([, answer]) => answer !== undefined));
     // A node may be back before its former incarnation is known to be over.
     return { answers, silent: [...new Set(all.map(([node]) => node))].filter((node) => !answers.has(node)) };

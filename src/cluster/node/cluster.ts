@@ -1,7 +1,8 @@
 /** The interface between a process and its cluster, whether that is the workers of one machine or nodes on many. The
  *  cluster says who is there and who has which shard, and carries frames; the member does the rest. @module */
 
-/** The frames that this release writes, and the oldest that it reads. A release reads those of the one before, and writes nothing that this one can't skip. */
+/** The frames that this release writes, and the oldest that it reads. A release reads those of the one before, and
+ *  writes nothing that this one can't skip. */
 export const frameVersion = { written: 1, oldestRead: 1 } as const;
 
 /** A process as its cluster sees it. */
@@ -14,9 +15,11 @@ export interface Member {
   /** Names the present members, this one included. A member that is no longer named is dead, and never comes back under
    *  that name. */
   setMembers(names: readonly string[]): void;
-  /** Becomes the home of a shard. No former home can write any more, and all that one has written can be read. The member tells the others itself. */
+  /** Becomes the home of a shard. No former home can write any more, and all that one has written can be read. The
+   *  member tells the others itself. */
   take(shard: number, epoch: number): void;
-  /** Sends the clients of a shard away in order. The home still serves other homes. Settles within a deadline, and never rejects.
+  /** Sends the clients of a shard away in order. The home still serves other homes. Settles within a deadline, and
+   *  never rejects.
    *  @param isMoving another home will have the shard at once; false where the whole server stops */
   drain(shard: number, isMoving: boolean): Promise<void>;
   /** Ends a home that has drained. The home asks the store nothing afterwards, so the shard may be given up once its
@@ -26,14 +29,17 @@ export interface Member {
   receive(from: string, frame: string): void;
 }
 
-/** The cluster as a process sees it. Its store takes `NoteOperations`, too, and carries out all requests of the process in their order. */
+/** The cluster as a process sees it. Its store takes `NoteOperations`, too, and carries out all requests of the process
+ *  in their order. */
 export interface Cluster {
   readonly shards: number;
   /** The `CoreConfig.secret` of all members. */
   readonly secret: string;
-  /** Whether the lease holds at this moment, by a monotonic clock. Asked before every step: a member that finds it over deposes itself, and waits for `join`. */
+  /** Whether the lease holds at this moment, by a monotonic clock. Asked before every step: a member that finds it over
+   *  deposes itself, and waits for `join`. */
   hasLease(): boolean;
-  /** By how many milliseconds the clock of this process is ahead of the time that the store gives to messages; 0 unless given. */
+  /** By how many milliseconds the clock of this process is ahead of the time that the store gives to messages; 0 unless
+   *  given. */
   readonly aheadMs?: number;
   /** Carries a frame to another member, at most once. A frame has at most 100,000 UTF-16 code units, and no half of a
    *  surrogate pair or line feed. */

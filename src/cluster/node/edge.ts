@@ -49,7 +49,11 @@ export class Edge {
   /** Takes an input from a socket. */
   take(input: StreamInput): void {
     const { stream, type } = input;
-    const entry = this.#streams.get(stream) ?? (type === 'stream.opened' ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? PRE_AUTH : FIRST_SHARD) : undefined);
+    const entry =
+      this.#streams.get(stream)
+      ?? (type === 'stream.opened'
+        ? this.#begin(stream, (input.peer ?? 'client') === 'client' ? PRE_AUTH : FIRST_SHARD)
+        : undefined);
     if (entry === undefined) return this.#takeFromOrphan(input);
     entry.isDialling = false;
     if (type === 'tls.established') entry.isSecuring = false;
@@ -77,7 +81,16 @@ export class Edge {
   /** Takes a message from a home. */
   receive(shard: number, epoch: number, message: ToEdge): void {
     const { stream } = message;
-    if (message.type === 'connect') this.#streams.set(stream, { stream, shard, account: undefined, home: { node: this.#context.name, shard, epoch }, waiting: undefined, isDialling: true, pausedBy: new Set() });
+    if (message.type === 'connect')
+      this.#streams.set(stream, {
+        stream,
+        shard,
+        account: undefined,
+        home: { node: this.#context.name, shard, epoch },
+        waiting: undefined,
+        isDialling: true,
+        pausedBy: new Set(),
+      });
     const entry = this.#streams.get(stream);
     if (entry === undefined) return this.#giveBack(shard, epoch, message);
     if (entry.shard !== shard || entry.home?.epoch !== epoch) return;
@@ -88,14 +101,16 @@ export class Edge {
         entry.waiting = undefined;
         this.#context.cancelTimer(timerOf(entry));
         return this.#pause(entry, 'waiting', false);
-      case 'pause': case 'resume':
+      case 'pause':
+      case 'resume':
         return this.#pause(entry, 'home', message.type === 'pause');
       case 'flush':
         return this.#flush(entry, message.request);
       default:
         this.#context.perform(message);
         // The runtime reports nothing of an abandoned connection attempt, so the edge does.
-        if (message.type === 'disconnect' && entry.isDialling) this.take({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
+        if (message.type === 'disconnect' && entry.isDialling)
+          this.take({ type: 'connect.failed', stream, condition: 'remote-server-timeout' });
     }
   }
 
@@ -164,7 +179,15 @@ export class Edge {
   }
 
   #begin(stream: StreamId, shard: number, account?: BareJid): EdgeStream {
-    const entry: EdgeStream = { stream, shard, account, home: this.#context.homes.get(shard), waiting: shard === PRE_AUTH ? undefined : [], isDialling: false, pausedBy: new Set() };
+    const entry: EdgeStream = {
+      stream,
+      shard,
+      account,
+      home: this.#context.homes.get(shard),
+      waiting: shard === PRE_AUTH ? undefined : [],
+      isDialling: false,
+      pausedBy: new Set(),
+    };
     this.#streams.set(stream, entry);
     if (shard !== PRE_AUTH) this.#context.startTimer(timerOf(entry), homeTimeoutMs, () => this.#end(entry));
     return entry;
@@ -178,8 +201,14 @@ export class Edge {
   #send(entry: EdgeStream, message: FromEdge): void {
     const { home, stream } = entry;
     if (home === undefined) return;
-    const isPacked = home.node !== this.#context.name && message.type === 'input' && message.input.type === 'stream.element';
-    this.#context.send(home.node, ['home', home.shard, home.epoch, isPacked ? { type: 'element', stream, element: pack(message.input.element) } : message]);
+    const isPacked =
+      home.node !== this.#context.name && message.type === 'input' && message.input.type === 'stream.element';
+    this.#context.send(home.node, [
+      'home',
+      home.shard,
+      home.epoch,
+      isPacked ? { type: 'element', stream, element: pack(message.input.element) } : message,
+    ]);
     if (!isPacked || !this.#context.isCongested(home.node)) return;
     this.#slowed.add(entry);
     this.#pause(entry, 'link', true);
@@ -189,10 +218,13 @@ export class Edge {
    *  it fails the stream is ended, which fails the home's request. */
   #flush(entry: EdgeStream, request: number): void {
     const { stream, account = '' as BareJid } = entry;
-    this.#context.request({ type: 'store', request, operation: { op: 'account.read', account }, after: stream }, ({ type }) => {
-      if (type === 'store.replied') this.#send(entry, { type: 'flushed', stream, request });
-      else this.#context.perform({ type: 'disconnect', stream });
-    });
+    this.#context.request(
+      { type: 'store', request, operation: { op: 'account.read', account }, after: stream },
+      ({ type }) => {
+        if (type === 'store.replied') this.#send(entry, { type: 'flushed', stream, request });
+        else this.#context.perform({ type: 'disconnect', stream });
+      },
+    );
   }
 
   #pause({ stream, pausedBy }: EdgeStream, by: 'home' | 'link' | 'waiting', isPaused: boolean): void {

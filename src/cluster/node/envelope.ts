@@ -27,11 +27,11 @@ export type FromEdge =
   | { readonly type: 'returned'; readonly stream: StreamId; readonly xml: string }
   /** Stanzas that never left the socket of a client whose home has died or moved, for the account's present home. */
   | {
-    readonly type: 'orphaned';
-    readonly stream: StreamId;
-    readonly account: BareJid;
-    readonly stanzas: readonly string[];
-  }
+      readonly type: 'orphaned';
+      readonly stream: StreamId;
+      readonly account: BareJid;
+      readonly stanzas: readonly string[];
+    }
   /** The input `stream.element`, where it leaves the process. */
   | { readonly type: 'element'; readonly stream: StreamId; readonly element: Packed }
   | { readonly type: 'evict'; readonly stream: StreamId }
@@ -39,7 +39,12 @@ export type FromEdge =
 
 /** From one home to another. `from` is the asker's shard and epoch. */
 export type FromHome =
-  | { readonly type: 'errand'; readonly id: number; readonly from: readonly [number, number]; readonly errand: ShardRequest }
+  | {
+      readonly type: 'errand';
+      readonly id: number;
+      readonly from: readonly [number, number];
+      readonly errand: ShardRequest;
+    }
   /** The sender is about to move, and waits for nothing but answers. */
   | { readonly type: 'moving'; readonly from: readonly [number, number] }
   /** The sender has written its handoff state: it has not carried out its unanswered requests, and never will. */
@@ -87,7 +92,10 @@ export interface NodeContext {
   isCongested(node: string): boolean;
   perform(effect: Effect): void;
   /** Performs an effect that has an answer, under a number of the node's own. */
-  request(effect: Extract<Effect, { request: number }>, answered: (input: Extract<Input, { request: number }>) => void): void;
+  request(
+    effect: Extract<Effect, { request: number }>,
+    answered: (input: Extract<Input, { request: number }>) => void,
+  ): void;
   startTimer(timer: string, delayMs: number, fired: () => void): void;
   cancelTimer(timer: string): void;
 }

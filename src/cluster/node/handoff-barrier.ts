@@ -19,7 +19,10 @@ export class HandoffBarrier {
   /** Takes or holds a request that arrives while the home settles. A survey of rooms is taken: it changes nothing, and
    *  a room that this home has written to may wait for it. */
   receive(node: string, arrival: Arrival): void {
-    const { errand: request, from: [shard, epoch] } = arrival;
+    const {
+      errand: request,
+      from: [shard, epoch],
+    } = arrival;
     if (request.type !== 'rooms.survey' && this.#moving.get(shard) !== epoch) this.#waiting.push([node, arrival]);
     else this.#take(node, arrival);
   }

@@ -26,11 +26,17 @@ const graceMs = 250;
 const peerGraceMs = 1_000;
 
 /** The request that carries out each effect of the home machine. */
-const requestOf = { finish: 'home.close', detachClients: 'home.part', quiesce: 'home.settle', writeHandoffState: 'home.pack' } as const;
+const requestOf = {
+  finish: 'home.close',
+  detachClients: 'home.part',
+  quiesce: 'home.settle',
+  writeHandoffState: 'home.pack',
+} as const;
 
 const operationOf = (effect: StoreEffect): StoreRequest | HomeRequest | HomeNotice => effect.operation;
 
-const isForPacking = (told: Input | Order): boolean => 'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
+const isForPacking = (told: Input | Order): boolean =>
+  'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
 
 export class HostedCore {
   readonly core: Core;
@@ -103,18 +109,25 @@ export class HostedCore {
    *  takes back the stanzas sent meanwhile: a client without acknowledgements would lose them.
    *  @param unsent what the node has not acknowledged */
   loseNode(node: string, unsent: readonly Envelope[]): void {
-    const written = unsent.flatMap((envelope) => (envelope[0] === 'edge' && envelope[1] === this.address.shard && envelope[3].type === 'send' ? envelope[3] : []));
+    const written = unsent.flatMap((envelope) =>
+      envelope[0] === 'edge' && envelope[1] === this.address.shard && envelope[3].type === 'send' ? envelope[3] : [],
+    );
     const byStream = new Map<StreamId, string[]>(written.map(({ stream }) => [stream, []]));
     for (const { stream, xml } of written) byStream.get(stream)?.push(xml);
-    for (const [stream, stanzas] of byStream) this.receive(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas } });
-    const early = this.#early.flatMap(([from, message]) => (from === node && 'stream' in message ? message.stream : []));
+    for (const [stream, stanzas] of byStream)
+      this.receive(node, { type: 'input', stream, input: { type: 'stream.unsent', stream, stanzas } });
+    const early = this.#early.flatMap(([from, message]) =>
+      from === node && 'stream' in message ? message.stream : [],
+    );
     const streams = this.#streams.on(node);
-    for (const stream of new Set([...early, ...streams])) this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
+    for (const stream of new Set([...early, ...streams]))
+      this.receive(node, { type: 'input', stream, input: { type: 'stream.lost', stream } });
   }
 
   receive(from: string, message: FromEdge | FromHome): void {
     if (this.state === 'packing') return;
-    if (message.type === 'answer') return void (this.sender.settle(message.id) && this.#reply(message.id, message.reply));
+    if (message.type === 'answer')
+      return void (this.sender.settle(message.id) && this.#reply(message.id, message.reply));
     if (message.type === 'moving') this.#barrier.noteMoving(message.from);
     else if (message.type === 'moved') this.sender.noteMoved(message.from);
     else if (this.state === 'opening') this.#early.push([from, message]);
@@ -134,8 +147,9 @@ export class HostedCore {
   feed(told: Input | Order): void {
     if (this.#isDropped || (this.state === 'packing' && !isForPacking(told))) return;
     const { at } = this.#context;
-    const effects = isOrder(told) ? this.core.order?.(told, at) ?? [] : this.core.step(told, at);
-    for (const effect of effects) if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked();
+    const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);
+    for (const effect of effects)
+      if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked();
     // The core is not stepped again before the whole batch is under way.
     let later: (() => void)[] | undefined;
     for (const effect of effects) {
@@ -153,7 +167,8 @@ export class HostedCore {
       // At `finish` too: requests may have opened links to other servers since.
       if (type === 'shutDownStreams' || type === 'finish') this.feed({ type: 'server.stopping' });
       if (type === 'detachClients' || type === 'quiesce') this.#startGraceTimer(graceMs);
-      if (type === 'quiesce' || type === 'writeHandoffState') this.sender.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
+      if (type === 'quiesce' || type === 'writeHandoffState')
+        this.sender.announce(type === 'writeHandoffState' ? 'moved' : 'moving');
       if (Object.hasOwn(requestOf, type)) this.run({ type: requestOf[type as keyof typeof requestOf] });
     }
   }
@@ -167,10 +182,14 @@ export class HostedCore {
       case 'draining':
         if (this.#state.context.isMoving) return this.#streams.unclosedClients === 0;
         return this.sender.open + this.#streams.clients === 0;
-      case 'settling': return this.#isAtRest && this.#streams.hasOnlyFlushedClients;
-      case 'packing': return this.#isAtRest;
-      case 'closing': return this.#isAtRest && this.#streams.size === 0;
-      default: return false;
+      case 'settling':
+        return this.#isAtRest && this.#streams.hasOnlyFlushedClients;
+      case 'packing':
+        return this.#isAtRest;
+      case 'closing':
+        return this.#isAtRest && this.#streams.size === 0;
+      default:
+        return false;
     }
   }
 
@@ -187,27 +206,42 @@ export class HostedCore {
     });
   }
 
-  #takeRequest(node: string, { id, from: [shard, epoch], errand: request }: Extract<FromHome, { type: 'errand' }>): void {
+  #takeRequest(
+    node: string,
+    { id, from: [shard, epoch], errand: request }: Extract<FromHome, { type: 'errand' }>,
+  ): void {
     // A replaced home's requests are ignored: its successor has sent the goodbyes of its sessions.
     const isStale = epoch < (this.#context.homes.get(shard)?.epoch ?? 0);
-    if (!isStale && this.state !== 'closing') this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
+    if (!isStale && this.state !== 'closing')
+      this.run(request, (reply) => this.sender.answer({ node, shard, epoch }, id, reply));
   }
 
   #reply(request: number, reply: unknown): void {
-    this.feed(reply === undefined ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply });
+    this.feed(
+      reply === undefined
+        ? { type: 'store.failed', request }
+        : { type: 'store.replied', request, reply: reply as StoreReply },
+    );
   }
 
   /** @returns work to be done after the batch of effects */
   #perform(effect: Effect): (() => void) | void {
     switch (effect.type) {
-      case 'store': return this.#ask(effect);
-      case 'deriveCredentials': return this.#request(effect);
-      case 'report': return this.#context.perform(effect);
-      case 'startTimer': return this.#startTimer(effect.timer, effect.delayMs, () => this.feed({ type: 'timer.fired', timer: effect.timer }));
+      case 'store':
+        return this.#ask(effect);
+      case 'deriveCredentials':
+        return this.#request(effect);
+      case 'report':
+        return this.#context.perform(effect);
+      case 'startTimer':
+        return this.#startTimer(effect.timer, effect.delayMs, () =>
+          this.feed({ type: 'timer.fired', timer: effect.timer }),
+        );
       case 'cancelTimer':
         this.#timers.delete(this.#timerOf(effect.timer));
         return this.#context.cancelTimer(this.#timerOf(effect.timer));
-      default: return this.#streams.perform(effect);
+      default:
+        return this.#streams.perform(effect);
     }
   }
 
@@ -216,8 +250,10 @@ export class HostedCore {
     const operation = operationOf(effect);
     const fail = (): void => this.#reply(request, undefined);
     switch (operation.op) {
-      case 'home.ask': return this.sender.ask(request, operation.shard, operation.errand) ? undefined : fail;
-      case 'home.bar': return this.#context.sendToAll(['barred', operation.account, operation.outcome ?? null]);
+      case 'home.ask':
+        return this.sender.ask(request, operation.shard, operation.errand) ? undefined : fail;
+      case 'home.bar':
+        return this.#context.sendToAll(['barred', operation.account, operation.outcome ?? null]);
       case 'home.pass':
         this.#streams.forget(operation.stream);
         return this.#edge.pass(operation);
@@ -235,7 +271,8 @@ export class HostedCore {
     this.#requests += 1;
     this.#context.request(effect, (input) => {
       this.#requests -= 1;
-      if (!this.#isDropped && effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteWritten();
+      if (!this.#isDropped && effect.type === 'store' && operationOf(effect).op === 'note.write')
+        this.sender.noteWritten();
       this.feed({ ...input, request: effect.request });
     });
   }

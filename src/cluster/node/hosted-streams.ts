@@ -84,9 +84,12 @@ export class HostedStreams {
     const hosted = this.#streams.get(stream) ?? this.#admit(stream, node, message);
     if (hosted === undefined) return;
     switch (message.type) {
-      case 'newcomer': return host.run({ type: 'stream.admit', stream, newcomer: message.newcomer });
-      case 'element': return host.feed({ type: 'stream.element', stream, element: unpack(message.element) });
-      case 'evict': return host.run({ type: 'stream.evict', stream });
+      case 'newcomer':
+        return host.run({ type: 'stream.admit', stream, newcomer: message.newcomer });
+      case 'element':
+        return host.feed({ type: 'stream.element', stream, element: unpack(message.element) });
+      case 'evict':
+        return host.run({ type: 'stream.evict', stream });
       case 'flushed': {
         const operation = hosted.flushing?.get(message.request);
         hosted.flushing?.delete(message.request);
@@ -98,7 +101,7 @@ export class HostedStreams {
         return this.#end(stream, hosted, { type: 'stream.lost', stream });
       case 'input': {
         const input = stream === message.stream ? message.input : { ...message.input, stream };
-        if (input.type === 'stream.unsent') return void (hosted.unsent = [...hosted.unsent ?? [], ...input.stanzas]);
+        if (input.type === 'stream.unsent') return void (hosted.unsent = [...(hosted.unsent ?? []), ...input.stanzas]);
         if (input.type !== 'stream.lost' && input.type !== 'connect.failed') return host.feed(input);
         // Without `received` nothing will be returned: the edge is dead, or of an older release.
         const missing = hosted.sent - (message.received ?? hosted.sent);
@@ -111,7 +114,7 @@ export class HostedStreams {
   /** Gives the core the last input of a stream, after the stanzas that have not left. */
   #end(stream: StreamId, hosted: HostedStream, last: Input): void {
     const { isClient, unsent = [], returning, flushing } = hosted;
-    const stanzas = [...unsent, ...returning?.returned ?? [], ...returning?.later ?? []];
+    const stanzas = [...unsent, ...(returning?.returned ?? []), ...(returning?.later ?? [])];
     this.#streams.delete(stream);
     this.#unclosed.delete(stream);
     if (isClient) this.#clients -= 1;

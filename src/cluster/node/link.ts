@@ -16,7 +16,8 @@ const retransmitTicks = { least: 3, most: 12 };
 
 export class Link {
   readonly #envelopes: Envelope[] = [];
-  /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under way. */
+  /** The texts that are not acknowledged. The first has the number behind `#acknowledged`; `#sent` of them are under
+   *  way. */
   readonly #texts: string[] = [];
   #acknowledged = 0;
   /** The first text continues one that is acknowledged. */
@@ -49,8 +50,14 @@ export class Link {
 
   /** The envelopes of which the other node has acknowledged no part. */
   unacknowledged(): readonly Envelope[] {
-    const wholes = this.#texts.map((text) => text.slice(1) + (text.startsWith('.') ? '\n' : '')).join('').split('\n');
-    return [...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Envelope[]), ...this.#envelopes];
+    const wholes = this.#texts
+      .map((text) => text.slice(1) + (text.startsWith('.') ? '\n' : ''))
+      .join('')
+      .split('\n');
+    return [
+      ...wholes.slice(this.#beginsAmid ? 1 : 0, -1).flatMap((whole) => JSON.parse(whole) as Envelope[]),
+      ...this.#envelopes,
+    ];
   }
 
   /** Whether the link needs no ticks. */
@@ -67,7 +74,11 @@ export class Link {
   flush(): readonly string[] {
     this.#cut();
     const frames: string[] = [];
-    for (let text = this.#texts[this.#sent]; text !== undefined && this.#sentLength < windowLength; text = this.#texts[this.#sent]) {
+    for (
+      let text = this.#texts[this.#sent];
+      text !== undefined && this.#sentLength < windowLength;
+      text = this.#texts[this.#sent]
+    ) {
       this.#sent += 1;
       this.#sentLength += text.length;
       frames.push(this.#frame(this.#acknowledged + this.#sent, text));
@@ -87,14 +98,15 @@ export class Link {
    *  @throws Error when the text is no frame, or one of a release that is too old */
   receive(frame: string): readonly Envelope[] {
     const [head, version, number, acknowledged, mark] = /^(\d+) (\d+) (\d+) ([.+])/.exec(frame) ?? [];
-    if (head === undefined || Number(version) < frameVersion.oldestRead) throw new Error('a node has sent a frame that this release can\'t read');
+    if (head === undefined || Number(version) < frameVersion.oldestRead)
+      throw new Error("a node has sent a frame that this release can't read");
     this.#forget(Number(acknowledged) - this.#acknowledged);
     if (number !== '0') this.#owedLength += frame.length;
     if (Number(number) !== this.#received + 1) return [];
     this.#received += 1;
     const text = this.#partial + frame.slice(head.length);
     this.#partial = mark === '+' ? text : '';
-    return mark === '+' ? [] : JSON.parse(text) as Envelope[];
+    return mark === '+' ? [] : (JSON.parse(text) as Envelope[]);
   }
 
   #frame(number: number, text: string): string {

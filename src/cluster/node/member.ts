@@ -1,4 +1,5 @@
-/** Binds a node to its cluster and to the event loop: no step without a lease, one frame a turn for each other node, and deadlines for what the cluster waits for. @module */
+/** Binds a node to its cluster and to the event loop: no step without a lease, one frame a turn for each other node,
+ *  and deadlines for what the cluster waits for. @module */
 import type { Effect } from '../../core/effect.ts';
 import type { Input, Order } from '../../core/input.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
@@ -16,7 +17,10 @@ const lastFramesMs = 1_000;
 
 export class RunningMember implements Member {
   readonly node: Node;
-  readonly adminQueries = new AdminQueries({ snapshot: () => this.node.snapshot(), send: (to, query) => this.#tell({ type: 'query.sent', to, query }) });
+  readonly adminQueries = new AdminQueries({
+    snapshot: () => this.node.snapshot(),
+    send: (to, query) => this.#tell({ type: 'query.sent', to, query }),
+  });
   /** Feeds the driver that steps this member; set before the cluster begins. */
   feed: (input: Input) => void = () => {};
   readonly #cluster: Cluster;
@@ -29,7 +33,11 @@ export class RunningMember implements Member {
   constructor(cluster: Cluster, coreOf: NodeOptions['coreOf'], drainMs: number) {
     this.#cluster = cluster;
     this.#drainMs = drainMs;
-    this.node = new Node({ shards: cluster.shards, coreOf, onAdminQuery: (from, query) => queueMicrotask(() => this.adminQueries.receive(from, query)) });
+    this.node = new Node({
+      shards: cluster.shards,
+      coreOf,
+      onAdminQuery: (from, query) => queueMicrotask(() => this.adminQueries.receive(from, query)),
+    });
   }
 
   step(input: Input | Order, now: number): readonly Effect[] {
@@ -37,7 +45,7 @@ export class RunningMember implements Member {
     const at = now - (this.#cluster.aheadMs ?? 0);
     if (!this.#isFlushDue) setImmediate(() => this.#flush());
     this.#isFlushDue = true;
-    const told = input === wake ? this.#told.shift() ?? input : input;
+    const told = input === wake ? (this.#told.shift() ?? input) : input;
     if (!this.node.hasJoined || this.#cluster.hasLease()) return this.node.step(told, at);
     return [...this.node.step({ type: 'node.deposed' }, at), ...this.node.step(told, at)];
   }

@@ -79,7 +79,13 @@ export class Node implements Core {
 
   snapshot(): NodeSnapshot {
     const { name, links, requests } = this.#dispatcher;
-    return { name, requests, others: [...links.keys()], cores: [...this.#hosted.values()], frames: [...links.values()].reduce((sum, link) => sum + link.waiting, 0) };
+    return {
+      name,
+      requests,
+      others: [...links.keys()],
+      cores: [...this.#hosted.values()],
+      frames: [...links.values()].reduce((sum, link) => sum + link.waiting, 0),
+    };
   }
 
   stateOf(shard: number): HomeState {
@@ -102,7 +108,8 @@ export class Node implements Core {
         if (hosted.state === 'closed') this.#drop(hosted.address.shard);
       }
     } while (dispatcher.own.length > 0);
-    if (!dispatcher.hasTimer('links') && [...dispatcher.links.values()].some((link) => !link.isIdle)) dispatcher.startTimer('links', tickMs, () => dispatcher.links.forEach((link) => link.tick()));
+    if (!dispatcher.hasTimer('links') && [...dispatcher.links.values()].some((link) => !link.isIdle))
+      dispatcher.startTimer('links', tickMs, () => dispatcher.links.forEach((link) => link.tick()));
     return dispatcher.effects;
   }
 
@@ -137,16 +144,26 @@ export class Node implements Core {
   }
 
   sight(watcher: string, contact: string): ReturnType<Core['sight']> {
-    const homeOf = (address: string): HostedCore | undefined => this.#hosted.get(shardOf(parseJid(address)?.bare ?? '', this.#options.shards));
+    const homeOf = (address: string): HostedCore | undefined =>
+      this.#hosted.get(shardOf(parseJid(address)?.bare ?? '', this.#options.shards));
     return (homeOf(contact) ?? homeOf(watcher) ?? this.#hosted.get(PRE_AUTH))?.core.sight(watcher, contact);
   }
 
   census(): Census {
     const sum = {
-      streams: 0, accounts: 0, resources: 0, timers: 0, requests: 0, peers: 0, links: 0, farewells: 0, directed: 0,
+      streams: 0,
+      accounts: 0,
+      resources: 0,
+      timers: 0,
+      requests: 0,
+      peers: 0,
+      links: 0,
+      farewells: 0,
+      directed: 0,
       held: 0,
     };
-    for (const census of this.#cores.map((core) => core.census())) for (const key of Object.keys(sum) as (keyof Census)[]) sum[key] += census[key] ?? 0;
+    for (const census of this.#cores.map((core) => core.census()))
+      for (const key of Object.keys(sum) as (keyof Census)[]) sum[key] += census[key] ?? 0;
     return sum;
   }
 
@@ -156,30 +173,46 @@ export class Node implements Core {
 
   #dispatch(told: Input | Order | NodeOrder): void {
     const dispatcher = this.#dispatcher;
-    if ('stream' in told) return this.hasJoined || told.type !== 'stream.opened' ? this.#edge.take(told) : dispatcher.perform({ type: 'disconnect', stream: told.stream });
+    if ('stream' in told)
+      return this.hasJoined || told.type !== 'stream.opened'
+        ? this.#edge.take(told)
+        : dispatcher.perform({ type: 'disconnect', stream: told.stream });
     if ('request' in told) return dispatcher.settle(told);
     switch (told.type) {
-      case 'timer.fired': return dispatcher.fire(told.timer);
-      case 'frame.received': return this.#receive(told.from, told.frame);
-      case 'query.sent': return dispatcher.send(told.to, ['inquiry', told.query]);
-      case 'node.deposed': return this.#depose();
+      case 'timer.fired':
+        return dispatcher.fire(told.timer);
+      case 'frame.received':
+        return this.#receive(told.from, told.frame);
+      case 'query.sent':
+        return dispatcher.send(told.to, ['inquiry', told.query]);
+      case 'node.deposed':
+        return this.#depose();
       case 'node.joined':
         this.#depose();
         dispatcher.name = told.name;
         return this.#take({ node: told.name, shard: PRE_AUTH, epoch: 0 });
-      case 'nodes.met': return void (this.hasJoined && this.#setMembers(told.names));
-      case 'shard.taken': return void (this.hasJoined && this.#take({ node: dispatcher.name, shard: told.shard, epoch: told.epoch }));
-      case 'shard.draining': case 'shard.closing': {
+      case 'nodes.met':
+        return void (this.hasJoined && this.#setMembers(told.names));
+      case 'shard.taken':
+        return void (this.hasJoined && this.#take({ node: dispatcher.name, shard: told.shard, epoch: told.epoch }));
+      case 'shard.draining':
+      case 'shard.closing': {
         const hosted = this.#hosted.get(told.shard);
         if (hosted !== undefined) this.#leaving.add(hosted);
-        return hosted?.leave({ type: told.type === 'shard.closing' ? 'close.requested' : told.isMoving ? 'move.requested' : 'drain.requested' });
+        return hosted?.leave({
+          type:
+            told.type === 'shard.closing' ? 'close.requested' : told.isMoving ? 'move.requested' : 'drain.requested',
+        });
       }
-      case 'shard.dropped': return this.#drop(told.shard);
-      case 'server.stopping': return this.#edge.evict();
+      case 'shard.dropped':
+        return this.#drop(told.shard);
+      case 'server.stopping':
+        return this.#edge.evict();
       case 'groups.changed':
         if (told.groups !== undefined) this.#groups = told;
         return this.#hosted.forEach((hosted) => hosted.feed(told));
-      default: return this.#hosted.get(PRE_AUTH)?.feed(told);
+      default:
+        return this.#hosted.get(PRE_AUTH)?.feed(told);
     }
   }
 
@@ -204,12 +237,17 @@ export class Node implements Core {
           const hosted = this.#hosted.get(envelope[1]);
           return void (hosted?.address.epoch === envelope[2] && hosted.receive(from, envelope[3]));
         }
-        case 'edge': return this.#edge.receive(envelope[1], envelope[2], envelope[3]);
-        case 'inquiry': return this.#options.onAdminQuery?.(from, envelope[1]);
-        case 'taken': return this.#learn({ node: from, shard: envelope[1], epoch: envelope[2] });
+        case 'edge':
+          return this.#edge.receive(envelope[1], envelope[2], envelope[3]);
+        case 'inquiry':
+          return this.#options.onAdminQuery?.(from, envelope[1]);
+        case 'taken':
+          return this.#learn({ node: from, shard: envelope[1], epoch: envelope[2] });
         case 'barred':
           this.#edge.bar(envelope[1]);
-          return this.#hosted.get(PRE_AUTH)?.run({ type: 'account.bar', account: envelope[1], outcome: envelope[2] ?? undefined });
+          return this.#hosted
+            .get(PRE_AUTH)
+            ?.run({ type: 'account.bar', account: envelope[1], outcome: envelope[2] ?? undefined });
       }
     } catch (error) {
       this.#dispatcher.perform({ type: 'report', stream: undefined, error });
@@ -253,7 +291,10 @@ export class Node implements Core {
     const { links, name: own } = this.#dispatcher;
     for (const name of names.filter((each) => each !== own && !links.has(each))) {
       links.set(name, new Link());
-      for (const { address: { shard, epoch } } of this.#hosted.values()) if (shard !== PRE_AUTH) this.#dispatcher.send(name, ['taken', shard, epoch]);
+      for (const {
+        address: { shard, epoch },
+      } of this.#hosted.values())
+        if (shard !== PRE_AUTH) this.#dispatcher.send(name, ['taken', shard, epoch]);
     }
     for (const name of [...links.keys()].filter((each) => !names.includes(each))) {
       const unsent = links.get(name)?.unacknowledged() ?? [];

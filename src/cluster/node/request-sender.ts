@@ -22,7 +22,10 @@ interface ShardQueue {
 }
 
 const lengthOf = (part: Packed | string): number =>
-  (typeof part === 'string' ? part.length : Object.values(part[1]).reduce((sum, value = '') => sum + value.length, 64) + part[2].reduce((sum, child) => sum + lengthOf(child), 0));
+  typeof part === 'string'
+    ? part.length
+    : Object.values(part[1]).reduce((sum, value = '') => sum + value.length, 64)
+      + part[2].reduce((sum, child) => sum + lengthOf(child), 0);
 
 export class RequestSender {
   readonly #context: NodeContext;
@@ -54,7 +57,12 @@ export class RequestSender {
   ask(id: number, shard: number, request: ShardRequest): boolean {
     const queue = this.#byShard.get(shard) ?? { asked: new Map(), length: 0 };
     if (queue.length > mostLength) return false;
-    const pending: PendingRequest = { request, length: 'stanza' in request ? lengthOf(request.stanza) : 256, sentAt: undefined, isHeld: true };
+    const pending: PendingRequest = {
+      request,
+      length: 'stanza' in request ? lengthOf(request.stanza) : 256,
+      sentAt: undefined,
+      isHeld: true,
+    };
     this.#byShard.set(shard, queue);
     this.#byId.set(id, queue);
     queue.asked.set(id, pending);
@@ -82,7 +90,8 @@ export class RequestSender {
   /** Tells all other homes of this home's move, after every answer so far. */
   announce(type: 'moving' | 'moved'): void {
     this.#behindNotes(() => {
-      for (const { node, shard, epoch } of this.#context.homes.values()) this.#context.send(node, ['home', shard, epoch, { type, from: this.#from }]);
+      for (const { node, shard, epoch } of this.#context.homes.values())
+        this.#context.send(node, ['home', shard, epoch, { type, from: this.#from }]);
     });
   }
 
@@ -126,6 +135,11 @@ export class RequestSender {
     const home = this.#context.homes.get(shard);
     if (home === undefined || home.epoch === this.#moved.get(shard)) return;
     pending.sentAt ??= this.#context.at;
-    this.#context.send(home.node, ['home', shard, home.epoch, { type: 'errand', id, from: this.#from, errand: pending.request }]);
+    this.#context.send(home.node, [
+      'home',
+      shard,
+      home.epoch,
+      { type: 'errand', id, from: this.#from, errand: pending.request },
+    ]);
   }
 }

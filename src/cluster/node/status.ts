@@ -25,7 +25,9 @@ export interface HomeStatus {
 }
 
 /** `errands`: the shard requests of all nodes that wait for this shard. */
-export type ShardStatus = { readonly errands: number } & ((HomeStatus & { readonly node: string }) | { readonly shard: number; readonly state: 'unserved' });
+export type ShardStatus = { readonly errands: number } & (
+  (HomeStatus & { readonly node: string }) | { readonly shard: number; readonly state: 'unserved' }
+);
 
 export interface Status {
   readonly domain: string;
@@ -46,19 +48,29 @@ export interface Report {
   readonly errands: readonly number[];
 }
 
-export function statusOf(domain: string, count: number, { answers, silent }: { readonly answers: ReadonlyMap<string, Report>; readonly silent: readonly string[] }): Status {
+export function statusOf(
+  domain: string,
+  count: number,
+  { answers, silent }: { readonly answers: ReadonlyMap<string, Report>; readonly silent: readonly string[] },
+): Status {
   const nodes = [...answers].map(([name, { node }]) => ({ name, ...node }));
   // Nodes don't answer at one instant: a shard that moves may be named by two.
-  const homes = [...answers].flatMap(([node, report]) => report.homes.map((home) => ({ ...home, node }))).sort((a, b) => b.epoch - a.epoch);
+  const homes = [...answers]
+    .flatMap(([node, report]) => report.homes.map((home) => ({ ...home, node })))
+    .sort((a, b) => b.epoch - a.epoch);
   const shards = Array.from({ length: count }, (_, shard): ShardStatus => ({
     ...(homes.find((home) => home.shard === shard) ?? { shard, state: 'unserved' }),
     errands: [...answers.values()].reduce((sum, { errands }) => sum + (errands[shard] ?? 0), 0),
   }));
   const unserved = shards.filter(({ state }) => state !== 'serving').map(({ shard }) => shard);
   const isCutOff = nodes.length === 1 && nodes[0]?.state === 'without lease';
-  const problems = isCutOff ? ['This node has no lease, so it serves nobody and can\'t see the others.'] : [
-    ...silent.map((name) => `Node ${name} does not answer.`),
-    ...(unserved.length === 0 ? [] : [`${unserved.length === 1 ? `Shard ${unserved[0]} is` : `Shards ${unserved.join(', ')} are`} not served.`]),
-  ];
+  const problems = isCutOff
+    ? ["This node has no lease, so it serves nobody and can't see the others."]
+    : [
+        ...silent.map((name) => `Node ${name} does not answer.`),
+        ...(unserved.length === 0
+          ? []
+          : [`${unserved.length === 1 ? `Shard ${unserved[0]} is` : `Shards ${unserved.join(', ')} are`} not served.`]),
+      ];
   return { domain, problems, nodes, silent, shards };
 }

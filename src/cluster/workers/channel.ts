@@ -1,11 +1,14 @@
-/** Calls between the primary and a worker, in both directions, over the channel that Node gives a child. They begin in the order in which they were made.
- *  @module */
+/** Calls between the primary and a worker, in both directions, over the channel that Node gives a child. They begin in
+ *  the order in which they were made. @module */
 
 /** The functions that one side offers. Arguments and results are what `structuredClone` keeps. */
 export type Handlers<T> = { readonly [Name in keyof T]: (...args: never[]) => unknown };
 
 /** Calls the other side. */
-export type Call<T extends Handlers<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => Promise<Awaited<ReturnType<T[Name]>>>;
+export type Call<T extends Handlers<T>> = <Name extends keyof T>(
+  name: Name,
+  ...args: Parameters<T[Name]>
+) => Promise<Awaited<ReturnType<T[Name]>>>;
 
 /** An error as it crosses to another process. A cloned error would have no `code`. */
 export interface Failure {
@@ -13,10 +16,17 @@ export interface Failure {
   readonly code: string | undefined;
 }
 
-export const failureOf = (error: unknown): Failure => (error instanceof Error ? { message: error.message, code: (error as NodeJS.ErrnoException).code } : { message: String(error), code: undefined });
+export const failureOf = (error: unknown): Failure =>
+  error instanceof Error
+    ? { message: error.message, code: (error as NodeJS.ErrnoException).code }
+    : { message: String(error), code: undefined };
 export const errorOf = ({ message, code }: Failure): Error => Object.assign(new Error(message), { code });
 
-type Message = { readonly id: number } & ({ readonly name: PropertyKey; readonly args: unknown[] } | { readonly result: unknown } | { readonly failure: Failure });
+type Message = { readonly id: number } & (
+  | { readonly name: PropertyKey; readonly args: unknown[] }
+  | { readonly result: unknown }
+  | { readonly failure: Failure }
+);
 
 /** The IPC port: a child process in its parent, or `process` in the child. */
 export interface Port {

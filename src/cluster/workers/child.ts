@@ -16,20 +16,27 @@ export interface Child {
   kill(): void;
 }
 
-/** Starts this program again, with the same arguments and flags: so a worker runs the sources or the built code, as its primary does. */
+/** Starts this program again, with the same arguments and flags: so a worker runs the sources or the built code, as its
+ *  primary does. */
 export function forkWorker(env: Readonly<Record<string, string>>): Child {
-  if (!cluster.isPrimary) throw new Error('This process is a worker of a process manager, and can have no workers of its own. Turn the cluster mode of the manager off, or remove the key workers.');
+  if (!cluster.isPrimary)
+    throw new Error(
+      'This process is a worker of a process manager, and can have no workers of its own. '
+        + 'Turn the cluster mode of the manager off, or remove the key workers.',
+    );
   cluster.setupPrimary({ serialization: 'advanced', stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   // A process that can't be started or written to is closed as well.
   const worker = cluster.fork(env).on('error', () => {});
   const child = worker.process;
   const { admit, dropConnections } = watchHandOver(child);
-  const ended = new Promise<string>((resolve) => child.once('close', (code, signal) => {
-    // Node may go on counting a worker that died amid a hand-over, and would never close the ports.
-    worker.disconnect();
-    dropConnections();
-    resolve(signal ?? `exit code ${code}`);
-  }));
+  const ended = new Promise<string>((resolve) =>
+    child.once('close', (code, signal) => {
+      // Node may go on counting a worker that died amid a hand-over, and would never close the ports.
+      worker.disconnect();
+      dropConnections();
+      resolve(signal ?? `exit code ${code}`);
+    }),
+  );
   return { pid: child.pid, port: child, ended, admit, kill: () => void child.kill('SIGKILL') };
 }
 

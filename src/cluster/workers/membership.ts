@@ -1,5 +1,5 @@
-/** The cluster as a worker sees it: it has one shard for all its life, and the primary says who else is there. Not here: the primary's side (supervisor.ts).
- *  @module */
+/** The cluster as a worker sees it: it has one shard for all its life, and the primary says who else is there.
+ *  Not here: the primary's side (supervisor.ts). @module */
 import type { Cluster, Member } from '../node/cluster.ts';
 import type { Call } from './channel.ts';
 import { Mesh } from './mesh.ts';

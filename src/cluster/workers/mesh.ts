@@ -1,5 +1,6 @@
-/** Carries frames from worker to worker, past the primary. Each worker listens on a Unix socket under its name, in a directory that no other user can enter. A
- *  connection goes one way: its first line is the sender's name, each further line a frame. @module */
+/** Carries frames from worker to worker, past the primary. Each worker listens on a Unix socket under its name, in a
+ *  directory that no other user can enter. A connection goes one way: its first line is the sender's name, each further
+ *  line a frame. @module */
 import { once } from 'node:events';
 import { mkdtemp } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
@@ -14,7 +15,11 @@ const maxDirectoryBytes = 64;
 
 /** Makes the directory for the sockets. */
 export async function makeMeshDirectory(): Promise<string> {
-  const refusal = (reason: string): Error => new Error(`The workers can't have their sockets in ${tmpdir()} (${reason}). Name another directory in the environment variable TMPDIR.`);
+  const refusal = (reason: string): Error =>
+    new Error(
+      `The workers can't have their sockets in ${tmpdir()} (${reason}). `
+        + 'Name another directory in the environment variable TMPDIR.',
+    );
   if (Buffer.byteLength(tmpdir()) > maxDirectoryBytes) throw refusal('the path is too long');
   return mkdtemp(join(tmpdir(), 'waystate-')).catch(({ code = 'unknown error' }: NodeJS.ErrnoException) => {
     throw refusal(code);
@@ -64,14 +69,16 @@ export class Mesh {
   #accept(socket: Socket): void {
     let from: string | undefined;
     let rest = '';
-    this.#keep(socket).setEncoding('utf8').on('data', (text: string) => {
-      const lines = (rest + text).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) {
-        if (from === undefined) from = line;
-        else this.#receive(from, line);
-      }
-    });
+    this.#keep(socket)
+      .setEncoding('utf8')
+      .on('data', (text: string) => {
+        const lines = (rest + text).split('\n');
+        rest = lines.pop() ?? '';
+        for (const line of lines) {
+          if (from === undefined) from = line;
+          else this.#receive(from, line);
+        }
+      });
   }
 
   #keep(socket: Socket): Socket {

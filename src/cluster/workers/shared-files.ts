@@ -1,5 +1,6 @@
-/** The one storage of uploaded files: the primary has it, since a file is put through one worker and fetched through another, and a storage takes its directory
- *  or its memory to be nobody else's. Bytes travel piece by piece, each when the one before has been taken. @module */
+/** The one storage of uploaded files: the primary has it, since a file is put through one worker and fetched through
+ *  another, and a storage takes its directory or its memory to be nobody else's. Bytes travel piece by piece, each when
+ *  the one before has been taken. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { FileStorage, NewFile } from '../../runtime/files/storage.ts';
 import type { Call } from './channel.ts';
@@ -36,7 +37,11 @@ export class SharedFiles {
   serve(call: Call<UploadCalls>): FileCalls {
     const storage = this.#storage;
     return {
-      writeFile: (file, upload) => storage.write(file, piecesOf(() => call('nextPiece', upload))),
+      writeFile: (file, upload) =>
+        storage.write(
+          file,
+          piecesOf(() => call('nextPiece', upload)),
+        ),
       sizeOfFile: async (id, day) => (await storage.find(id, day))?.size,
       async readFile(id, day, first, last) {
         const file = await storage.find(id, day);
@@ -67,7 +72,8 @@ export function remoteFiles(call: Call<FileCalls>): FileStorage & UploadCalls {
   const uploads = new Map<number, Upload>();
   let count = 0;
   async function* partOf(id: string, day: number, first: number, last: number): AsyncGenerator<Uint8Array> {
-    for (let at = first; at <= last; at += pieceBytes) yield await call('readFile', id, day, at, Math.min(last, at + pieceBytes - 1));
+    for (let at = first; at <= last; at += pieceBytes)
+      yield await call('readFile', id, day, at, Math.min(last, at + pieceBytes - 1));
   }
   return {
     async write(file, content) {
@@ -78,7 +84,8 @@ export function remoteFiles(call: Call<FileCalls>): FileStorage & UploadCalls {
         await call('writeFile', file, number);
       } finally {
         uploads.delete(number);
-        // Where the content has failed, the answer to the client depends on the error itself, which a copy from the primary can't stand for.
+        // Where the content has failed, the answer to the client depends on the error itself, which a copy from the
+        // primary can't stand for.
         await upload.last;
         await upload.pieces.return?.();
       }

@@ -1,4 +1,5 @@
-/** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop travel as one batch. @module */
+/** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop
+ *  travel as one batch. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { FullStore } from '../../core/store/operations.ts';
 import type { Store } from '../../core/store/store.ts';
@@ -14,7 +15,9 @@ interface Request {
 /** What a worker asks of the primary's store. */
 export interface StoreCalls {
   /** Carries out a batch of requests. Batches are answered in order; `failures` is keyed by the index in the batch. */
-  perform(batch: readonly Request[]): Promise<{ readonly replies: readonly unknown[]; readonly failures: ReadonlyMap<number, Failure> }>;
+  perform(
+    batch: readonly Request[],
+  ): Promise<{ readonly replies: readonly unknown[]; readonly failures: ReadonlyMap<number, Failure> }>;
   domains(): Promise<readonly KeptDomain[]>;
   /** Settles when no other worker has the account locked. */
   lock(account: BareJid): Promise<void>;
@@ -47,10 +50,14 @@ export class SharedStore {
         return answer;
       },
       domains: this.#domains,
-      lock: (account) => new Promise((granted) => void this.#locks.run(account, async () => {
-        granted();
-        if (!isGone) await new Promise<void>((unlock) => held.set(account, unlock));
-      })),
+      lock: (account) =>
+        new Promise(
+          (granted) =>
+            void this.#locks.run(account, async () => {
+              granted();
+              if (!isGone) await new Promise<void>((unlock) => held.set(account, unlock));
+            }),
+        ),
       unlock(account) {
         held.get(account)?.();
         held.delete(account);
@@ -66,9 +73,13 @@ export class SharedStore {
 
   async #performAll(batch: readonly Request[]): ReturnType<StoreCalls['perform']> {
     const failures = new Map<number, Failure>();
-    const replies = await Promise.all(batch.map((request, at) => (isForNotes(request)
-      ? Promise.resolve(this.#notes.perform(request))
-      : this.#store.perform(request as never).catch((error: unknown) => void failures.set(at, failureOf(error))))));
+    const replies = await Promise.all(
+      batch.map((request, at) =>
+        isForNotes(request)
+          ? Promise.resolve(this.#notes.perform(request))
+          : this.#store.perform(request as never).catch((error: unknown) => void failures.set(at, failureOf(error))),
+      ),
+    );
     return { replies, failures };
   }
 }
@@ -94,21 +105,29 @@ export class RemoteStore implements FullStore, AccountLocks {
     this.#call = call;
   }
 
-  readonly perform: FullStore['perform'] = (request: Request) => new Promise<never>((resolve, reject) => {
-    const length = this.#waiting.push({ request, resolve, reject });
-    if (length === 1) setImmediate(() => this.#flush());
-    else if (length === batchLimit) this.#flush();
-  });
+  readonly perform: FullStore['perform'] = (request: Request) =>
+    new Promise<never>((resolve, reject) => {
+      const length = this.#waiting.push({ request, resolve, reject });
+      if (length === 1) setImmediate(() => this.#flush());
+      else if (length === batchLimit) this.#flush();
+    });
 
   #flush(): void {
     const batch = this.#waiting;
     if (batch.length === 0) return;
     this.#waiting = [];
-    this.#last = this.#call('perform', batch.map(({ request }) => request)).then(({ replies, failures }) => batch.forEach(({ resolve, reject }, at) => {
-      const failure = failures.get(at);
-      if (failure === undefined) resolve(replies[at] as never);
-      else reject(errorOf(failure));
-    }), (error: unknown) => batch.forEach(({ reject }) => reject(error)));
+    this.#last = this.#call(
+      'perform',
+      batch.map(({ request }) => request),
+    ).then(
+      ({ replies, failures }) =>
+        batch.forEach(({ resolve, reject }, at) => {
+          const failure = failures.get(at);
+          if (failure === undefined) resolve(replies[at] as never);
+          else reject(errorOf(failure));
+        }),
+      (error: unknown) => batch.forEach(({ reject }) => reject(error)),
+    );
   }
 
   domains(): Promise<readonly KeptDomain[]> {

@@ -1,5 +1,6 @@
-/** Keeps one worker alive for each shard: starts them, tells each who is there, replaces one that dies or hangs, and stops them in step. Not here: processes
- *  (child.ts), what a worker serves and is served with (src/cli/serve/primary.ts). @module */
+/** Keeps one worker alive for each shard: starts them, tells each who is there, replaces one that dies or hangs, and
+ *  stops them in step. Not here: processes (child.ts), what a worker serves and is served with
+ *  (src/cli/serve/primary.ts). @module */
 import type { Log } from '../../runtime/log.ts';
 import type { MemberCalls, WorkerSlot } from './membership.ts';
 
@@ -71,9 +72,15 @@ export class Supervisor<W extends Worker> {
   /** Settles when each shard is served.
    *  @throws (rejects) why the first worker could not start; the others are yet to be stopped */
   async start(): Promise<void> {
-    await Promise.all(Array.from({ length: this.#options.shards }, (_, shard) => new Promise<void>((resolve, reject) => {
-      this.#keepers.push(this.#keep(shard, resolve).catch(reject));
-    })));
+    await Promise.all(
+      Array.from(
+        { length: this.#options.shards },
+        (_, shard) =>
+          new Promise<void>((resolve, reject) => {
+            this.#keepers.push(this.#keep(shard, resolve).catch(reject));
+          }),
+      ),
+    );
   }
 
   /** Settles when no worker is left.
@@ -109,7 +116,10 @@ export class Supervisor<W extends Worker> {
       const since = performance.now();
       // The epoch comes from the clock, so that what a client has kept from before a restart names no home of today.
       epoch = Math.max(epoch + 1, Date.now());
-      await this.#runWorker({ name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory }, serving).catch((error: Error) => {
+      await this.#runWorker(
+        { name: `worker${shard}-${epoch.toString(36)}`, shards, shard, epoch, directory },
+        serving,
+      ).catch((error: Error) => {
         if (!hasServed) throw error;
         log.error({ worker: shard }, `a worker could not be replaced, which is tried again: ${error.message}`);
       });
@@ -121,19 +131,26 @@ export class Supervisor<W extends Worker> {
   /** Runs one worker, until none of its requests can reach the store any more.
    *  @throws (rejects) when the worker could not start */
   async #runWorker(slot: WorkerSlot, serving: (pid: number | undefined) => void): Promise<void> {
-    const worker = this.#options.start(slot, { join: () => this.#join(incarnation), awaitOthers: () => this.#awaitOthers(incarnation) });
+    const worker = this.#options.start(slot, {
+      join: () => this.#join(incarnation),
+      awaitOthers: () => this.#awaitOthers(incarnation),
+    });
     const incarnation: Incarnation<W> = { slot, worker, state: 'starting', silence: 0 };
     this.#incarnations.add(incarnation);
-    worker.started.then(() => {
-      incarnation.state = 'serving';
-      serving(worker.pid);
-    }, () => worker.kill());
+    worker.started.then(
+      () => {
+        incarnation.state = 'serving';
+        serving(worker.pid);
+      },
+      () => worker.kill(),
+    );
     const reason = await worker.ended;
     this.#incarnations.delete(incarnation);
     this.#announceMembers();
     this.#proceed();
     const isExpected = this.#state === 'stopping' && reason === 'exit code 0';
-    if (incarnation.state === 'serving' && !isExpected) this.#options.log.error({ worker: slot.shard, pid: worker.pid, reason }, 'a worker has died');
+    if (incarnation.state === 'serving' && !isExpected)
+      this.#options.log.error({ worker: slot.shard, pid: worker.pid, reason }, 'a worker has died');
     await worker.release();
     if (!signalsOfGroup.includes(reason)) await worker.started;
   }
@@ -181,7 +198,10 @@ export class Supervisor<W extends Worker> {
       incarnation.silence += 1;
       if (silence === 0) worker.ping().then(() => (incarnation.silence = 0), ignore);
       if (silence !== hangAfterPings[state]) continue;
-      this.#options.log.error({ worker: slot.shard, pid: worker.pid }, `a worker has not answered for ${silence * pingMs / 1_000} seconds, and is killed`);
+      this.#options.log.error(
+        { worker: slot.shard, pid: worker.pid },
+        `a worker has not answered for ${(silence * pingMs) / 1_000} seconds, and is killed`,
+      );
       worker.kill();
     }
   }

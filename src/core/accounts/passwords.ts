@@ -18,4 +18,4 @@ export function* credentialsOf(password: string): Task<Credentials | StanzaError
   }
 }
 
-const unusable = new StanzaError('not-acceptable', 'The password can\'t be used.');
+const unusable = new StanzaError('not-acceptable', "The password can't be used.");

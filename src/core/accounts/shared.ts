@@ -17,7 +17,8 @@ export function shareContacts(roster: Roster, groups: SharedGroups, account: Bar
 }
 
 /** The user's own record of a contact. */
-export const ownRecord = ({ records, shared, own }: Roster, jid: BareJid): RosterRecord | undefined => (shared.has(jid) ? own : records).get(jid);
+export const ownRecord = ({ records, shared, own }: Roster, jid: BareJid): RosterRecord | undefined =>
+  (shared.has(jid) ? own : records).get(jid);
 
 /** Changes the user's own record of a contact, and the merged record that the roster shows. */
 export function setOwn(roster: Roster, jid: BareJid, record: RosterRecord | undefined): void {
@@ -34,7 +35,12 @@ export function shownRecord({ shared }: Roster, jid: BareJid, own: RosterRecord 
   const given = shared.get(jid);
   if (given === undefined || own === undefined) return given ?? own;
   const { name, approved } = own;
-  return { ...given, approved, ...(name !== undefined && { name }), groups: [...new Set([...own.groups, ...given.groups])] };
+  return {
+    ...given,
+    approved,
+    ...(name !== undefined && { name }),
+    groups: [...new Set([...own.groups, ...given.groups])],
+  };
 }
 
 /** The part of an edited roster item that belongs to the user: its name and groups. The rest is the server's. */
@@ -44,8 +50,17 @@ export function ownPart(roster: Roster, shown: RosterRecord): RosterRecord {
   if (given === undefined) return shown;
   const { subscription = 'none', approved = false, groups: before = [], request } = roster.own.get(jid) ?? {};
   const own = groups.filter((group) => !given.groups.includes(group) || before.includes(group));
-  return { jid, subscription, approved, groups: own, listed: true, ...(name !== undefined && { name }), ...(request !== undefined && { request }) };
+  return {
+    jid,
+    subscription,
+    approved,
+    groups: own,
+    listed: true,
+    ...(name !== undefined && { name }),
+    ...(request !== undefined && { request }),
+  };
 }
 
 /** The roster's current version string (RFC 6121 §2.6). */
-export const versionOf = ({ version, shared, groupsVersion }: Roster): string => (shared.size === 0 ? String(version) : `${version}-${groupsVersion}`);
+export const versionOf = ({ version, shared, groupsVersion }: Roster): string =>
+  shared.size === 0 ? String(version) : `${version}-${groupsVersion}`;

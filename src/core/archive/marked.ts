@@ -27,9 +27,11 @@ export function idsOf({ accounts, archiveIds, config: { secret, isRedacted } }: 
 
 const markOf = (by: BareJid, id: string): Element => new Element('stanza-id', { xmlns: NS.stanzaIds, by, id });
 
-const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean => name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
+const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean =>
+  name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
 
-const markIn = ({ children }: Element, by: BareJid): Element | undefined => children.find((child): child is Element => typeof child !== 'string' && isMarkBy(child, by));
+const markIn = ({ children }: Element, by: BareJid): Element | undefined =>
+  children.find((child): child is Element => typeof child !== 'string' && isMarkBy(child, by));
 
 /** Whether a text is the account's JID after normalisation, which is how clients compare it (RFC 7622 §3). */
 function isSpellingOf(text: string, account: BareJid): boolean {
@@ -39,7 +41,8 @@ function isSpellingOf(text: string, account: BareJid): boolean {
 
 /** Removes `<stanza-id/>` elements that others have added in the name of an account (XEP-0359 §5). */
 export function dropClaims(message: Element, by: BareJid): void {
-  if (markIn(message, by) !== undefined) message.children = message.children.filter((child) => typeof child === 'string' || !isMarkBy(child, by));
+  if (markIn(message, by) !== undefined)
+    message.children = message.children.filter((child) => typeof child === 'string' || !isMarkBy(child, by));
 }
 
 /** Adds the `<stanza-id/>` to a message, as its first child, since some clients read only the first one.
@@ -53,7 +56,8 @@ export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid,
 }
 
 /** Adds the `<stanza-id/>` to a serialised message. */
-export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string => withFirst(xml, markOf(by, idsOf(kernel, by).idOf(number)));
+export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string =>
+  withFirst(xml, markOf(by, idsOf(kernel, by).idOf(number)));
 
 /** A message with nothing in it is written without an end tag, and so without a place for a child. */
 const withEndTag = (xml: string): string => (xml.endsWith('/>') ? `${xml.slice(0, -2)}></message>` : xml);
@@ -78,7 +82,9 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
  *  (XEP-0203 §4). */
 export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived }: OfflineMessage): string {
   if (archived === undefined) return xml;
-  const delay = serialize(new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'));
+  const delay = serialize(
+    new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
+  );
   const text = marked(kernel, xml, owner, archived);
   const end = text.lastIndexOf('</');
   return text.slice(0, end) + delay + text.slice(end);

@@ -28,7 +28,10 @@ export class RecentPrivateMessages {
   note(stanza: Element, resource: string, at: number): PrivateMessage {
     const key = serialize(readdressed(stanza, { to: '' }));
     const known = this.recent.get(key);
-    const message = known === undefined || known.resources.has(resource) || at - known.at > TIME ? { at, resources: new Set<string>() } : known;
+    const message =
+      known === undefined || known.resources.has(resource) || at - known.at > TIME
+        ? { at, resources: new Set<string>() }
+        : known;
     message.resources.add(detached(resource));
     this.recent.set(key, message);
     return message;

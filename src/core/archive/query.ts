@@ -37,7 +37,12 @@ export interface ParsedQuery {
 
 /** Reads `<query/>`.
  *  @param pageLength characters of one page */
-export function parseQuery(payload: Element, owner: BareJid, ids: ArchiveIds, pageLength: number): ParsedQuery | StanzaError {
+export function parseQuery(
+  payload: Element,
+  owner: BareJid,
+  ids: ArchiveIds,
+  pageLength: number,
+): ParsedQuery | StanzaError {
   const form = formIn(payload);
   const fields: Submitted | StanzaError = form === undefined ? new Map() : readForm(form, NS.archive, limits);
   if (fields instanceof StanzaError) return fields;
@@ -48,30 +53,54 @@ export function parseQuery(payload: Element, owner: BareJid, ids: ArchiveIds, pa
   if (page instanceof StanzaError) return page;
   const after = later(filter.after, page.after);
   const before = earlier(filter.before, page.before);
-  const whole: ArchiveQuery = { owner, ...filter, isLast: false, limit: 0, maxLength: 0, countTo: page.limit === 0 ? COUNTED_ALONE : COUNTED };
-  const query: ArchiveQuery = { owner, ...filter, ...(after !== undefined && { after }), ...(before !== undefined && { before }), isLast: page.isLast, limit: Math.min(page.limit, Math.ceil(pageLength / SHORTEST)), maxLength: pageLength };
-  return { query, whole, isFlipped: childIn(payload, 'flip-page', NS.archive) !== undefined || ownChildren(payload, 'flip-page').length > 0, queryId: payload.attrs.queryid };
+  const whole: ArchiveQuery = {
+    owner,
+    ...filter,
+    isLast: false,
+    limit: 0,
+    maxLength: 0,
+    countTo: page.limit === 0 ? COUNTED_ALONE : COUNTED,
+  };
+  const query: ArchiveQuery = {
+    owner,
+    ...filter,
+    ...(after !== undefined && { after }),
+    ...(before !== undefined && { before }),
+    isLast: page.isLast,
+    limit: Math.min(page.limit, Math.ceil(pageLength / SHORTEST)),
+    maxLength: pageLength,
+  };
+  return {
+    query,
+    whole,
+    isFlipped: childIn(payload, 'flip-page', NS.archive) !== undefined || ownChildren(payload, 'flip-page').length > 0,
+    queryId: payload.attrs.queryid,
+  };
 }
 
 type Filter = Pick<ArchiveQuery, 'with' | 'start' | 'end' | 'after' | 'before' | 'ids'>;
 
-const later = (a: number | undefined, b: number | undefined): number | undefined => (a === undefined ? b : b === undefined ? a : Math.max(a, b));
-const earlier = (a: number | undefined, b: number | undefined): number | undefined => (a === undefined ? b : b === undefined ? a : Math.min(a, b));
+const later = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined ? b : b === undefined ? a : Math.max(a, b);
+const earlier = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined ? b : b === undefined ? a : Math.min(a, b);
 
 const notThere = (): StanzaError => new StanzaError('item-not-found', 'The archive has no message of this id.');
 
 /** The filter for each field of the query form (§4.1); undefined for an invalid value. */
-const readers: Readonly<Record<string, (values: readonly string[], ids: ArchiveIds) => Filter | StanzaError | undefined>> = {
-  'FORM_TYPE': () => ({}),
-  'with': ([text = '']) => {
+const readers: Readonly<
+  Record<string, (values: readonly string[], ids: ArchiveIds) => Filter | StanzaError | undefined>
+> = {
+  FORM_TYPE: () => ({}),
+  with: ([text = '']) => {
     const jid = parseJid(text);
     return jid === undefined ? new StanzaError('jid-malformed') : { with: jid.full ?? jid.bare };
   },
-  'start': ([text]) => timed(text, (start) => ({ start })),
-  'end': ([text]) => timed(text, (end) => ({ end })),
+  start: ([text]) => timed(text, (start) => ({ start })),
+  end: ([text]) => timed(text, (end) => ({ end })),
   'after-id': ([id = ''], ids) => numbered(id, ids, (after) => ({ after })),
   'before-id': ([id = ''], ids) => numbered(id, ids, (before) => ({ before })),
-  'ids': (wanted, ids) => {
+  ids: (wanted, ids) => {
     const numbers = wanted.map((id) => ids.numberOf(id)).filter((number) => number !== undefined);
     return numbers.length < wanted.length ? notThere() : { ids: numbers };
   },
@@ -105,14 +134,20 @@ function filterOf(fields: Submitted, ids: ArchiveIds): Filter | StanzaError {
 }
 
 /** Reads the requested page from `<set/>` (XEP-0059 §2). */
-function pageOf(set: Element, ids: ArchiveIds): (Pick<ArchiveQuery, 'limit' | 'isLast' | 'after' | 'before'>) | StanzaError {
+function pageOf(
+  set: Element,
+  ids: ArchiveIds,
+): Pick<ArchiveQuery, 'limit' | 'isLast' | 'after' | 'before'> | StanzaError {
   const text = (name: string): string | undefined => ownChildren(set, name)[0]?.getText().trim();
   const [max, after, before] = [text('max'), text('after'), text('before')];
   if (max !== undefined && !/^\d+$/.test(max)) return new StanzaError('bad-request', '<max/> is a number.');
   if (text('index') !== undefined) return new StanzaError('feature-not-implemented', 'Pages are found by ids.'); // §2.8
   const page = { limit: Math.min(max === undefined ? USUAL : Number(max), MOST), isLast: before !== undefined };
   const numbers: { after?: number; before?: number } = {};
-  for (const [name, id] of [['after', after], ['before', before]] as const) {
+  for (const [name, id] of [
+    ['after', after],
+    ['before', before],
+  ] as const) {
     if (id === undefined || id === '') continue;
     const number = ids.numberOf(id);
     if (number === undefined) return notThere();
@@ -128,10 +163,15 @@ interface Addresses {
   readonly ids: ArchiveIds;
 }
 
-/** Writes as much of a page as fits into its length, and one message at least. The store has counted the messages only, and what is written around them may be
- *  longer than they are: a client whose queue overflows would ask for the same page for ever.
+/** Writes as much of a page as fits into its length, and one message at least. The store has counted the messages only,
+ *  and what is written around them may be longer than they are: a client whose queue overflows would ask for the same
+ *  page for ever.
  *  @returns `page`: what is left of it */
-export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isFlipped, queryId }: ParsedQuery, addresses: Addresses): { readonly page: ArchivePage; readonly results: readonly string[] } {
+export function writePage(
+  read: ArchivePage,
+  { query: { isLast, maxLength }, isFlipped, queryId }: ParsedQuery,
+  addresses: Addresses,
+): { readonly page: ArchivePage; readonly results: readonly string[] } {
   const results: string[] = [];
   let length = 0;
   for (const message of isLast ? read.messages.toReversed() : read.messages) {
@@ -141,14 +181,19 @@ export function writePage(read: ArchivePage, { query: { isLast, maxLength }, isF
     results.push(result);
   }
   const messages = isLast ? read.messages.slice(-results.length) : read.messages.slice(0, results.length);
-  return { page: { messages, more: read.more || messages.length < read.messages.length }, results: isLast === isFlipped ? results : results.reverse() };
+  return {
+    page: { messages, more: read.more || messages.length < read.messages.length },
+    results: isLast === isFlipped ? results : results.reverse(),
+  };
 }
 
 /** Wraps an archived message in a `<result/>` for the requester (§4.2, XEP-0297). */
 function resultOf({ id, at, xml }: ArchivedMessage, queryId: string | undefined, { from, to, ids }: Addresses): string {
   const message = new Element('message', { from, to });
-  message.c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
-    .c('forwarded', { xmlns: NS.forward }).c('delay', { xmlns: NS.delay, stamp: stampOf(at) });
+  message
+    .c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
+    .c('forwarded', { xmlns: NS.forward })
+    .c('delay', { xmlns: NS.delay, stamp: stampOf(at) });
   const text = serialize(message);
   const end = text.lastIndexOf('</forwarded>');
   return `${text.slice(0, end)}<message xmlns="${NS.client}"${xml.slice('<message'.length)}${text.slice(end)}`;
@@ -173,9 +218,21 @@ export function finOf({ messages, more }: ArchivePage, count: number | undefined
 export function queryForm(): Element {
   const query = new Element('query', { xmlns: NS.archive });
   const text = (name: string, type = 'text-single') => ({ var: name, type, values: [] });
-  const form = formElement('form', NS.archive, [text('with', 'jid-single'), text('start'), text('end'), text('before-id'), text('after-id'), text('ids', 'list-multi'), text('include-groupchat', 'boolean')]);
+  const form = formElement('form', NS.archive, [
+    text('with', 'jid-single'),
+    text('start'),
+    text('end'),
+    text('before-id'),
+    text('after-id'),
+    text('ids', 'list-multi'),
+    text('include-groupchat', 'boolean'),
+  ]);
   // There is no list to choose from (XEP-0122 §3.2.2).
-  form.getChildren('field').find(({ attrs }) => attrs.var === 'ids')?.c('validate', { xmlns: 'http://jabber.org/protocol/xdata-validate', datatype: 'xs:string' }).c('open');
+  form
+    .getChildren('field')
+    .find(({ attrs }) => attrs.var === 'ids')
+    ?.c('validate', { xmlns: 'http://jabber.org/protocol/xdata-validate', datatype: 'xs:string' })
+    .c('open');
   query.cnode(form);
   return query;
 }

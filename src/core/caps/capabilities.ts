@@ -36,15 +36,27 @@ export interface Announcement {
 /** Reads the capabilities hash of a presence; undefined when it has none. */
 export function announcementIn(presence: Element): Announcement | undefined {
   const hashes = childIn(presence, 'c', NS.caps2);
-  for (const { attrs: { algo = '' }, ...hash } of hashes === undefined ? [] : childElements(hashes).filter(({ name, attrs }) => name === 'hash' && attrs.xmlns === NS.hashes)) {
+  for (const {
+    attrs: { algo = '' },
+    ...hash
+  } of hashes === undefined
+    ? []
+    : childElements(hashes).filter(({ name, attrs }) => name === 'hash' && attrs.xmlns === NS.hashes)) {
     const value = hash.children.join('').trim();
-    if (isKnownHash(algo) && algo !== 'sha-1') return { key: `${algo} ${value}`, node: `${NS.caps2}#${algo}.${value}`, isProven: (info) => capabilityHashOf(info, algo) === value };
+    if (isKnownHash(algo) && algo !== 'sha-1')
+      return {
+        key: `${algo} ${value}`,
+        node: `${NS.caps2}#${algo}.${value}`,
+        isProven: (info) => capabilityHashOf(info, algo) === value,
+      };
   }
   const c = childIn(presence, 'c', NS.caps);
   if (c === undefined) return undefined;
   const { hash, node = '', ver = '' } = c.attrs;
   const announced = { key: `${hash} ${node} ${ver}`, node: `${node}#${ver}` };
-  return hash === undefined || !isKnownHash(hash) ? announced : { ...announced, key: `${hash} ${ver}`, isProven: (info) => verificationOf(info, hash) === ver };
+  return hash === undefined || !isKnownHash(hash)
+    ? announced
+    : { ...announced, key: `${hash} ${ver}`, isProven: (info) => verificationOf(info, hash) === ver };
 }
 
 /** An entity whose capabilities are not known yet. */
@@ -85,7 +97,10 @@ export class Capabilities {
   }
 
   #ask({ node }: Announcement, { entity, asker }: Waiting, answered: (info: Element | undefined) => void): void {
-    this.#host.request({ from: asker, to: entity, type: 'get', payload: new Element('query', { xmlns: NS.discoInfo, node }) }, answered);
+    this.#host.request(
+      { from: asker, to: entity, type: 'get', payload: new Element('query', { xmlns: NS.discoInfo, node }) },
+      answered,
+    );
   }
 
   /** Queries one entity; a verified result answers for all that wait. */
@@ -114,5 +129,7 @@ export class Capabilities {
 /** The `+notify` nodes of a disco#info result; undefined for a result with too many children. */
 function interestsIn(info: Element): Interests | undefined {
   if (info.children.length > MOST_FEATURES) return undefined;
-  return ownChildren(info, 'feature').flatMap(({ attrs: { var: name = '' } }) => (name.endsWith('+notify') && name.length <= MOST_CHARACTERS ? [detached(name.slice(0, -'+notify'.length))] : []));
+  return ownChildren(info, 'feature').flatMap(({ attrs: { var: name = '' } }) =>
+    name.endsWith('+notify') && name.length <= MOST_CHARACTERS ? [detached(name.slice(0, -'+notify'.length))] : [],
+  );
 }

@@ -1,5 +1,6 @@
-/** The archive of an account, for its own clients. Spec: XEP-0313, XEP-0441. Not here: what is archived (messages/accept.ts), how a question is read and answered
- *  (archive/query.ts), archives of rooms (rooms/use-cases/archive.ts). @module */
+/** The archive of an account, for its own clients. Spec: XEP-0313, XEP-0441. Not here: what is archived
+ *  (messages/accept.ts), how a question is read and answered (archive/query.ts), archives of rooms
+ *  (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
 import { Fetched } from '../archive/fetched.ts';
 import { idsOf } from '../archive/marked.ts';
@@ -50,7 +51,11 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
 
 /** Records the range that a client has read without a gap: the page, and up to the id from which it was requested. A
  *  page that is filtered by peer or ids has gaps. */
-function noteRead(resource: Resource, { query: { with: peer, ids, start, end, after, before, isLast } }: ParsedQuery, { messages }: ArchivePage): void {
+function noteRead(
+  resource: Resource,
+  { query: { with: peer, ids, start, end, after, before, isLast } }: ParsedQuery,
+  { messages }: ArchivePage,
+): void {
   const first = messages[0]?.id;
   const last = messages.at(-1)?.id;
   if (peer !== undefined || ids !== undefined || first === undefined || last === undefined) return;
@@ -65,7 +70,8 @@ function* metadata(host: Host, { resource }: CoreRequest): Task<IqAnswer> {
   return yield* metadataOf(resource.account.jid, idsOf(host, resource.account.jid));
 }
 
-/** Everything is archived, whatever a client asks for: a message that is missing on one device is taken for lost. The answer says so (XEP-0441 §2). */
+/** Everything is archived, whatever a client asks for: a message that is missing on one device is taken for lost. The
+ *  answer says so (XEP-0441 §2). */
 function preferences(): Element {
   const answer = new Element('prefs', { xmlns: NS.archive, default: 'always' });
   answer.c('always');

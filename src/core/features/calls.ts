@@ -23,20 +23,40 @@ export function calls(config: CallsConfig): Feature {
   const answer = ({ at }: Host, { payload, resource }: IqRequest): IqAnswer => {
     // A relay costs bandwidth: it is for accounts of this server, and neither for others nor for anonymous users.
     if (resource?.account.exists !== true) return new StanzaError('forbidden');
-    const given = (service: Attributes): Attributes => (isRelay(service) && config.secret !== undefined ? { ...service, ...credentialsOf(config.secret, resource.account.jid, at) } : service);
-    return payload.name === 'services' ? listOf(payload, services.map(given)) : credentialsFor(payload, services.filter(isRelay).map(given));
+    const given = (service: Attributes): Attributes =>
+      isRelay(service) && config.secret !== undefined
+        ? { ...service, ...credentialsOf(config.secret, resource.account.jid, at) }
+        : service;
+    return payload.name === 'services'
+      ? listOf(payload, services.map(given))
+      : credentialsFor(payload, services.filter(isRelay).map(given));
   };
   return {
     name: 'calls',
     serverFeatures: [NS.externalServices],
-    iq: ['services', 'credentials'].map((name) => ({ name, xmlns: NS.externalServices, types: ['get'], to: ['server'], answer })),
+    iq: ['services', 'credentials'].map((name) => ({
+      name,
+      xmlns: NS.externalServices,
+      types: ['get'],
+      to: ['server'],
+      answer,
+    })),
   };
 }
 
 /** The services to announce: STUN, and TURN only if there is a secret for its credentials. */
 function servicesOf({ host, port = 3478, tlsPort, secret }: CallsConfig): readonly Attributes[] {
-  const service = (type: string, transport: string, at: number): Attributes => ({ type, host, port: String(at), transport });
-  const relays = [service('turn', 'udp', port), service('turn', 'tcp', port), ...(tlsPort === undefined ? [] : [service('turns', 'tcp', tlsPort)])];
+  const service = (type: string, transport: string, at: number): Attributes => ({
+    type,
+    host,
+    port: String(at),
+    transport,
+  });
+  const relays = [
+    service('turn', 'udp', port),
+    service('turn', 'tcp', port),
+    ...(tlsPort === undefined ? [] : [service('turns', 'tcp', tlsPort)]),
+  ];
   return [service('stun', 'udp', port), ...(secret === undefined ? [] : relays)];
 }
 
@@ -49,7 +69,11 @@ function credentialsOf(secret: string, account: string, at: number): Attributes 
   const pseudonym = bytesToHex(hmac(sha256, key, utf8ToBytes(account))).slice(0, 16);
   const end = Math.floor((at + VALIDITY) / 1000);
   const username = `${end}:${pseudonym}`;
-  return { username, password: btoa(String.fromCharCode(...hmac(sha1, key, utf8ToBytes(username)))), expires: stampOf(end * 1000) };
+  return {
+    username,
+    password: btoa(String.fromCharCode(...hmac(sha1, key, utf8ToBytes(username)))),
+    expires: stampOf(end * 1000),
+  };
 }
 
 /** XEP-0215 §3.1, §3.2. */
@@ -63,7 +87,9 @@ function listOf({ attrs: { type } }: Element, services: readonly Attributes[]): 
 function credentialsFor(payload: Element, relays: readonly Attributes[]): IqAnswer {
   const { host, type, port } = ownChildren(payload, 'service')[0]?.attrs ?? {};
   if (host === undefined || type === undefined) return new StanzaError('bad-request');
-  const found = relays.filter((relay) => relay.host === host && relay.type === type && (port === undefined || relay.port === port));
+  const found = relays.filter(
+    (relay) => relay.host === host && relay.type === type && (port === undefined || relay.port === port),
+  );
   if (found.length === 0) return new StanzaError('item-not-found');
   const answer = new Element('credentials', { xmlns: NS.externalServices });
   for (const relay of found) answer.c('service', relay);

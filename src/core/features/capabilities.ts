@@ -1,5 +1,6 @@
-/** The server says what it can do as a hash, so that a client that knows the hash need not ask. Spec: XEP-0115 §6.3, XEP-0390. Not here: what it can do (disco.ts), how a hash is
- *  made (caps/hash.ts), the hashes of clients (caps/capabilities.ts). @module */
+/** The server says what it can do as a hash, so that a client that knows the hash need not ask. Spec: XEP-0115 §6.3,
+ *  XEP-0390. Not here: what it can do (disco.ts), how a hash is made (caps/hash.ts), the hashes of clients
+ *  (caps/capabilities.ts). @module */
 import { Element } from 'ltx';
 import { capabilityHashOf, verificationOf } from '../caps/hash.ts';
 import type { Feature, Host } from '../kernel/feature.ts';
@@ -26,7 +27,8 @@ export const capabilities: Feature = {
   serverFeatures: [NS.caps, NS.caps2],
   offer: (host) => announcedBy(host).offer,
   discover(host, { account, about, node }) {
-    if (account !== undefined || about !== 'info' || node === undefined || !announcedBy(host).nodes.includes(node)) return undefined;
+    if (account !== undefined || about !== 'info' || node === undefined || !announcedBy(host).nodes.includes(node))
+      return undefined;
     return ofNode(serverInfo(host), node);
   },
 };
@@ -57,5 +59,8 @@ function announce(host: Host): Announced {
 function hashesOf(info: Element, node: string): Announced {
   const [ver, hash] = [verificationOf(info, 'sha-1'), capabilityHashOf(info, 'sha-256')];
   const older = ver === undefined ? '' : serialize(new Element('c', { xmlns: NS.caps, hash: 'sha-1', node, ver }));
-  return { offer: `${older}<c xmlns="${NS.caps2}"><hash xmlns="${NS.hashes}" algo="sha-256">${hash}</hash></c>`, nodes: [`${node}#${ver}`, `${NS.caps2}#sha-256.${hash}`] };
+  return {
+    offer: `${older}<c xmlns="${NS.caps2}"><hash xmlns="${NS.hashes}" algo="sha-256">${hash}</hash></c>`,
+    nodes: [`${node}#${ver}`, `${NS.caps2}#sha-256.${hash}`],
+  };
 }

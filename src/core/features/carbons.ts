@@ -1,4 +1,5 @@
-/** Whether a client wants copies of what its account sends and gets elsewhere. Spec: XEP-0280 §4, §5. Not here: the copies (messages/carbons.ts). @module */
+/** Whether a client wants copies of what its account sends and gets elsewhere. Spec: XEP-0280 §4, §5. Not here: the
+ *  copies (messages/carbons.ts). @module */
 import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -10,8 +11,20 @@ export const carbons: Feature = {
   serverFeatures: [NS.carbons],
   accountFeatures: [NS.carbons],
   iq: [
-    { name: 'enable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: CoreRequest) => want(request, true) },
-    { name: 'disable', xmlns: NS.carbons, types: ['set'], to: ['own'], answer: (_host: Host, request: CoreRequest) => want(request, false) },
+    {
+      name: 'enable',
+      xmlns: NS.carbons,
+      types: ['set'],
+      to: ['own'],
+      answer: (_host: Host, request: CoreRequest) => want(request, true),
+    },
+    {
+      name: 'disable',
+      xmlns: NS.carbons,
+      types: ['set'],
+      to: ['own'],
+      answer: (_host: Host, request: CoreRequest) => want(request, false),
+    },
   ],
 };
 

@@ -6,7 +6,11 @@ import type { Feature } from '../kernel/feature.ts';
 export const contacts: Feature = {
   name: 'contacts',
   serverForms({ contacts: addresses = {} }) {
-    const fields = Object.entries(addresses).filter(([, uris]) => uris.length > 0).map(([role, uris]) => [`${role}-addresses`, uris] as const);
-    return fields.length === 0 ? [] : [{ type: 'http://jabber.org/network/serverinfo', fields: Object.fromEntries(fields) }];
+    const fields = Object.entries(addresses)
+      .filter(([, uris]) => uris.length > 0)
+      .map(([role, uris]) => [`${role}-addresses`, uris] as const);
+    return fields.length === 0
+      ? []
+      : [{ type: 'http://jabber.org/network/serverinfo', fields: Object.fromEntries(fields) }];
   },
 };

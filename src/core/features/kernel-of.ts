@@ -1,4 +1,5 @@
-/** The core behind the host that extensions see, for the core's own. Not here: what every extension may use (../kernel/feature.ts). @module */
+/** The core behind the host that extensions see, for the core's own. Not here: what every extension may use
+ *  (../kernel/feature.ts). @module */
 import type { Host, IqRequest } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';

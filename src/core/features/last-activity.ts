@@ -1,5 +1,5 @@
-/** How long the server has been running, and since when a contact is away. Spec: XEP-0012. Not here: who sees whom (presence/subscribers.ts), how long a client has been idle,
- *  which it answers itself. @module */
+/** How long the server has been running, and since when a contact is away. Spec: XEP-0012. Not here: who sees whom
+ *  (presence/subscribers.ts), how long a client has been idle, which it answers itself. @module */
 import { Element } from 'ltx';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
@@ -27,17 +27,23 @@ function answer(host: Host, { account, from }: IqRequest): IqAnswer | Task<IqAns
 
 /** Answers for a contact. A requester without a subscription learns nothing, not even whether the account exists (§7).
  *  To a subscriber, a user who is invisible or not available counts as away (THEOREMS T5). */
-function* ofContact(kernel: Kernel, { account: jid, from }: { readonly account: NonNullable<IqRequest['account']>; readonly from: IqRequest['from'] }): Task<IqAnswer> {
+function* ofContact(
+  kernel: Kernel,
+  { account: jid, from }: { readonly account: NonNullable<IqRequest['account']>; readonly from: IqRequest['from'] },
+): Task<IqAnswer> {
   const account = yield* acquire(kernel, jid);
   try {
     if (!isSubscriber(yield* rosterOf(account), from.bare)) return new StanzaError('forbidden');
     if (shownTo(kernel, account, from).length > 0) return since(kernel, kernel.at);
     const left = kernel.lastUnavailable.get(jid);
-    return left === undefined ? new StanzaError('item-not-found', 'It is not known when the user was here last.') : since(kernel, left);
+    return left === undefined
+      ? new StanzaError('item-not-found', 'It is not known when the user was here last.')
+      : since(kernel, left);
   } finally {
     release(kernel, account);
   }
 }
 
 /** The result with the seconds since a time; never negative, even if the clock was set back. */
-const since = ({ at }: Host, then: number): Element => new Element('query', { xmlns: NS.last, seconds: String(Math.max(0, Math.floor((at - then) / 1000))) });
+const since = ({ at }: Host, then: number): Element =>
+  new Element('query', { xmlns: NS.last, seconds: String(Math.max(0, Math.floor((at - then) / 1000))) });

@@ -8,13 +8,18 @@ import { NS } from '../xml/namespaces.ts';
 export const time: Feature = {
   name: 'time',
   serverFeatures: [NS.time],
-  iq: [{
-    name: 'time', xmlns: NS.time, types: ['get'], to: ['server'],
-    answer: ({ at }) => {
-      const answer = new Element('time', { xmlns: NS.time });
-      answer.c('tzo').t('+00:00');
-      answer.c('utc').t(stampOf(at));
-      return answer;
+  iq: [
+    {
+      name: 'time',
+      xmlns: NS.time,
+      types: ['get'],
+      to: ['server'],
+      answer: ({ at }) => {
+        const answer = new Element('time', { xmlns: NS.time });
+        answer.c('tzo').t('+00:00');
+        answer.c('utc').t(stampOf(at));
+        return answer;
+      },
     },
-  }],
+  ],
 };

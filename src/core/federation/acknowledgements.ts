@@ -126,11 +126,13 @@ export class Acknowledgements {
   read(element: Element): void {
     if (element.name === 'r') return this.#request();
     const h = countIn(element);
-    if (h === undefined) return this.#stream.fail(streamErrorXml('undefined-condition', 'An acknowledgement has a count'));
+    if (h === undefined)
+      return this.#stream.fail(streamErrorXml('undefined-condition', 'An acknowledgement has a count'));
     this.#advance({ type: 'ack.received', h });
   }
 
-  /** The answer waits for what came before, but not for ever: a count that is low does less harm than none (XEP-0198 §4). */
+  /** The answer waits for what came before, but not for ever: a count that is low does less harm than none
+   *  (XEP-0198 §4). */
   #request(): void {
     this.#arrivals.after(() => this.#answer());
     if (this.#isAsked || this.#arrivals.areHandled) return;
@@ -216,7 +218,9 @@ export class Acknowledgements {
           this.#forget(effect.params.count);
           break;
         case 'refuseCount':
-          this.#stream.fail(streamErrorXml('undefined-condition', undefined, tooHighXml(effect.params.h, effect.params.sent)));
+          this.#stream.fail(
+            streamErrorXml('undefined-condition', undefined, tooHighXml(effect.params.h, effect.params.sent)),
+          );
           break;
         case 'resend':
           for (const { outbound } of this.#unacknowledged) this.#say(serialize(outbound.stanza));
@@ -257,6 +261,7 @@ export class Acknowledgements {
     const left = this.#unacknowledged;
     this.#unacknowledged = [];
     this.#length = 0;
-    for (const sender of new Set(left.map((each) => each.sender))) sender.takeBack(left.filter((each) => each.sender === sender).map(({ outbound }) => outbound));
+    for (const sender of new Set(left.map((each) => each.sender)))
+      sender.takeBack(left.filter((each) => each.sender === sender).map(({ outbound }) => outbound));
   }
 }

@@ -36,6 +36,7 @@ export class Answers {
 }
 
 /** Whether a stanza asks for an answer. */
-export const isRequest = ({ name, attrs: { type } }: Element): boolean => name === 'iq' && (type === 'get' || type === 'set');
+export const isRequest = ({ name, attrs: { type } }: Element): boolean =>
+  name === 'iq' && (type === 'get' || type === 'set');
 
 const keyOf = (asker = '', asked = '', id = ''): string => `${asker} ${asked} ${id}`;

@@ -27,11 +27,20 @@ export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza): void
 }
 
 /** Bounces a stanza that can't be sent (RFC 6120 §10.4.3). */
-export function refuse(kernel: Kernel, { stanza, to, isRepeated }: OutboundStanza, condition: StanzaErrorCondition): void {
+export function refuse(
+  kernel: Kernel,
+  { stanza, to, isRepeated }: OutboundStanza,
+  condition: StanzaErrorCondition,
+): void {
   if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
-    if (stanza.name === 'message') settle(kernel, stanza, to, { fate: 'dropped', rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this' });
+    if (stanza.name === 'message')
+      settle(kernel, stanza, to, {
+        fate: 'dropped',
+        rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',
+      });
   } else if (stanza.name === 'message') bounce(kernel, stanza, to, condition);
   else if (!isOwnProbe(stanza)) returnError(kernel, stanza, condition);
 }
 
-const isOfService = (kernel: Kernel, { attrs: { from = '' } }: Element): boolean => kernel.services.has(domainOf(from)?.domain ?? '');
+const isOfService = (kernel: Kernel, { attrs: { from = '' } }: Element): boolean =>
+  kernel.services.has(domainOf(from)?.domain ?? '');

@@ -63,7 +63,8 @@ export class Resumptions {
    *  @param id by which it may be resumed, if it may */
   begin(stream: Resumable, counts: Acknowledgements, id: string | undefined): void {
     const { party } = stream;
-    for (const former of [...this.#sessions.values()]) if (former.stream === undefined && isSame(party, former.party)) this.#end(former, stream, counts);
+    for (const former of [...this.#sessions.values()])
+      if (former.stream === undefined && isSame(party, former.party)) this.#end(former, stream, counts);
     if (id !== undefined) this.#sessions.set(id, { id, party, counts, stream });
   }
 
@@ -93,7 +94,8 @@ export class Resumptions {
     const { previd = '' } = element.attrs;
     const session = this.#sessions.get(previd);
     const h = countIn(element);
-    if (session === undefined || !isSame(by.party, session.party)) return by.say(failedXml('item-not-found', this.#handledOf(previd, by.party)));
+    if (session === undefined || !isSame(by.party, session.party))
+      return by.say(failedXml('item-not-found', this.#handledOf(previd, by.party)));
     if (h === undefined) return by.say(failedXml('bad-request'));
     if (!session.counts.isWithin(h)) return by.say(failedXml('item-not-found'));
     // The peer knows better than this server whether the old connection is dead.
@@ -124,7 +126,8 @@ export class Resumptions {
   #end(session: Session, stream?: Resumable, counts?: Acknowledgements): void {
     this.#kernel.cancelTimer(timerOf(session));
     this.#sessions.delete(session.id);
-    if (session.counts.areHandled) this.#ended.set(session.id, { party: session.party, handled: session.counts.handled });
+    if (session.counts.areHandled)
+      this.#ended.set(session.id, { party: session.party, handled: session.counts.handled });
     session.counts.release();
     for (const link of this.#waitingFor(session.counts)) {
       if (stream === undefined || counts === undefined) link.noteFate('stream.lost');
@@ -145,4 +148,6 @@ export class Resumptions {
 const timerOf = ({ id }: Session): string => `return ${id}`;
 /** Whether a stream is authorised for everything that another one was. */
 const isSame = (party: PeerIdentity, other: PeerIdentity): boolean =>
-  party.domains === other.domains && party.proofs.includes(other.proofs) && (party.isBidirectional || !other.isBidirectional);
+  party.domains === other.domains
+  && party.proofs.includes(other.proofs)
+  && (party.isBidirectional || !other.isBidirectional);

@@ -24,7 +24,8 @@ import type { MovedShard } from './moved-shard.ts';
 
 const version = 1;
 
-/** After so long without a home, people of other servers may have gone without anybody hearing of it. Sessions have their own time. */
+/** After so long without a home, people of other servers may have gone without anybody hearing of it. Sessions have
+ *  their own time. */
 const staleMs = 600_000;
 
 interface Contents {
@@ -48,12 +49,22 @@ interface OwnedState extends HandoffState {
 /** Writes the handoff state. This is the last thing that a home does. */
 export function writeHandoffState(kernel: Kernel, home: Home): void {
   const { shard, shards } = home.config;
-  const write = (owner: BareJid, contents: () => Contents): void => attempt(kernel, owner, () => {
-    kernel.run(askNode({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify({ version, shards, at: kernel.at, ...contents() } satisfies HandoffState) }));
-  });
+  const write = (owner: BareJid, contents: () => Contents): void =>
+    attempt(kernel, owner, () => {
+      kernel.run(
+        askNode({
+          op: 'note.write',
+          shard,
+          owner,
+          key: HANDOFF_KEY,
+          text: JSON.stringify({ version, shards, at: kernel.at, ...contents() } satisfies HandoffState),
+        }),
+      );
+    });
   noteReceived(kernel, home);
   write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
-  for (const account of kernel.accounts.values()) if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
+  for (const account of kernel.accounts.values())
+    if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
   for (const room of roomsOf(kernel)?.loaded.values() ?? []) write(room.jid.bare, () => ({ room: packRoom(room) }));
 }
 
@@ -72,7 +83,9 @@ export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly
     const rooms = roomsOf(kernel);
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
-    yield* kernel.all(notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: home.config.shard, owner, key })));
+    yield* kernel.all(
+      notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: home.config.shard, owner, key })),
+    );
     restore(kernel, states);
   } finally {
     for (const account of accounts) release(kernel, account);
@@ -81,7 +94,10 @@ export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly
 
 function read(home: Home, { owner, text }: Note): OwnedState {
   const state = JSON.parse(text) as HandoffState;
-  invariant(state.version === version && state.shards === home.config.shards && Number.isFinite(state.at), 'the handoff state is for this release and these shards');
+  invariant(
+    state.version === version && state.shards === home.config.shards && Number.isFinite(state.at),
+    'the handoff state is for this release and these shards',
+  );
   return { ...state, owner };
 }
 
@@ -89,12 +105,17 @@ function read(home: Home, { owner, text }: Note): OwnedState {
 function restore(kernel: Kernel, states: readonly OwnedState[]): void {
   const rooms = roomsOf(kernel);
   const fresh = states.filter(({ at }) => kernel.at - at < staleMs);
-  for (const { owner, room } of fresh) if (room !== undefined) attempt(kernel, owner, () => rooms?.admit((surroundings) => unpackRoom(room, surroundings)));
+  for (const { owner, room } of fresh)
+    if (room !== undefined)
+      attempt(kernel, owner, () => rooms?.admit((surroundings) => unpackRoom(room, surroundings)));
   const waiting = states.map(({ owner, account: moved, at }) => {
     const account = kernel.accounts.get(owner);
-    return moved === undefined || account?.exists !== true ? undefined : attempt(kernel, owner, () => unpackAccount(kernel, account, moved, Math.max(at, kernel.at)));
+    return moved === undefined || account?.exists !== true
+      ? undefined
+      : attempt(kernel, owner, () => unpackAccount(kernel, account, moved, Math.max(at, kernel.at)));
   });
-  for (const state of states) attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
+  for (const state of states)
+    attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
   for (const proceed of waiting) proceed?.();
 }
 
@@ -103,7 +124,11 @@ function attempt<R>(kernel: Kernel, owner: BareJid, work: () => R): R | undefine
   try {
     return work();
   } catch {
-    kernel.effects.push({ type: 'report', stream: undefined, error: new Error(`What was in memory of ${owner} can't be taken to its next home: its clients begin anew`) });
+    kernel.effects.push({
+      type: 'report',
+      stream: undefined,
+      error: new Error(`What was in memory of ${owner} can't be taken to its next home: its clients begin anew`),
+    });
     return undefined;
   }
 }

@@ -12,7 +12,8 @@ export function detachClients(kernel: Kernel, home: Home): void {
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;
-    if (!stream.state.matches('negotiating') && resource?.session.value !== 'resumable') enqueue(kernel, stream, { type: 'stream.broken', stream: id, condition: 'system-shutdown' });
+    if (!stream.state.matches('negotiating') && resource?.session.value !== 'resumable')
+      enqueue(kernel, stream, { type: 'stream.broken', stream: id, condition: 'system-shutdown' });
     // A client that has closed its stream resends nothing. Any other resends the stanzas that are dropped here.
     else if (!stream.isBound || !queue.some(({ type }) => type === 'stream.ended')) {
       stream.queue = queue.filter(({ type }) => type !== 'stream.element');
@@ -24,7 +25,8 @@ export function detachClients(kernel: Kernel, home: Home): void {
 
 /** Stops waiting for the clients' closing tags. Other servers and components are told at the end of the step. */
 export function closePeers(kernel: Kernel): void {
-  for (const stream of [...kernel.streams.values()]) if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
+  for (const stream of [...kernel.streams.values()])
+    if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
   kernel.isStopping = true;
 }
 

@@ -1,5 +1,6 @@
-/** The sessions of an account and what is held back for them, on their way to the next home of its shard. Spec: XEP-0198 §5, THEOREMS T4. Not here: one session
- *  (moved-session.ts), how the format may change (handoff-state.ts). @module */
+/** The sessions of an account and what is held back for them, on their way to the next home of its shard. Spec:
+ *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
+ *  @module */
 import { parse } from 'ltx';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
@@ -29,7 +30,8 @@ export interface MovedAccount {
   readonly roster: { readonly isBehind: boolean } | undefined;
   readonly copied: Entries<true> | undefined;
   /** `Account.privateMessages`, under the name that the handoff format has for them. */
-  readonly whispers: Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
+  readonly whispers:
+    Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
 type FromStore = 'exists' | 'kept' | 'forgotten' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
@@ -38,7 +40,10 @@ type NothingAtRest = 'isLeaving' | 'copying' | 'accepted' | 'arrived' | 'arrivin
 type Moved = keyof MovedAccount | 'privateMessages';
 export type AccountFields = NoneUndecided<Exclude<keyof Account, Moved | FromStore | WorkedOut | NothingAtRest>>;
 
-export function packAccount(kernel: Kernel, { resources, backlog, roster, copied, privateMessages }: Account): MovedAccount {
+export function packAccount(
+  kernel: Kernel,
+  { resources, backlog, roster, copied, privateMessages }: Account,
+): MovedAccount {
   const stanzas = new StanzaPacker();
   return {
     resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
@@ -46,7 +51,9 @@ export function packAccount(kernel: Kernel, { resources, backlog, roster, copied
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
     copied: copied?.entries(),
-    whispers: privateMessages && mapEntries(privateMessages.recent.entries(), (message) => ({ ...message, resources: [...message.resources] })),
+    whispers:
+      privateMessages
+      && mapEntries(privateMessages.recent.entries(), (message) => ({ ...message, resources: [...message.resources] })),
   };
 }
 
@@ -66,7 +73,11 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   stanzas.finish(account);
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
   account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
-  if (moved.whispers !== undefined) refill((account.privateMessages = new RecentPrivateMessages()).recent, mapEntries(moved.whispers, (message) => ({ ...message, resources: new Set(message.resources) })));
+  if (moved.whispers !== undefined)
+    refill(
+      (account.privateMessages = new RecentPrivateMessages()).recent,
+      mapEntries(moved.whispers, (message) => ({ ...message, resources: new Set(message.resources) })),
+    );
   for (const { admit } of sessions) admit();
   for (const holdAgain of backlog) holdAgain();
   return () => {
@@ -75,12 +86,20 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   };
 }
 
-function unpackHeld(kernel: Kernel, account: Account, held: MovedHeld, { resources, stanzas }: { readonly resources: readonly Resource[]; readonly stanzas: StanzaUnpacker }): () => void {
+function unpackHeld(
+  kernel: Kernel,
+  account: Account,
+  held: MovedHeld,
+  { resources, stanzas }: { readonly resources: readonly Resource[]; readonly stanzas: StanzaUnpacker },
+): () => void {
   const { xml } = held;
   if ('to' in held) {
     const [stanza, to] = [parse(xml), unpackJid(held.to)];
     const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
-    return () => (prober === undefined ? wait(kernel, account, stanza, to) : holdProbe(kernel, account, prober, to, stanza.attrs.id));
+    return () =>
+      prober === undefined
+        ? wait(kernel, account, stanza, to)
+        : holdProbe(kernel, account, prober, to, stanza.attrs.id);
   }
   const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
   invariant(resource !== undefined, 'nothing is held back for a session that has ended');

@@ -1,5 +1,5 @@
-/** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions of an account share (moved-account.ts),
- *  how the format may change (handoff-state.ts). @module */
+/** A session without a stream, on its way to the next home of its shard. Spec: XEP-0198 §5. Not here: what the sessions
+ *  of an account share (moved-account.ts), how the format may change (handoff-state.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { stepDirectedPresence } from '../../../machines/directed-presence.ts';
@@ -34,7 +34,8 @@ import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.
 /** Fields that are plain data already. */
 const plain = ['hasCarbons', 'activeList', 'knowsLists', 'knowsBlocked', 'lastRequest'] as const;
 type Plain = Pick<Resource, (typeof plain)[number]>;
-const plainOf = (source: Plain): Plain => Object.fromEntries(plain.flatMap((name) => (source[name] === undefined ? [] : [[name, source[name]]]))) as Plain;
+const plainOf = (source: Plain): Plain =>
+  Object.fromEntries(plain.flatMap((name) => (source[name] === undefined ? [] : [[name, source[name]]]))) as Plain;
 
 interface MovedOutbox {
   readonly state: MovedState;
@@ -70,27 +71,64 @@ export interface MovedSession extends Plain {
   readonly fetched: Fetched['range'];
 }
 
-type WorkedOut = 'jid' | 'account' | 'generation' | 'nextRequestId' | 'priority' | 'hearsPresence' | 'hasOptedOut' | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
+type WorkedOut =
+  | 'jid'
+  | 'account'
+  | 'generation'
+  | 'nextRequestId'
+  | 'priority'
+  | 'hearsPresence'
+  | 'hasOptedOut'
+  | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'claim' | 'awaited' | 'written';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
-export type ResourceFields = NoneUndecided<Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>>;
+export type ResourceFields = NoneUndecided<
+  Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
+>;
 export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'pages'>>;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
-export type OutboxFields = NoneUndecided<Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>>;
+export type OutboxFields = NoneUndecided<
+  Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>
+>;
 
 /** Turns a detached session into plain data. The session is unusable afterwards. */
 export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaPacker): MovedSession {
-  const { resourcepart, client, outbox, unanswered, lastPresence, directed, parted, neighbours, stream: { origin, lang, repeatsUntil, tasks } } = resource;
-  invariant(outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0, 'a session moves when nothing of its stream is left');
+  const {
+    resourcepart,
+    client,
+    outbox,
+    unanswered,
+    lastPresence,
+    directed,
+    parted,
+    neighbours,
+    stream: { origin, lang, repeatsUntil, tasks },
+  } = resource;
+  invariant(
+    outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0,
+    'a session moves when nothing of its stream is left',
+  );
   const { state, written, waiting, resumption, expiresAt } = outbox;
   const { seen, coming, had, copied, fetched } = resource.cursor;
   return {
-    ...plainOf(resource), resourcepart, client, stream: { origin, lang, repeatsUntil },
-    session: packState(resource.session), presence: packState(resource.presence), roster: packState(resource.roster), route: packState(resource.route),
-    outbox: { state: packState(state), written: written.map((each) => stanzas.pack(each)), waiting: waiting.map((each) => stanzas.pack(each)), resumption, expiresAt },
+    ...plainOf(resource),
+    resourcepart,
+    client,
+    stream: { origin, lang, repeatsUntil },
+    session: packState(resource.session),
+    presence: packState(resource.presence),
+    roster: packState(resource.roster),
+    route: packState(resource.route),
+    outbox: {
+      state: packState(state),
+      written: written.map((each) => stanzas.pack(each)),
+      waiting: waiting.map((each) => stanzas.pack(each)),
+      resumption,
+      expiresAt,
+    },
     deferred: resource.deferred?.take().map(({ xml }) => xml) ?? [],
     requests: [...resource.requests.keys()],
     unanswered: unanswered && [...unanswered],
@@ -98,18 +136,36 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     directed: directed && mapEntries(directed, packState),
     parted: parted && [...parted],
     neighbours: neighbours && [...neighbours],
-    farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({ ...farewell, state: packState(farewell.state) })),
-    flush: resource.flush, seen, coming, had: had?.entries(), copied: copied?.entries(), fetched: fetched?.range,
+    farewells: mapEntries(kernel.farewells.get(resource.jid) ?? [], (farewell) => ({
+      ...farewell,
+      state: packState(farewell.state),
+    })),
+    flush: resource.flush,
+    seen,
+    coming,
+    had: had?.entries(),
+    copied: copied?.entries(),
+    fetched: fetched?.range,
   };
 }
 
 /** Restores a session. Nothing can find it before `admit` is called.
  *  @param now the time, and no earlier than when the session was packed */
-export function unpackSession(kernel: Kernel, account: Account, moved: MovedSession, { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number }): { readonly resource: Resource; readonly admit: () => void } {
+export function unpackSession(
+  kernel: Kernel,
+  account: Account,
+  moved: MovedSession,
+  { stanzas, now }: { readonly stanzas: StanzaUnpacker; readonly now: number },
+): { readonly resource: Resource; readonly admit: () => void } {
   const resource = resourceOf(kernel, account, moved);
   const outbox = (resource.outbox = outboxOf(resource, moved.outbox, stanzas));
-  const farewells = new Map(mapEntries(moved.farewells, (farewell) => ({ ...farewell, state: unpackState(stepFarewell, farewell.state) })));
-  const { expiresAt, resumption: { id } } = moved.outbox;
+  const farewells = new Map(
+    mapEntries(moved.farewells, (farewell) => ({ ...farewell, state: unpackState(stepFarewell, farewell.state) })),
+  );
+  const {
+    expiresAt,
+    resumption: { id },
+  } = moved.outbox;
   const admit = (): void => {
     account.resources.set(resource.resourcepart, resource);
     kernel.resumable.set(id, resource);
@@ -125,11 +181,19 @@ export function unpackSession(kernel: Kernel, account: Account, moved: MovedSess
 function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Resource {
   const { unanswered, lastPresence, directed, parted, neighbours, had, copied, fetched } = moved;
   const generation = kernel.nextGeneration();
-  const resource = new Resource(`${account.jid}/${moved.resourcepart}` as FullJid, account, lostStream(`moved-${kernel.config.home?.shard}-${generation}`, account, moved), generation);
+  const resource = new Resource(
+    `${account.jid}/${moved.resourcepart}` as FullJid,
+    account,
+    lostStream(`moved-${kernel.config.home?.shard}-${generation}`, account, moved),
+    generation,
+  );
   resource.stream.resource = resource;
   Object.assign(resource, {
     ...plainOf(moved),
-    session: unpackState(stepSession, moved.session), presence: unpackState(stepPresence, moved.presence), roster: unpackState(stepRoster, moved.roster), route: unpackState(stepRoute, moved.route),
+    session: unpackState(stepSession, moved.session),
+    presence: unpackState(stepPresence, moved.presence),
+    roster: unpackState(stepRoster, moved.roster),
+    route: unpackState(stepRoute, moved.route),
     unanswered: unanswered && new Set(unanswered),
     lastPresence: lastPresence && unpack(lastPresence),
     directed: directed && new Map(mapEntries(directed, (state) => unpackState(stepDirectedPresence, state))),
@@ -139,7 +203,8 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     delivery: unpackState(stepDelivery, { value: moved.flush === undefined ? 'live' : 'confirming', context: {} }),
   } satisfies Partial<Resource>);
   Object.assign(resource.cursor, {
-    seen: moved.seen, coming: moved.coming,
+    seen: moved.seen,
+    coming: moved.coming,
     had: had && refill(new Recent(MOST_LATER), had),
     copied: copied && refill(new Recent(kernel.config.offlineLimit), copied),
   } satisfies Partial<StoreCursor>);
@@ -151,12 +216,31 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
 }
 
 /** A closed stream that stands for the one that the session had at its former home. */
-function lostStream(id: string, { jid }: Account, { client, stream: { origin, lang, repeatsUntil } }: MovedSession): Stream {
-  const stream = new Stream(id, { secure: false, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [] }, { origin });
-  return Object.assign(stream, { state: stepStream(stream.state, { type: 'stream.lost' }).state, isEnded: true, account: jid, client, lang, repeatsUntil } satisfies Partial<Stream>);
+function lostStream(
+  id: string,
+  { jid }: Account,
+  { client, stream: { origin, lang, repeatsUntil } }: MovedSession,
+): Stream {
+  const stream = new Stream(
+    id,
+    { secure: false, startTls: false, tlsRequired: true, mechanisms: [], channelBindings: [] },
+    { origin },
+  );
+  return Object.assign(stream, {
+    state: stepStream(stream.state, { type: 'stream.lost' }).state,
+    isEnded: true,
+    account: jid,
+    client,
+    lang,
+    repeatsUntil,
+  } satisfies Partial<Stream>);
 }
 
-function outboxOf(resource: Resource, { state, written, waiting, resumption, expiresAt }: MovedOutbox, stanzas: StanzaUnpacker): Outbox {
+function outboxOf(
+  resource: Resource,
+  { state, written, waiting, resumption, expiresAt }: MovedOutbox,
+  stanzas: StanzaUnpacker,
+): Outbox {
   const outbox = new Outbox();
   outbox.state = unpackState(stepAcknowledged, state);
   outbox.resumption = resumption;
@@ -164,6 +248,9 @@ function outboxOf(resource: Resource, { state, written, waiting, resumption, exp
   outbox.waiting = waiting.map((each) => stanzas.unpack(resource, each));
   outbox.length = [...written, ...waiting].reduce((sum, { xml }) => sum + xml.length, 0);
   const { sent, acked } = outbox.state.context;
-  invariant(outbox.isDetached && Number.isFinite(expiresAt) && (acked + written.length) % MODULUS === sent, 'a session moves with its time, and all that it has not acknowledged');
+  invariant(
+    outbox.isDetached && Number.isFinite(expiresAt) && (acked + written.length) % MODULUS === sent,
+    'a session moves with its time, and all that it has not acknowledged',
+  );
   return outbox;
 }

@@ -14,12 +14,20 @@ export interface MovedShard {
   readonly audience: MovedAudience;
 }
 
-export const packShard = (kernel: Kernel): MovedShard =>
-  ({ lastUnavailable: kernel.lastUnavailable.entries(), lastLogin: kernel.lastLogin.entries(), departures: kernel.departures.accounts, audience: audienceOf(kernel).pack() });
+export const packShard = (kernel: Kernel): MovedShard => ({
+  lastUnavailable: kernel.lastUnavailable.entries(),
+  lastLogin: kernel.lastLogin.entries(),
+  departures: kernel.departures.accounts,
+  audience: audienceOf(kernel).pack(),
+});
 
 /** Restores the shard's state, after its sessions.
  *  @param isFresh whether the state was written recently */
-export function unpackShard(kernel: Kernel, { lastUnavailable, lastLogin, departures, audience }: MovedShard, isFresh: boolean): void {
+export function unpackShard(
+  kernel: Kernel,
+  { lastUnavailable, lastLogin, departures, audience }: MovedShard,
+  isFresh: boolean,
+): void {
   refill(kernel.lastUnavailable, lastUnavailable);
   refill(kernel.lastLogin, lastLogin);
   if (isFresh) for (const account of departures) kernel.noteDeparture(account);

@@ -1,5 +1,6 @@
-/** Stanzas that no client has acknowledged, on their way to the next home, with what is to happen if none ever does: a message is decided about once more, and
- *  once for all clients that were to have it; a request is refused. Spec: XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
+/** Stanzas that no client has acknowledged, on their way to the next home, with what is to happen if none ever does: a
+ *  message is decided about once more, and once for all clients that were to have it; a request is refused. Spec:
+ *  XEP-0198 §5, DESIGN D11. Not here: stored messages, which the store still has. @module */
 import { parse } from 'ltx';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
@@ -32,7 +33,11 @@ export class StanzaPacker {
 
   pack({ xml, receipt, isRead }: Parcel): MovedStanza {
     const owed = receipt?.message;
-    return { xml, ...(isRead && { isRead }), ...(owed !== undefined && owed.isReceived !== true && { message: this.#placeOf(owed) }) };
+    return {
+      xml,
+      ...(isRead && { isRead }),
+      ...(owed !== undefined && owed.isReceived !== true && { message: this.#placeOf(owed) }),
+    };
   }
 
   #placeOf(owed: OwedMessage): number {
@@ -55,7 +60,11 @@ export class StanzaUnpacker {
 
   /** Restores an unacknowledged stanza. A message gets its receipt only in {@link finish}. */
   unpack(resource: Resource, { xml, isRead, message }: MovedStanza): Parcel {
-    const unacknowledged = { xml, receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined, ...(isRead && { isRead }) };
+    const unacknowledged = {
+      xml,
+      receipt: xml.startsWith('<iq') ? this.#refusalOf(resource, xml) : undefined,
+      ...(isRead && { isRead }),
+    };
     if (message === undefined) return unacknowledged;
     const known = this.#messages[message];
     invariant(known !== undefined, 'a message moves with its copies');
@@ -65,12 +74,16 @@ export class StanzaUnpacker {
 
   finish(account: Account): void {
     const kernel = this.#kernel;
-    for (const { message: { xml, to: address, at, isForAside }, copies } of this.#messages) {
+    for (const {
+      message: { xml, to: address, at, isForAside },
+      copies,
+    } of this.#messages) {
       const [element, to, holders] = [parse(xml), unpackJid(address), [...copies.keys()]];
       const setAside = isForAside ? copyFor(kernel, account, element, holders) : undefined;
       const underWay = { xml, to, at, about: aboutOf(kernel, element, to) };
       const recipients = recipientsOf(kernel, holders, underWay, { setAside, isAcknowledged: true });
-      for (const [resource, unacknowledged] of copies) unacknowledged.receipt = recipients.receiptOf(resource, unacknowledged.xml);
+      for (const [resource, unacknowledged] of copies)
+        unacknowledged.receipt = recipients.receiptOf(resource, unacknowledged.xml);
     }
   }
 

@@ -24,7 +24,11 @@ import { restoreHandoffState } from './handoff-state.ts';
 export function* recover(kernel: Kernel, home: Home): Task {
   const byOwner = new Map<BareJid, Note[]>();
   const all = yield* askNode({ op: 'note.list', shard: home.config.shard });
-  yield* restoreHandoffState(kernel, home, all.filter(({ key }) => key === HANDOFF_KEY));
+  yield* restoreHandoffState(
+    kernel,
+    home,
+    all.filter(({ key }) => key === HANDOFF_KEY),
+  );
   for (const note of all) {
     if (note.key === HANDOFF_KEY || inherit(kernel, home, note)) continue;
     const notes = byOwner.get(note.owner) ?? [];
@@ -33,7 +37,9 @@ export function* recover(kernel: Kernel, home: Home): Task {
   }
   yield* kernel.all([...byOwner].map(([owner, notes]) => settle(kernel, home, owner, notes)));
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
-  for (const resource of [...kernel.detached]) if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+  for (const resource of [...kernel.detached])
+    if ((resource.outbox?.expiresAt ?? 0) <= kernel.at)
+      kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
 }
 
 /** @returns false when the note's debtor was not handed over */
@@ -44,15 +50,26 @@ function inherit(kernel: Kernel, home: Home, note: Note): boolean {
 }
 
 /** The restored resource, room or account that owes a note, and its name for the note. */
-function debtorOf(kernel: Kernel, home: Home, owner: BareJid, content: RecoveryNote): readonly [object, string] | undefined {
+function debtorOf(
+  kernel: Kernel,
+  home: Home,
+  owner: BareJid,
+  content: RecoveryNote,
+): readonly [object, string] | undefined {
   const resources = kernel.accounts.get(owner)?.resources;
   const resource = 'from' in content ? resources?.get(content.from.slice(owner.length + 1)) : undefined;
   const room = roomsOf(kernel)?.loaded.get(owner);
   switch (content.type) {
-    case 'shown': return resource?.isShown === true ? [resource, ''] : undefined;
-    case 'directed': return resource?.directed?.get(content.to)?.value === 'told' ? [resource, content.to] : undefined;
-    case 'occupant': return room?.sessions.get(content.to)?.nick === content.nick ? [room, `${content.to}\n${content.nick}`] : undefined;
-    case 'unreceived': return (resources?.size ?? 0) > 0 ? [watchOn(kernel, home, owner, content), ''] : undefined;
+    case 'shown':
+      return resource?.isShown === true ? [resource, ''] : undefined;
+    case 'directed':
+      return resource?.directed?.get(content.to)?.value === 'told' ? [resource, content.to] : undefined;
+    case 'occupant':
+      return room?.sessions.get(content.to)?.nick === content.nick
+        ? [room, `${content.to}\n${content.nick}`]
+        : undefined;
+    case 'unreceived':
+      return (resources?.size ?? 0) > 0 ? [watchOn(kernel, home, owner, content), ''] : undefined;
   }
 }
 
@@ -64,12 +81,15 @@ function* settle(kernel: Kernel, home: Home, owner: BareJid, notes: readonly Not
     said.add(`${to.full ?? to.bare}\n${from}`);
     deliver(kernel, presence({ from, to: to.full ?? to.bare, type: 'unavailable' }), to);
   };
-  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since)) yield* storeUnreceived(kernel, owner, content);
+  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
+    yield* storeUnreceived(kernel, owner, content);
   for (const content of contents) {
     const to = 'to' in content ? parseJid(content.to) : undefined;
-    if (content.type === 'shown') for (const subscriber of yield* subscribersSeeing(kernel, owner, content.list)) sayGone(content.from, subscriber);
+    if (content.type === 'shown')
+      for (const subscriber of yield* subscribersSeeing(kernel, owner, content.list)) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
-    else if (content.type === 'occupant' && to !== undefined) deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
+    else if (content.type === 'occupant' && to !== undefined)
+      deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
   }
   for (const note of notes) home.settle(note);
 }

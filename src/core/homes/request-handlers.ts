@@ -1,5 +1,5 @@
-/** A home's handler for each kind of shard request. Not here: what the requests mean (../kernel/shard-request.ts), their order
- *  (request-queue.ts). @module */
+/** A home's handler for each kind of shard request. Not here: what the requests mean (../kernel/shard-request.ts),
+ *  their order (request-queue.ts). @module */
 import { exists } from '../accounts/account.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
@@ -57,11 +57,19 @@ export const copiers: { readonly [K in Copying['type']]: (kernel: Kernel, reques
 
 /** The handlers. A request with a `to` must not wait for another request with a `to`: two homes would wait for each
  *  other. */
-export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['type']>]: (kernel: Kernel, request: ShardRequest<K>, home: Home) => Result<ShardRequests[K]['reply']> } = {
+export const handlers: {
+  readonly [K in Exclude<keyof ShardRequests, Copying['type']>]: (
+    kernel: Kernel,
+    request: ShardRequest<K>,
+    home: Home,
+  ) => Result<ShardRequests[K]['reply']>;
+} = {
   'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
     const to = parseJid(address);
     invariant(to !== undefined && home.has(to), 'homes agree on who has an address');
-    return doubtedSince === undefined ? route(kernel, unpack(stanza), to) : routeAgain(kernel, unpack(stanza), to, doubtedSince);
+    return doubtedSince === undefined
+      ? route(kernel, unpack(stanza), to)
+      : routeAgain(kernel, unpack(stanza), to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
   'presence.probe': answerHome,
@@ -81,7 +89,8 @@ export const handlers: { readonly [K in Exclude<keyof ShardRequests, Copying['ty
     endSessions(kernel, account, outdated);
     if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
-  'contact.leave': (kernel, { from, to, kind: type }) => receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
+  'contact.leave': (kernel, { from, to, kind: type }) =>
+    receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
   'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),

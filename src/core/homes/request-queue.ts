@@ -58,7 +58,8 @@ export class RequestQueue {
     if (input.type !== 'errand.arrived') return this.#home.config.shard === PRE_AUTH && this.#forwardToHome(input);
     const { id, errand: request } = input as Arrival;
     const answer = (reply?: unknown): void => this.#home.tell({ op: 'home.answer', errand: id, reply });
-    const work = handlers[request.type as keyof typeof handlers] as ((kernel: Kernel, request: ShardRequest, home: Home) => unknown) | undefined;
+    const work = handlers[request.type as keyof typeof handlers] as
+      ((kernel: Kernel, request: ShardRequest, home: Home) => unknown) | undefined;
     const job = { request, answer, work: () => work?.(this.#kernel, request, this.#home) };
     if ('recipients' in request && request.type in copiers) this.#fanOut(request, answer);
     // An unknown kind of request comes from a later release, and fails.
@@ -79,12 +80,22 @@ export class RequestQueue {
       const { account } = input;
       const removal = home.ask(shardOf(account, shards), { type: 'account.remove', account });
       // The home tells every node the outcome, unless the request can't be sent.
-      kernel.run(removal, () => {}, () => kernel.onRemoval?.({ account, outcome: 'failed' }));
-    } else if (input.type === 'password.changed') kernel.run(home.ask(shardOf(input.account, shards), { type: 'account.bar', account: input.account }));
+      kernel.run(
+        removal,
+        () => {},
+        () => kernel.onRemoval?.({ account, outcome: 'failed' }),
+      );
+    } else if (input.type === 'password.changed')
+      kernel.run(home.ask(shardOf(input.account, shards), { type: 'account.bar', account: input.account }));
     else if (input.type === 'groups.changed' && input.groups === undefined) regroupAll(kernel);
     else if (input.type === 'stanza.submitted') {
       const from = parseJid(input.element.attrs.from ?? '');
-      kernel.run(home.ask(from === undefined || home.has(from) ? FIRST_SHARD : home.shardOf(from), { type: 'stanza.submit', stanza: pack(input.element) }));
+      kernel.run(
+        home.ask(from === undefined || home.has(from) ? FIRST_SHARD : home.shardOf(from), {
+          type: 'stanza.submit',
+          stanza: pack(input.element),
+        }),
+      );
     } else return false;
     return true;
   }
@@ -92,17 +103,29 @@ export class RequestQueue {
   /** Each recipient gets its copy in its own turn, and waits for no other. */
   #fanOut(request: Copying, answerAll: Job['answer']): void {
     const byBare = new Map<string, Jid[]>();
-    for (const to of request.recipients.flatMap((address) => parseJid(address) ?? [])) byBare.set(to.bare, [...(byBare.get(to.bare) ?? []), to]);
+    for (const to of request.recipients.flatMap((address) => parseJid(address) ?? []))
+      byBare.set(to.bare, [...(byBare.get(to.bare) ?? []), to]);
     let copy: Copier | undefined;
     let left = byBare.size + 1;
     const answer = (): void => void ((left -= 1) === 0 && answerAll(null));
-    for (const [name, recipients] of byBare) this.#enqueue(name, { request, answer, work: () => (copy ??= copiers[request.type](this.#kernel, request as never))(recipients) });
+    for (const [name, recipients] of byBare)
+      this.#enqueue(name, {
+        request,
+        answer,
+        work: () => (copy ??= copiers[request.type](this.#kernel, request as never))(recipients),
+      });
     answer();
   }
 
   #enqueue(name: string, job: Job): void {
-    const lane = this.#lanes.get(name)
-      ?? { name, queue: [], tasks: 0, isStoring: false, isProceeding: false, isPaused: false };
+    const lane = this.#lanes.get(name) ?? {
+      name,
+      queue: [],
+      tasks: 0,
+      isStoring: false,
+      isProceeding: false,
+      isPaused: false,
+    };
     this.#lanes.set(name, lane);
     this.#jobs.add(this.#kernel, lane, job);
   }
@@ -118,7 +141,11 @@ export class RequestQueue {
   }
 
   #isForStore({ request }: Job): boolean {
-    return request.type === 'stanza.route' && request.doubtedSince === undefined && keepsItsOrder(this.#kernel, unpack(request.stanza));
+    return (
+      request.type === 'stanza.route'
+      && request.doubtedSince === undefined
+      && keepsItsOrder(this.#kernel, unpack(request.stanza))
+    );
   }
 
   /** Begins a job. One that breaks an invariant fails, and the others go on. */

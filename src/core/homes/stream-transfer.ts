@@ -12,31 +12,62 @@ import { enqueue } from '../streams/queue.ts';
 import { pack, unpack } from '../xml/packed.ts';
 
 /** Ends the stream at the pre-authentication core, and passes it on. */
-export function transferStream(kernel: Kernel, home: Home, stream: Stream, success: Extract<Input, { type: 'sasl.succeeded' }>): void {
-  if (!stream.state.matches({ negotiating: 'authenticating' }) || successFault(kernel, stream, success.account) !== undefined) return receiveSuccess(kernel, stream, success);
+export function transferStream(
+  kernel: Kernel,
+  home: Home,
+  stream: Stream,
+  success: Extract<Input, { type: 'sasl.succeeded' }>,
+): void {
+  if (
+    !stream.state.matches({ negotiating: 'authenticating' })
+    || successFault(kernel, stream, success.account) !== undefined
+  )
+    return receiveSuccess(kernel, stream, success);
   const { id, channel, origin, entropy, lang, peer, version, queue } = stream;
   const request = stream.login?.request;
-  if (request !== undefined) request.children = request.children.filter((child) => typeof child === 'string' || child.name !== 'initial-response');
+  if (request !== undefined)
+    request.children = request.children.filter(
+      (child) => typeof child === 'string' || child.name !== 'initial-response',
+    );
   advanceStream(kernel, stream, { type: 'stream.lost' });
   // The stream ends only in this core, so nothing is written to the client.
   kernel.effects = kernel.effects.filter(({ type }) => type === 'cancelTimer');
   kernel.reading.forget(id);
-  home.tell({ op: 'home.pass', stream: id, queue, newcomer: { channel, origin, entropy, lang, peer, version, success, login: request && pack(request) } });
+  home.tell({
+    op: 'home.pass',
+    stream: id,
+    queue,
+    newcomer: { channel, origin, entropy, lang, peer, version, success, login: request && pack(request) },
+  });
 }
 
 /** Continues a transferred stream at its home. */
-export function admitStream(kernel: Kernel, id: StreamId, { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream): void {
+export function admitStream(
+  kernel: Kernel,
+  id: StreamId,
+  { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream,
+): void {
   const stream = new Stream(id, channel, opening);
   kernel.streams.set(id, stream);
   kernel.concerned = id;
   beginStream(kernel, stream);
   // The pre-authentication core has carried out the effects of these events.
-  for (const event of [{ type: 'header.received', secure: channel.secure }, { type: 'auth.requested', mechanism: '', permitted: true }] as const) {
+  for (const event of [
+    { type: 'header.received', secure: channel.secure },
+    { type: 'auth.requested', mechanism: '', permitted: true },
+  ] as const) {
     stream.state = kernel.transit('stream', id, stepStream, stream.state, event).state;
   }
-  Object.assign(stream, { lang, peer, version, isOpen: true, login: login && { request: unpack(login), steps: [], results: [] } } satisfies Partial<Stream>);
+  Object.assign(stream, {
+    lang,
+    peer,
+    version,
+    isOpen: true,
+    login: login && { request: unpack(login), steps: [], results: [] },
+  } satisfies Partial<Stream>);
   // A second attempt could be for an account of another home.
-  if (successFault(kernel, stream, success.account) !== undefined) advanceStream(kernel, stream, { type: 'stream.failed', condition: 'not-authorized' });
+  if (successFault(kernel, stream, success.account) !== undefined)
+    advanceStream(kernel, stream, { type: 'stream.failed', condition: 'not-authorized' });
   else receiveSuccess(kernel, stream, { ...success, stream: id });
 }
 

@@ -49,7 +49,7 @@ export class Extensions {
    *  @param only the one client that it was for */
   hasReached(account: BareJid, message: Element, only?: Resource): void {
     if (!this.hasMessageHooks) return;
-    const clients = [...this.#host.accounts.get(account)?.resources.values() ?? []];
+    const clients = [...(this.#host.accounts.get(account)?.resources.values() ?? [])];
     const reached = only === undefined ? { account, message, clients } : { account, message, clients, only };
     for (const feature of this.#withMessageHook) feature.reached?.(this.#host, reached);
   }

@@ -54,7 +54,9 @@ interface KernelParts {
 }
 
 /** Asks the node or the store, inside a task. */
-export function* askNode<O extends keyof HomeOperations>(request: { readonly op: O } & HomeOperations[O]['request']): Task<HomeOperations[O]['reply']> {
+export function* askNode<O extends keyof HomeOperations>(
+  request: { readonly op: O } & HomeOperations[O]['request'],
+): Task<HomeOperations[O]['reply']> {
   return (yield request as unknown as StoreRequest) as HomeOperations[O]['reply'];
 }
 
@@ -84,8 +86,11 @@ export class Home {
   /** The shard that serves an address. Every shard serves the server's own domain and the list of rooms. */
   shardOf({ domain, local, bare }: Jid): number {
     const { config } = this.#kernel;
-    if (domain === config.domain || domain === config.rooms?.domain) return local === undefined ? this.config.shard : shardOf(bare, this.config.shards);
-    return this.everywhere.has(domain) || (config.federation === undefined && !this.#kernel.services.has(domain)) ? this.config.shard : FIRST_SHARD;
+    if (domain === config.domain || domain === config.rooms?.domain)
+      return local === undefined ? this.config.shard : shardOf(bare, this.config.shards);
+    return this.everywhere.has(domain) || (config.federation === undefined && !this.#kernel.services.has(domain))
+      ? this.config.shard
+      : FIRST_SHARD;
   }
 
   has(jid: Jid): boolean {
@@ -102,7 +107,8 @@ export class Home {
     return jid.domain === this.#kernel.config.domain && !this.has(jid);
   }
 
-  /** Whether stanzas for an address may follow each other without waiting: another home keeps their order, and so does a room. */
+  /** Whether stanzas for an address may follow each other without waiting: another home keeps their order, and so does
+   *  a room. */
   keepsOrderFor(jid: Jid): boolean {
     return jid.domain === this.#kernel.config.rooms?.domain || !this.has(jid);
   }
@@ -125,12 +131,17 @@ export class Home {
   }
 
   /** Asks the home of an account. */
-  askAt<K extends keyof ShardRequests>(account: BareJid, request: { readonly type: K } & ShardRequest<K>): Task<ShardRequests[K]['reply']> {
+  askAt<K extends keyof ShardRequests>(
+    account: BareJid,
+    request: { readonly type: K } & ShardRequest<K>,
+  ): Task<ShardRequests[K]['reply']> {
     return this.ask<K>(shardOf(account, this.config.shards), request);
   }
 
   /** Asks all other homes concurrently. */
-  askOthers<K extends keyof ShardRequests>(request: { readonly type: K } & ShardRequest<K>): Task<readonly ShardRequests[K]['reply'][]> {
+  askOthers<K extends keyof ShardRequests>(
+    request: { readonly type: K } & ShardRequest<K>,
+  ): Task<readonly ShardRequests[K]['reply'][]> {
     const others = [...Array(this.config.shards).keys()].filter((shard) => shard !== this.config.shard);
     return this.#kernel.all(others.map((shard) => this.ask<K>(shard, request)));
   }
@@ -141,7 +152,10 @@ export class Home {
 
   /** Asks the home of a shard, however long it takes until there is one.
    *  @throws StoreFailure when that home's store fails, or too much waits for the shard */
-  *ask<K extends keyof ShardRequests>(shard: number, request: { readonly type: K } & ShardRequest<K>): Task<ShardRequests[K]['reply']> {
+  *ask<K extends keyof ShardRequests>(
+    shard: number,
+    request: { readonly type: K } & ShardRequest<K>,
+  ): Task<ShardRequests[K]['reply']> {
     const number = (this.#lastRequest += 1);
     this.#open.add(number);
     try {

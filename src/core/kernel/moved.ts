@@ -23,8 +23,14 @@ export type NoneUndecided<Fields extends never> = Fields;
 export const packState = ({ value, context }: MovedState): MovedState => ({ value, context });
 
 /** Restores a machine's state. A context field that a later release adds gets its initial value. */
-export function unpackState<M extends AnyStateMachine>({ machine, initial }: Stepper<M>, { value, context }: MovedState): SnapshotFrom<M> {
-  return machine.resolveState({ value, context: { ...(initial as MovedState).context, ...context } } as never) as SnapshotFrom<M>;
+export function unpackState<M extends AnyStateMachine>(
+  { machine, initial }: Stepper<M>,
+  { value, context }: MovedState,
+): SnapshotFrom<M> {
+  return machine.resolveState({
+    value,
+    context: { ...(initial as MovedState).context, ...context },
+  } as never) as SnapshotFrom<M>;
 }
 
 export const packJid = ({ full, bare }: Jid): string => full ?? bare;
@@ -35,7 +41,8 @@ export function unpackJid(address: string): Jid {
   return jid;
 }
 
-export const mapEntries = <K, V, W>(entries: Iterable<readonly [K, V]>, change: (value: V) => W): Entries<W, K> => Array.from(entries, ([key, value]) => [key, change(value)]);
+export const mapEntries = <K, V, W>(entries: Iterable<readonly [K, V]>, change: (value: V) => W): Entries<W, K> =>
+  Array.from(entries, ([key, value]) => [key, change(value)]);
 
 export function refill<V>(recent: Recent<V>, entries: Entries<V>): Recent<V> {
   for (const [key, value] of entries) recent.set(key, value);

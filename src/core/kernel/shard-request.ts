@@ -23,8 +23,8 @@ export interface AuthenticatedStream {
   readonly success: Omit<Extract<Input, { type: 'sasl.succeeded' }>, 'stream'>;
 }
 
-/** How presence is delivered. `shared`: by a subscription. `directed`: a resource that is about to be available gets it then. `parting`: the end of directed
- *  presence, which a resource may have heard as a subscriber already. */
+/** How presence is delivered. `shared`: by a subscription. `directed`: a resource that is about to be available gets it
+ *  then. `parting`: the end of directed presence, which a resource may have heard as a subscriber already. */
 export type Manner = 'shared' | 'directed' | 'parting';
 
 /** Counts and listings of the rooms of some shards. */
@@ -64,7 +64,10 @@ export interface Motd {
 /** Requests about creating and removing accounts. */
 interface AccountRequests {
   /** `from` is being removed, and ends a subscription whatever privacy lists say. */
-  'contact.leave': { request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' }; reply: null };
+  'contact.leave': {
+    request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' };
+    reply: null;
+  };
   /** The roster of `to` keeps nothing that would hold for a successor of `from`. */
   'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
   /** An account of another home is being removed: groups, rooms and services forget it. */
@@ -78,7 +81,10 @@ interface AccountRequests {
   /** An account was added or removed, so the shared groups are computed again. */
   'groups.fill': { request: object; reply: null };
   /** Counts a registration from an origin, for all nodes together; false when it exceeds the limit. */
-  'registration.count': { request: { readonly origin: string; readonly accounts: number; readonly perMs: number }; reply: boolean };
+  'registration.count': {
+    request: { readonly origin: string; readonly accounts: number; readonly perMs: number };
+    reply: boolean;
+  };
 }
 
 /** Requests that extensions make. */
@@ -87,11 +93,21 @@ interface FeatureRequests {
   'question.put': { request: { readonly to: string; readonly stanza: Packed }; reply: boolean };
   /** The answer to an IQ request of this home has arrived at another home. */
   'question.answer': { request: { readonly stanza: Packed }; reply: null };
-  /** An event, for the clients of the recipients that ask for the node, and for addresses that have `subscribed`. `verdicts`: who may hear it; a full JID that
-   *  is not named counts as its bare JID. */
-  'node.tell': { request: Copies & { readonly node: string; readonly subscribed: readonly string[]; readonly verdicts: Readonly<Record<string, boolean>> }; reply: null };
+  /** An event, for the clients of the recipients that ask for the node, and for addresses that have `subscribed`.
+   *  `verdicts`: who may hear it; a full JID that is not named counts as its bare JID. */
+  'node.tell': {
+    request: Copies & {
+      readonly node: string;
+      readonly subscribed: readonly string[];
+      readonly verdicts: Readonly<Record<string, boolean>>;
+    };
+    reply: null;
+  };
   /** Tells a client the newest items of accounts of the shard. */
-  'node.greet': { request: { readonly reader: string; readonly owners: readonly BareJid[]; readonly nodes: readonly string[] }; reply: null };
+  'node.greet': {
+    request: { readonly reader: string; readonly owners: readonly BareJid[]; readonly nodes: readonly string[] };
+    reply: null;
+  };
   /** `to` sees an account that it did not see before. */
   'node.meet': { request: { readonly to: BareJid; readonly seen: BareJid }; reply: null };
   /** A headline that is written already. `stanza` has its attributes only. */
@@ -131,7 +147,10 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };
   /** Ends the sessions of an account whose password has changed; at a pre-authentication core, the logins that may have
    *  used the old password. `outcome`: the result of the account's removal, for the observers of that node. */
-  'account.bar': { request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined }; reply: null };
+  'account.bar': {
+    request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
+    reply: null;
+  };
   /** The node's first request: recovers what the former home has left. */
   'home.open': { request: object; reply: null };
   /** The node's last request to a home that stops. */
@@ -151,7 +170,9 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
 
 /** A shard request: its kind and its parameters. With `doubtedSince` it may have been carried out already, at this time
  *  or later, in milliseconds since the epoch. */
-export type ShardRequest<K extends keyof ShardRequests = keyof ShardRequests> = { [T in K]: { readonly type: T; readonly doubtedSince?: number } & ShardRequests[T]['request'] }[K];
+export type ShardRequest<K extends keyof ShardRequests = keyof ShardRequests> = {
+  [T in K]: { readonly type: T; readonly doubtedSince?: number } & ShardRequests[T]['request'];
+}[K];
 
 /** A notice from a home to its node. It travels as a store request without a reply, since programs know a closed list
  *  of effects. */
@@ -159,7 +180,12 @@ export type HomeNotice =
   /** Without `reply` the request has failed. */
   | { readonly op: 'home.answer'; readonly errand: number; readonly reply?: unknown }
   /** A pre-authentication core passes a stream on. `queue`: what the client has sent meanwhile. */
-  | { readonly op: 'home.pass'; readonly stream: StreamId; readonly newcomer: AuthenticatedStream; readonly queue: readonly Extract<Input, { stream: StreamId }>[] }
+  | {
+      readonly op: 'home.pass';
+      readonly stream: StreamId;
+      readonly newcomer: AuthenticatedStream;
+      readonly queue: readonly Extract<Input, { stream: StreamId }>[];
+    }
   /** Every pre-authentication core is to get `account.bar`. */
   | { readonly op: 'home.bar'; readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
 
@@ -169,4 +195,6 @@ export interface HomeOperations extends NoteOperations {
 }
 
 /** A request: its operation's name beside its parameters. */
-export type HomeRequest<O extends keyof HomeOperations = keyof HomeOperations> = { [T in O]: { readonly op: T } & HomeOperations[T]['request'] }[O];
+export type HomeRequest<O extends keyof HomeOperations = keyof HomeOperations> = {
+  [T in O]: { readonly op: T } & HomeOperations[T]['request'];
+}[O];

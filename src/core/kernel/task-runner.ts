@@ -57,7 +57,11 @@ export class TaskRunner {
   ): void {
     const number = this.#await({ stream: this.concerned, replied: replied as Pending['replied'], failed });
     const operation = request as unknown as StoreRequest;
-    this.effects.push(after === undefined ? { type: 'store', request: number, operation } : { type: 'store', request: number, operation, after });
+    this.effects.push(
+      after === undefined
+        ? { type: 'store', request: number, operation }
+        : { type: 'store', request: number, operation, after },
+    );
   }
 
   /** Runs a task to its end, waiting for the store as often as it asks. */
@@ -68,12 +72,14 @@ export class TaskRunner {
   /** Runs tasks side by side, inside a task, until all have ended.
    *  @throws StoreFailure when one has failed */
   *all<R>(tasks: readonly Task<R>[]): Task<readonly R[]> {
-    return tasks.length === 0 ? [] : yield* this.until<readonly R[]>((done, failed) => this.#runAll(tasks, done, failed));
+    return tasks.length === 0
+      ? []
+      : yield* this.until<readonly R[]>((done, failed) => this.#runAll(tasks, done, failed));
   }
 
   /** Waits, inside a task, until one of two functions is called. */
   *until<R = void>(begin: Wait<R>['begin']): Task<R> {
-    return (yield ({ op: 'task.wait', begin } satisfies Wait<R> as unknown as StoreRequest)) as R;
+    return (yield { op: 'task.wait', begin } satisfies Wait<R> as unknown as StoreRequest) as R;
   }
 
   /** Goes on where a reply was awaited. */
@@ -115,10 +121,16 @@ export class TaskRunner {
       if (hasFailed) failed();
       else done(results);
     };
-    tasks.forEach((task, index) => this.run(task, (result) => {
-      results[index] = result;
-      end(true);
-    }, () => end(false)));
+    tasks.forEach((task, index) =>
+      this.run(
+        task,
+        (result) => {
+          results[index] = result;
+          end(true);
+        },
+        () => end(false),
+      ),
+    );
   }
 
   #derive(password: string, replied: (credentials: Credentials) => void, failed: () => void): void {

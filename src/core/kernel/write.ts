@@ -1,7 +1,8 @@
-/** The one door through which everything goes that is for a client, whether or not it has a stream at the moment. Where the client acknowledges
- *  what it gets, a stanza is kept until it has, and whoever has sent it is told what came of it. Spec: XEP-0198 §4, §5. Not here: what is
- *  kept (outbox.ts), how it is counted (machines/acknowledged.ts), what a client says about it (streams/acknowledgements.ts), who comes back (sessions/resumption.ts), what
- *  waits for stored messages (messages/held.ts). @module */
+/** The one door through which everything goes that is for a client, whether or not it has a stream at the moment. Where
+ *  the client acknowledges what it gets, a stanza is kept until it has, and whoever has sent it is told what came of
+ *  it. Spec: XEP-0198 §4, §5. Not here: what is kept (outbox.ts), how it is counted (machines/acknowledged.ts), what a
+ *  client says about it (streams/acknowledgements.ts), who comes back (sessions/resumption.ts), what waits for stored
+ *  messages (messages/held.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import type { AcknowledgedEvent } from '../../../machines/acknowledged.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
@@ -54,10 +55,12 @@ function writeNow(kernel: Kernel, resource: Resource, xml: string, receipt?: Rec
     advanceOutbox(kernel, resource, { type: 'stanza.written' });
   }
   if (kernel.detached.size > 0) makeRoom(kernel);
-  if (isTooLong(kernel, outbox)) kernel.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
+  if (isTooLong(kernel, outbox))
+    kernel.dismiss(resource, { condition: 'resource-constraint', text: 'Too much waits to be acknowledged' });
 }
 
-/** Whether more waits than may. Much may be on its way at once, to who has just come; it is too much if none of it arrives. */
+/** Whether more waits than may. Much may be on its way at once, to who has just come; it is too much if none of it
+ *  arrives. */
 function isTooLong(kernel: Kernel, { length, movedAt, isDetached }: Outbox): boolean {
   const { queue, patience } = kernel.resumptionLimits;
   return length > queue && (isDetached || length > 4 * queue || kernel.at - movedAt > patience);
@@ -66,7 +69,8 @@ function isTooLong(kernel: Kernel, { length, movedAt, isDetached }: Outbox): boo
 /** What waits for all lost sessions together has a limit, too: the one that was lost first gives way. */
 function makeRoom(kernel: Kernel): void {
   const [oldest] = kernel.detached;
-  if (oldest !== undefined && kernel.waitingLength > kernel.resumptionLimits.waiting) kernel.dismiss(oldest, { condition: 'resource-constraint', text: 'Too much waits for all who are away' });
+  if (oldest !== undefined && kernel.waitingLength > kernel.resumptionLimits.waiting)
+    kernel.dismiss(oldest, { condition: 'resource-constraint', text: 'Too much waits for all who are away' });
 }
 
 /** Tells whether all that was written so far has been received; at once where nothing is on its way. */
@@ -81,7 +85,8 @@ export function whenReceived(resource: Resource, receipt: Receipt): void {
   last.receipt.message = before?.message;
 }
 
-/** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work (XEP-0198 §4). */
+/** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work
+ *  (XEP-0198 §4). */
 export function countHandled(kernel: Kernel, resource: Resource, tasks: number): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
@@ -165,8 +170,8 @@ function forget(kernel: Kernel, outbox: Outbox, count: number): void {
   }
 }
 
-/** Nobody has received what is left: whoever has sent it decides what becomes of it, in its order. A client that takes its leave has had what it
- *  has read. */
+/** Nobody has received what is left: whoever has sent it decides what becomes of it, in its order. A client that takes
+ *  its leave has had what it has read. */
 function dealOut(kernel: Kernel, outbox: Outbox): void {
   const left = [...outbox.written, ...outbox.waiting];
   if (outbox.resumption !== undefined) kernel.resumable.delete(outbox.resumption.id);
@@ -177,8 +182,8 @@ function dealOut(kernel: Kernel, outbox: Outbox): void {
   for (const { receipt, isRead } of left) receipt?.(outbox.isClosed && isRead === true);
 }
 
-/** The filter has changed while a client is away. What has no number yet is taken out, and its sender told; what has one is replaced by a
- *  message that says nothing, or the counts would be wrong (XEP-0191 §3.3). */
+/** The filter has changed while a client is away. What has no number yet is taken out, and its sender told; what has
+ *  one is replaced by a message that says nothing, or the counts would be wrong (XEP-0191 §3.3). */
 export function screen(kernel: Kernel, resource: Resource, isToBeSaid: (xml: string) => boolean): void {
   const { outbox, deferred } = resource;
   deferred?.screen(isToBeSaid);

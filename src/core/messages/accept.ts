@@ -1,6 +1,7 @@
-/** A message enters: it is archived for who has sent it and for whom it is, in one go; then the sender's other clients have their copies, and it goes on its way.
- *  Nobody hears of an identifier before the archive has the message. Spec: XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (deliver.ts),
- *  what is worth keeping (content.ts). @module */
+/** A message enters: it is archived for who has sent it and for whom it is, in one go; then the sender's other clients
+ *  have their copies, and it goes on its way. Nobody hears of an identifier before the archive has the message. Spec:
+ *  XEP-0313 §3.5, §6.1, XEP-0359 §3, XEP-0280 §6. Not here: where it goes (deliver.ts), what is worth keeping
+ *  (content.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
@@ -39,11 +40,16 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
   }
   const xml = flat(serialize(message));
   const isToItself = author?.account === to.bare;
-  const own = author !== undefined && !isToItself && kernel.accounts.get(author.account)?.exists !== false ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml } : undefined;
+  const own =
+    author !== undefined && !isToItself && kernel.accounts.get(author.account)?.exists !== false
+      ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
+      : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
-  if (author === undefined && theirs !== undefined && isPrivate(message)) return acceptPrivate(kernel, message, to, theirs);
+  if (author === undefined && theirs !== undefined && isPrivate(message))
+    return acceptPrivate(kernel, message, to, theirs);
   const onward: Onward = isHere ? (theirs === undefined ? refuseOrAccept : deliverArchived) : forwardMessage;
-  if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml, onward });
+  if (own !== undefined || theirs !== undefined)
+    return archive(kernel, message, to, { author, own, theirs, xml, onward });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
   return onward(kernel, message, to, xml);
 }
@@ -53,7 +59,8 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
  *  @param turn its number among the messages for the account */
 type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string, turn?: number) => Task | undefined;
 
-/** A message that reached nobody when it came: its recipient may have connected while the sender's archive took it, and is to have it archived, too. */
+/** A message that reached nobody when it came: its recipient may have connected while the sender's archive took it, and
+ *  is to have it archived, too. */
 function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
   const { reach } = reachOf(kernel, message, to);
   return reach === 'bounce' || reach === 'drop' ? refuse(kernel, message, to) : accept(kernel, message, to);
@@ -61,7 +68,8 @@ function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undef
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;
 
-/** The same for what an occupant of a room says to one other, which goes to each of his clients that has entered: it is archived once.
+/** The same for what an occupant of a room says to one other, which goes to each of his clients that has entered: it is
+ *  archived once.
  *  @param sessions addresses of one account of this server */
 export function acceptCopies(kernel: Kernel, message: Element, sessions: readonly Jid[]): Task | undefined {
   const [first] = sessions;
@@ -78,32 +86,48 @@ export function acceptCopies(kernel: Kernel, message: Element, sessions: readonl
       if (task !== undefined) yield* task;
     }
   };
-  return theirs === undefined ? deliverAll(kernel, addressed, first, xml) : archive(kernel, addressed, first, { author: undefined, own: undefined, theirs, xml, onward: deliverAll });
+  return theirs === undefined
+    ? deliverAll(kernel, addressed, first, xml)
+    : archive(kernel, addressed, first, { author: undefined, own: undefined, theirs, xml, onward: deliverAll });
 }
 
-/** The same where the room sends one stanza for each client: the first is archived, and the others follow it with its identifier. */
+/** The same where the room sends one stanza for each client: the first is archived, and the others follow it with its
+ *  identifier. */
 function acceptPrivate(kernel: Kernel, message: Element, to: Jid, theirs: ArchiveEntry): Task | undefined {
   const account = kernel.accounts.get(to.bare);
   const sides = { author: undefined, own: undefined, theirs, xml: theirs.xml, onward: deliverArchived };
-  if (to.resource === undefined || theirs.offline !== undefined || account?.resources.has(to.resource) !== true) return archive(kernel, message, to, sides);
-  const privateMessage = (account.privateMessages ??= new RecentPrivateMessages()).note(message, to.resource, kernel.at);
+  if (to.resource === undefined || theirs.offline !== undefined || account?.resources.has(to.resource) !== true)
+    return archive(kernel, message, to, sides);
+  const privateMessage = (account.privateMessages ??= new RecentPrivateMessages()).note(
+    message,
+    to.resource,
+    kernel.at,
+  );
   if (privateMessage.resources.size === 1) return archive(kernel, message, to, { ...sides, privateMessage });
   const identified = (copy: Element): Element => {
     if (privateMessage.number !== undefined) mark(kernel, copy, theirs.xml, to.bare, privateMessage.number);
     return copy;
   };
   const behind = behindOf(account, message);
-  return behind === undefined ? deliverMessage(kernel, identified(message), to) : wait(kernel, account, message, to, behind, identified);
+  return behind === undefined
+    ? deliverMessage(kernel, identified(message), to)
+    : wait(kernel, account, message, to, behind, identified);
 }
 
-/** What the archive of the recipient is to have; undefined when the message does not reach it (XEP-0313 §6.1). Where nobody is there it waits as well. */
+/** What the archive of the recipient is to have; undefined when the message does not reach it (XEP-0313 §6.1). Where
+ *  nobody is there it waits as well. */
 function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): ArchiveEntry | undefined {
   const account = kernel.accounts.get(to.bare);
   const entry = { owner: to.bare, peer: message.attrs.from ?? '', at: kernel.at, xml };
   const { reach } = reachOf(kernel, message, to);
   if (reach === 'bounce' || reach === 'drop') return undefined;
-  // What is held back is decided about later; so is what comes behind a message of which nobody knows yet whether it will be stored.
-  if (account !== undefined && (isAwaited(account, message) || sendersOf(message).some((sender) => account.undecided.has(sender)))) return entry;
+  // What is held back is decided about later; so is what comes behind a message of which nobody knows yet whether it
+  // will be stored.
+  if (
+    account !== undefined
+    && (isAwaited(account, message) || sendersOf(message).some((sender) => account.undecided.has(sender)))
+  )
+    return entry;
   if (reach !== 'store') return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(account, message, to, { reach }));
@@ -124,7 +148,12 @@ interface Sides {
   readonly privateMessage?: PrivateMessage;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, onward, privateMessage }: Sides): Task {
+function* archive(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  { author, own, theirs, xml, onward, privateMessage }: Sides,
+): Task {
   const recipient = theirs === undefined ? undefined : kernel.accounts.get(to.bare);
   const arrive = recipient === undefined ? () => {} : expect(kernel, recipient, message, theirs?.offline === undefined);
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
@@ -146,22 +175,36 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   if (privateMessage !== undefined && typeof outcome === 'object') privateMessage.number = outcome.id;
   try {
     // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
-    if (outcome === undefined && kept !== undefined && kept !== kernel.kept) bounce(kernel, message, to, 'internal-server-error');
+    if (outcome === undefined && kept !== undefined && kept !== kernel.kept)
+      bounce(kernel, message, to, 'internal-server-error');
     else yield* hasArrived(kernel, message, to, xml, { outcome, onward, turn });
   } finally {
     arrive();
   }
 }
 
-const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveOutcome | undefined): string => (typeof outcome === 'object' ? marked(kernel, xml, owner, outcome.id) : xml);
+const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveOutcome | undefined): string =>
+  typeof outcome === 'object' ? marked(kernel, xml, owner, outcome.id) : xml;
 
 /** Sends on what is archived, or could not be.
  *  @param arrival `outcome`: of the recipient's entry */
-function* hasArrived(kernel: Kernel, message: Element, to: Jid, xml: string, { outcome, onward, turn }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Onward; readonly turn: number | undefined }): Task {
+function* hasArrived(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  xml: string,
+  {
+    outcome,
+    onward,
+    turn,
+  }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Onward; readonly turn: number | undefined },
+): Task {
   if (outcome === 'no-owner') {
     // An anonymous user has sessions, and no archive (XEP-0175 §3).
     const account = kernel.accounts.get(to.bare);
-    return account?.exists === false && account.resources.size > 0 ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn }) : refuseUnknown(kernel, message, to);
+    return account?.exists === false && account.resources.size > 0
+      ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn })
+      : refuseUnknown(kernel, message, to);
   }
   if (outcome === 'guarded') return yield* acceptAtHand(kernel, message, to);
   if (outcome?.id === 0) return bounce(kernel, message, to); // over the offline limit, and not archived
@@ -183,7 +226,8 @@ function* acceptAtHand(kernel: Kernel, message: Element, to: Jid): Task {
   }
 }
 
-/** Takes note that a message is on its way: what is not archived, and comes of the same sender behind it, waits (RFC 6120 §10.1).
+/** Takes note that a message is on its way: what is not archived, and comes of the same sender behind it, waits
+ *  (RFC 6120 §10.1).
  *  @param isUndecided whether it is stored, if need be, after the archive has it
  *  @returns to be called when it has arrived */
 function expect(kernel: Kernel, account: Account, message: Element, isUndecided: boolean): () => void {

@@ -1,5 +1,6 @@
-/** Copies of what an account sends and gets, for those of its clients that have asked for them and neither have sent it nor get it. Spec: XEP-0280 §6.
- *  Not here: who asks (features/carbons.ts), who gets the message itself (deliver.ts). @module */
+/** Copies of what an account sends and gets, for those of its clients that have asked for them and neither have sent it
+ *  nor get it. Spec: XEP-0280 §6. Not here: who asks (features/carbons.ts), who gets the message itself (deliver.ts).
+ *  @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -33,12 +34,20 @@ export interface Copy {
 
 /** Tells the other clients of an account what was sent.
  *  @param xml the message as they are to see it */
-export function copySent(kernel: Kernel, { account: jid, resource }: Author, message: Element, to: Jid, xml: () => string): void {
+export function copySent(
+  kernel: Kernel,
+  { account: jid, resource }: Author,
+  message: Element,
+  to: Jid,
+  xml: () => string,
+): void {
   const account = kernel.accounts.get(jid);
   if (account === undefined || !hasOtherWithCarbons(account, resource)) return;
   // What somebody writes to himself comes as what he gets (§6.1).
   if (to.bare === jid || !(isCopied(message) || answersCopied(account, 'received', to, message))) return;
-  const others = [...account.resources.values()].filter((route) => route.hasCarbons && route !== resource && !route.isDraining && isAllowed(kernel, route, 'message', to));
+  const others = [...account.resources.values()].filter(
+    (route) => route.hasCarbons && route !== resource && !route.isDraining && isAllowed(kernel, route, 'message', to),
+  );
   if (others.length === 0) return;
   remember(account, 'sent', to, message);
   const write = wrapped('sent', jid, messageTypeOf(message), xml());
@@ -59,8 +68,21 @@ function noteCopies({ onFate, copied }: Kernel, message: Element, routes: readon
 /** The copies that clients are to have of a message which others get. Who has written it himself needs none.
  *  @param routes those that get it
  *  @param xml the message as they get it */
-export function copiesOf(kernel: Kernel, account: Resource['account'], message: Element, routes: readonly Resource[], xml: string): readonly Copy[] {
-  const others = [...account.resources.values()].filter((route) => route.hasCarbons && !routes.includes(route) && route.jid !== message.attrs.from && !route.isDraining && admits(kernel, route, message));
+export function copiesOf(
+  kernel: Kernel,
+  account: Resource['account'],
+  message: Element,
+  routes: readonly Resource[],
+  xml: string,
+): readonly Copy[] {
+  const others = [...account.resources.values()].filter(
+    (route) =>
+      route.hasCarbons
+      && !routes.includes(route)
+      && route.jid !== message.attrs.from
+      && !route.isDraining
+      && admits(kernel, route, message),
+  );
   if (others.length === 0) return [];
   const from = parseJid(message.attrs.from ?? '');
   if (!(isCopied(message) && !isPrivate(message)) && !answersCopied(account, 'sent', from, message)) return [];
@@ -70,14 +92,20 @@ export function copiesOf(kernel: Kernel, account: Resource['account'], message: 
   return others.map((route) => ({ route, xml: write(route.jid) }));
 }
 
-/** Whether a message is for all clients (§6.1): what people write, and what belongs to it, such as receipts and the setting up of calls. */
+/** Whether a message is for all clients (§6.1): what people write, and what belongs to it, such as receipts and the
+ *  setting up of calls. */
 function isCopied(message: Element): boolean {
-  if (childIn(message, 'private', NS.carbons) !== undefined || childIn(message, 'no-copy', NS.hints) !== undefined) return false;
+  if (childIn(message, 'private', NS.carbons) !== undefined || childIn(message, 'no-copy', NS.hints) !== undefined)
+    return false;
   // What an archive answers is for who has asked.
   if (childIn(message, 'result', NS.archive) !== undefined) return false;
   const type = messageTypeOf(message);
   if (type === 'chat') return true;
-  return type === 'normal' && (hasWords(message) || childElements(message).some(({ attrs: { xmlns } }) => xmlns !== undefined && xmlns !== NS.pubsubEvent));
+  return (
+    type === 'normal'
+    && (hasWords(message)
+      || childElements(message).some(({ attrs: { xmlns } }) => xmlns !== undefined && xmlns !== NS.pubsubEvent))
+  );
 }
 
 /** An occupant of a room speaks to one other: the room sends that to each of its clients that has entered. */
@@ -86,12 +114,23 @@ export function isPrivate(message: Element): boolean {
   return x !== undefined && !isInvitation(x) && message.attrs.from?.includes('/') === true;
 }
 
-function remember(account: Resource['account'], kind: Kind, peer: Jid | undefined, { attrs: { type, id } }: Element): void {
-  if (peer !== undefined && id !== undefined && type !== 'error') (account.copied ??= new Recent(MOST_COPIED)).set(keyOf(kind, peer, id), true);
+function remember(
+  account: Resource['account'],
+  kind: Kind,
+  peer: Jid | undefined,
+  { attrs: { type, id } }: Element,
+): void {
+  if (peer !== undefined && id !== undefined && type !== 'error')
+    (account.copied ??= new Recent(MOST_COPIED)).set(keyOf(kind, peer, id), true);
 }
 
 /** An error concerns all clients where they have copies of the message that it answers (§6.1). */
-function answersCopied({ copied }: Resource['account'], kind: Kind, peer: Jid | undefined, { attrs: { type, id = '' } }: Element): boolean {
+function answersCopied(
+  { copied }: Resource['account'],
+  kind: Kind,
+  peer: Jid | undefined,
+  { attrs: { type, id = '' } }: Element,
+): boolean {
   return type === 'error' && peer !== undefined && copied?.has(keyOf(kind, peer, id)) === true;
 }
 

@@ -1,6 +1,7 @@
-/** A resource that is about to become available: its first available presence has come, and is not processed yet, since it waits for the store
- *  or behind what does. What depends on it waits until then, so that it neither gets lost nor goes elsewhere. Spec: RFC 6121 §8.5.2.1.1,
- *  §8.5.2.1.2. Not here: the order of a stream (streams/queue.ts), what waits for stored messages (held.ts). @module */
+/** A resource that is about to become available: its first available presence has come, and is not processed yet, since
+ *  it waits for the store or behind what does. What depends on it waits until then, so that it neither gets lost nor
+ *  goes elsewhere. Spec: RFC 6121 §8.5.2.1.1, §8.5.2.1.2. Not here: the order of a stream (streams/queue.ts), what
+ *  waits for stored messages (held.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -9,7 +10,8 @@ import type { Account, Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 import { put, resume } from './held.ts';
 
-/** Characters of presence that may wait for one resource; what is more is lost on it, as on one that is not available. */
+/** Characters of presence that may wait for one resource; what is more is lost on it, as on one that is not
+ *  available. */
 const MOST_CHARACTERS = 1_048_576;
 
 /** Whether a first-level element says that its sender is available to all (RFC 6121 §4.2.1). */
@@ -25,7 +27,8 @@ export function isComing(resource: Resource): boolean {
   return stream.isShowing || stream.queue.some((input) => input.type === 'stream.element' && isShowing(input.element));
 }
 
-/** Whether a resource of an account is. What is held back for the account then (held.ts) goes on when that is decided. */
+/** Whether a resource of an account is. What is held back for the account then (held.ts) goes on when that is
+ *  decided. */
 export function isAnyComing({ resources }: Account): boolean {
   let isAny = false;
   for (const resource of resources.values()) {
@@ -47,7 +50,9 @@ export function awaitPresence(resource: Resource, from: string, xml: string): vo
 /** What somebody has said is out of date: it has gone, or its contacts will see what it says now. */
 export function outdate({ awaited }: Resource, from: string): void {
   if (awaited === undefined) return;
-  const isOf = from.includes('/') ? (each: string): boolean => each === from : (each: string): boolean => each === from || each.startsWith(`${from}/`);
+  const isOf = from.includes('/')
+    ? (each: string): boolean => each === from
+    : (each: string): boolean => each === from || each.startsWith(`${from}/`);
   awaited.presence = awaited.presence.filter((each) => !isOf(each.from));
 }
 

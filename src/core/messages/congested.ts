@@ -76,11 +76,14 @@ function unacknowledgeable({ outbox }: Resource, stanzas: readonly string[]): re
 function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[]): readonly OwedMessage[] {
   const records = Map.groupBy(resource.written?.records ?? [], ({ xml }) => xml);
   // From the end, since an identical message before them may have left.
-  return stanzas.toReversed().flatMap((xml) => {
-    if (!xml.startsWith('<message') || resource.cursor.pages.some((page) => page.has(xml))) return [];
-    const record = records.get(xml)?.pop();
-    return (record === undefined ? soleCopy(kernel, resource.account.jid, xml) : record.revoke()) ?? [];
-  }).toReversed();
+  return stanzas
+    .toReversed()
+    .flatMap((xml) => {
+      if (!xml.startsWith('<message') || resource.cursor.pages.some((page) => page.has(xml))) return [];
+      const record = records.get(xml)?.pop();
+      return (record === undefined ? soleCopy(kernel, resource.account.jid, xml) : record.revoke()) ?? [];
+    })
+    .toReversed();
 }
 
 /** A message without a record went to no other client. Undefined for a carbon or a result of the archive, which only
@@ -88,7 +91,8 @@ function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[
 function soleCopy({ at }: Kernel, account: BareJid, xml: string): OwedMessage | undefined {
   const message = parse(xml);
   const { from = account, to: address = account } = message.attrs;
-  const isWrapper = from === account
+  const isWrapper =
+    from === account
     && childElements(message).some(({ attrs: { xmlns } }) => xmlns === NS.carbons || xmlns === NS.archive);
   const to = isWrapper ? undefined : parseJid(address);
   return to && { xml, to, at };

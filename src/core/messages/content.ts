@@ -1,16 +1,17 @@
-/** What of a message is for a person: the one table that says what is kept for who is not there. Spec: XEP-0160 §3, XEP-0334, XEP-0249. Not here: which
- *  types of messages are stored at all (machines/whether.ts), and how (offline.ts). @module */
+/** What of a message is for a person: the one table that says what is kept for who is not there. Spec: XEP-0160 §3,
+ *  XEP-0334, XEP-0249. Not here: which types of messages are stored at all (machines/whether.ts), and how (offline.ts).
+ *  @module */
 import type { Element } from 'ltx';
 import { childElements, childIn, ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
-/** What an element makes of its message: it has words for a person; or means something at this moment only; or goes with something else, and is
- *  nothing by itself. */
+/** What an element makes of its message: it has words for a person; or means something at this moment only; or goes
+ *  with something else, and is nothing by itself. */
 type Worth = 'words' | 'passing' | 'beside';
 type Judgement = Worth | ((element: Element) => Worth | undefined);
 
-/** By namespace, or namespace and name; the stanza's own elements by name. What is not here may matter to somebody, and is kept: receipts and
- *  markers, invitations, a call and its retraction (XEP-0353), reactions, whatever comes next. */
+/** By namespace, or namespace and name; the stanza's own elements by name. What is not here may matter to somebody, and
+ *  is kept: receipts and markers, invitations, a call and its retraction (XEP-0353), reactions, whatever comes next. */
 const worths: ReadonlyMap<string, Judgement> = new Map<string, Judgement>([
   ['body', 'words'],
   ['eu.siacs.conversations.axolotl', 'words'], // XEP-0384, up to 0.3
@@ -23,8 +24,10 @@ const worths: ReadonlyMap<string, Judgement> = new Map<string, Judgement>([
   ['jabber:x:event', 'passing'], // XEP-0022, the chat states of old
   ['urn:xmpp:rtt:0', 'passing'], // XEP-0301: letters as they are typed
   [NS.mucUser, (x) => (isInvitation(x) ? undefined : 'passing')], // XEP-0045: what has changed in a room
-  [`${NS.archive} result`, 'passing'], // XEP-0313 §4.2: what a room, or another server, answers to who has asked its archive
-  [NS.pubsubEvent, (event) => (messagesIn(event).every(isPassing) ? 'passing' : undefined)], // XEP-0060: the node has it
+  // XEP-0313 §4.2: what a room, or another server, answers to who has asked its archive
+  [`${NS.archive} result`, 'passing'],
+  // XEP-0060: the node has it
+  [NS.pubsubEvent, (event) => (messagesIn(event).every(isPassing) ? 'passing' : undefined)],
 
   ['thread', 'beside'],
   [NS.hints, 'beside'],
@@ -40,8 +43,11 @@ const worths: ReadonlyMap<string, Judgement> = new Map<string, Judgement>([
 ]);
 
 function worthOf(element: Element): Worth | undefined {
-  const { name, attrs: { xmlns } } = element;
-  const worth = xmlns === undefined ? worths.get(name) : worths.get(xmlns) ?? worths.get(`${xmlns} ${name}`);
+  const {
+    name,
+    attrs: { xmlns },
+  } = element;
+  const worth = xmlns === undefined ? worths.get(name) : (worths.get(xmlns) ?? worths.get(`${xmlns} ${name}`));
   return typeof worth === 'function' ? worth(element) : worth;
 }
 
@@ -56,29 +62,37 @@ export function isPassing(message: Element): boolean {
   return hasPassing;
 }
 
-export const isInvitation = (x: Element): boolean => ownChildren(x, 'invite').length + ownChildren(x, 'decline').length > 0;
+export const isInvitation = (x: Element): boolean =>
+  ownChildren(x, 'invite').length + ownChildren(x, 'decline').length > 0;
 
 /** The messages that a notification carries: some rooms speak so to who is not in them. */
-const messagesIn = (element: Element): readonly Element[] => childElements(element).flatMap((child) => (child.name === 'message' ? [child] : messagesIn(child)));
+const messagesIn = (element: Element): readonly Element[] =>
+  childElements(element).flatMap((child) => (child.name === 'message' ? [child] : messagesIn(child)));
 
-/** The rule by which a message is not kept for who is not there; undefined for one that is. Its sender is told nothing: an error would tell
- *  strangers who is there (RFC 6121 §11). `<no-permanent-store/>` is about archives, not about this (XEP-0334 §3.3). */
+/** The rule by which a message is not kept for who is not there; undefined for one that is. Its sender is told nothing:
+ *  an error would tell strangers who is there (RFC 6121 §11). `<no-permanent-store/>` is about archives, not about this
+ *  (XEP-0334 §3.3). */
 export function passesBy(message: Element): string | undefined {
   if (childIn(message, 'no-store', NS.hints) !== undefined) return 'XEP-0334 §4.2: <no-store/>';
   if (childIn(message, 'store', NS.hints) !== undefined) return undefined;
   return isPassing(message) ? 'XEP-0160 §3: nothing in it outlasts the moment' : undefined;
 }
 
-/** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and may stay. */
+/** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and
+ *  may stay. */
 export function isArchived(message: Element): boolean {
   const { type } = message.attrs;
   return type !== 'groupchat' && type !== 'headline' && type !== 'error' && isLasting(message);
 }
 
 /** Whether what a message says is for later, too. */
-export const isLasting = (message: Element): boolean => childIn(message, 'no-permanent-store', NS.hints) === undefined && passesBy(message) === undefined;
+export const isLasting = (message: Element): boolean =>
+  childIn(message, 'no-permanent-store', NS.hints) === undefined && passesBy(message) === undefined;
 
 /** Whether there is something to read in a message, and it may be kept for who comes later. */
 export function hasWords(message: Element): boolean {
-  return childIn(message, 'no-store', NS.hints) === undefined && childElements(message).some((child) => worthOf(child) === 'words');
+  return (
+    childIn(message, 'no-store', NS.hints) === undefined
+    && childElements(message).some((child) => worthOf(child) === 'words')
+  );
 }

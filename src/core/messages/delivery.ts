@@ -58,7 +58,11 @@ export function takeOver(kernel: Kernel, resource: Resource): void {
 /** A session has come from another home: the stored messages that it was sent there are forgotten once it has them,
  *  and the next page follows. */
 export function awaitStored(kernel: Kernel, resource: Resource): void {
-  const { account, cursor: { seen, coming = Infinity }, isHeldBack } = resource;
+  const {
+    account,
+    cursor: { seen, coming = Infinity },
+    isHeldBack,
+  } = resource;
   if (seen !== 0 && account.kept !== account.forgotten) {
     forget(kernel, resource, Math.min(seen, coming - 1), isHeldBack ? undefined : 0);
   } else if (isHeldBack) endReading(kernel, resource);
@@ -175,11 +179,13 @@ export function hasHad(kernel: Kernel, { account, cursor: { copied } }: Resource
 
 /** A stored message as a resource remembers it. */
 export const nameOf = ({ xml, archived }: { readonly xml: string; readonly archived?: number | undefined }): string =>
-  (archived === undefined ? xml : `archived ${archived}`);
+  archived === undefined ? xml : `archived ${archived}`;
 
 /** Who has had what is to be set aside, and how long it is kept. */
 export const asideOf = (kernel: Kernel, had: readonly Resource[]): Aside => ({
-  had: had.map(({ resourcepart }) => resourcepart), at: kernel.at, since: oldest(kernel),
+  had: had.map(({ resourcepart }) => resourcepart),
+  at: kernel.at,
+  since: oldest(kernel),
   limit: kernel.config.offlineLimit,
 });
 

@@ -27,16 +27,27 @@ export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefi
 }
 
 /** Answers a message with an error (RFC 6121 §8.5: `service-unavailable`, whatever the reason). */
-export function bounce(kernel: Kernel, message: Element, to: Jid, condition: StanzaErrorCondition = 'service-unavailable'): undefined {
+export function bounce(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  condition: StanzaErrorCondition = 'service-unavailable',
+): undefined {
   const answer = bounceOf(message, new StanzaError(condition));
-  if (answer === undefined) return settle(kernel, message, to, { fate: 'dropped', rule: 'RFC 6120 §8.3.1: an error is not answered' });
+  if (answer === undefined)
+    return settle(kernel, message, to, { fate: 'dropped', rule: 'RFC 6120 §8.3.1: an error is not answered' });
   settle(kernel, message, to, { fate: 'bounced' });
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
   if (sender !== undefined) deliver(kernel, answer, sender);
 }
 
 /** Tells what became of a message. */
-export function settle(kernel: Kernel, message: Element, to: Jid, fate: Pick<Fate, 'fate' | 'routes' | 'rule'>): undefined {
+export function settle(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  fate: Pick<Fate, 'fate' | 'routes' | 'rule'>,
+): undefined {
   kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...fate });
 }
 

@@ -21,20 +21,32 @@ export function reachOf(kernel: Kernel, message: Element, to: Jid): Reach<Resour
   if (account?.isLeaving === true) return toNobody[type];
   const routes = account?.resources.values() ?? [];
   const match = to.resource === undefined ? undefined : account?.resources.get(to.resource);
-  // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the message then: an error would say otherwise.
-  const isKept = type === 'normal' && to.resource !== undefined && match?.isDraining !== false && idIn(message, to.bare) !== undefined;
+  // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the
+  // message then: an error would say otherwise.
+  const isKept =
+    type === 'normal'
+    && to.resource !== undefined
+    && match?.isDraining !== false
+    && idIn(message, to.bare) !== undefined;
   const reach = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
   return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
 }
 
 /** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
  *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
-function screened(kernel: Kernel, account: Account, message: Element, { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> }): Reach<Resource> {
+function screened(
+  kernel: Kernel,
+  account: Account,
+  message: Element,
+  { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> },
+): Reach<Resource> {
   const denied = asToNobody(message, to);
   switch (reach.reach) {
     case 'route':
       if (admits(kernel, reach.route, message)) return reach;
-      return isFromOwnRoom(kernel, reach.route, message) ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' } : denied;
+      return isFromOwnRoom(kernel, reach.route, message)
+        ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' }
+        : denied;
     case 'eligible': {
       const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
       return first === undefined ? denied : { reach: 'eligible', routes: [first, ...rest] };
@@ -61,12 +73,19 @@ function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): bo
 }
 
 /** Whether a message is to be archived for somebody. */
-export const isForArchive = (kernel: Kernel, message: Element): boolean => kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
+export const isForArchive = (kernel: Kernel, message: Element): boolean =>
+  kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
 
 /** Whether a first-level element is a message that goes to the store as things stand. */
 export function isForStore(kernel: Kernel, element: Element): boolean {
   // What an extension asks of the store first may be answered in another order.
-  if (kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || element.attrs.to === undefined) return false;
+  if (
+    kernel.interceptors.length > 0
+    || element.name !== 'message'
+    || element.attrs.xmlns !== undefined
+    || element.attrs.to === undefined
+  )
+    return false;
   const to = parseJid(element.attrs.to);
   if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
   if (isForArchive(kernel, element)) return true;
@@ -82,7 +101,14 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
  *  there. */
 export function isHandedOver(kernel: Kernel, element: Element): boolean {
   const { home } = kernel;
-  if (home === undefined || kernel.interceptors.length > 0 || element.name !== 'message' || element.attrs.xmlns !== undefined || isForArchive(kernel, element)) return false;
+  if (
+    home === undefined
+    || kernel.interceptors.length > 0
+    || element.name !== 'message'
+    || element.attrs.xmlns !== undefined
+    || isForArchive(kernel, element)
+  )
+    return false;
   const to = parseJid(element.attrs.to ?? '');
   // An account refuses what is meant for a room, and that error is to come in its turn.
   return to !== undefined && home.keepsOrderFor(to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to));

@@ -1,5 +1,6 @@
-/** When a home has died, other homes and clients send again what it had not acknowledged. The archive tells whether such a message was accepted the first time: by
- *  its sender, its `id` and its text. One without an `id` is taken for new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
+/** When a home has died, other homes and clients send again what it had not acknowledged. The archive tells whether
+ *  such a message was accepted the first time: by its sender, its `id` and its text. One without an `id` is taken for
+ *  new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -22,27 +23,52 @@ import { dropClaims } from '../archive/marked.ts';
 const PAGES = [20, 100, 400, 1_500];
 /** Milliseconds by which the clocks of two homes may differ. */
 const SKEW = 60_000;
-/** Milliseconds for which the archive of a room is searched: its sender's own does not say when a message was first sent. */
+/** Milliseconds for which the archive of a room is searched: its sender's own does not say when a message was first
+ *  sent. */
 const LOST_FOR = 600_000;
 
-const isKnowable = (kernel: Kernel, stanza: Element): boolean => stanza.name === 'message' && stanza.attrs.id !== undefined && isForArchive(kernel, stanza);
+const isKnowable = (kernel: Kernel, stanza: Element): boolean =>
+  stanza.name === 'message' && stanza.attrs.id !== undefined && isForArchive(kernel, stanza);
 
 const isForRoom = ({ config: { archive, rooms } }: Kernel, stanza: Element, to: Jid): boolean =>
-  archive !== undefined && archive.rooms !== false && to.domain === rooms?.domain && stanza.attrs.type === 'groupchat' && stanza.attrs.id !== undefined && isLasting(stanza);
+  archive !== undefined
+  && archive.rooms !== false
+  && to.domain === rooms?.domain
+  && stanza.attrs.type === 'groupchat'
+  && stanza.attrs.id !== undefined
+  && isLasting(stanza);
 
 /** A client has another resourcepart when it sends a message again, and may add a time.
  *  @param sender who is behind the nick, in the archive of a room */
-const essenceOf = (message: Element, sender?: string): string => JSON.stringify([sender ?? parseJid(message.attrs.from ?? '')?.bare, message.attrs.id, message.getChild('body')?.getText()]);
+const essenceOf = (message: Element, sender?: string): string =>
+  JSON.stringify([
+    sender ?? parseJid(message.attrs.from ?? '')?.bare,
+    message.attrs.id,
+    message.getChild('body')?.getText(),
+  ]);
 
 /** When an archive has taken the same message, if it has. */
-function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly owner: BareJid; readonly with?: string; readonly start?: number }): Task<number | undefined> {
+function* archivedAt(
+  kernel: Kernel,
+  message: Element,
+  conversation: { readonly owner: BareJid; readonly with?: string; readonly start?: number },
+): Task<number | undefined> {
   const essence = essenceOf(message);
   // Most need not be parsed: this much of the `id` is written as it is.
   const [hint = ''] = /[\w-]*$/.exec(message.attrs.id?.slice(-32) ?? '') ?? [];
   let before: number | undefined;
   for (const limit of PAGES) {
-    const page: ArchivePage | null = yield* ask({ op: 'archive.read', ...conversation, ...(before !== undefined && { before }), isLast: true, limit, maxLength: pageLengthOf(kernel.config) });
-    const same = page?.messages.findLast(({ xml, sender }) => xml.includes(hint) && essenceOf(parse(xml), sender) === essence);
+    const page: ArchivePage | null = yield* ask({
+      op: 'archive.read',
+      ...conversation,
+      ...(before !== undefined && { before }),
+      isLast: true,
+      limit,
+      maxLength: pageLengthOf(kernel.config),
+    });
+    const same = page?.messages.findLast(
+      ({ xml, sender }) => xml.includes(hint) && essenceOf(parse(xml), sender) === essence,
+    );
     if (same !== undefined || page?.more !== true) return same?.at;
     before = page.messages[0]?.id;
   }
@@ -52,9 +78,12 @@ function* archivedAt(kernel: Kernel, message: Element, conversation: { readonly 
 /** Whether the archive of an account or a room of this home has a message that was first sent at a time. */
 export function* hasAlready(kernel: Kernel, stanza: Element, to: Jid, since: number): Task<boolean> {
   const start = Math.max(0, since - SKEW);
-  if (isForRoom(kernel, stanza, to)) return (yield* archivedAt(kernel, stanza, { owner: to.bare, start })) !== undefined;
+  if (isForRoom(kernel, stanza, to))
+    return (yield* archivedAt(kernel, stanza, { owner: to.bare, start })) !== undefined;
   const from = isLocal(kernel, to) && isKnowable(kernel, stanza) ? parseJid(stanza.attrs.from ?? '') : undefined;
-  return from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start })) !== undefined;
+  return (
+    from !== undefined && (yield* archivedAt(kernel, stanza, { owner: to.bare, with: from.bare, start })) !== undefined
+  );
 }
 
 /** Sends a stanza on its way, unless its recipient has it already.

@@ -1,5 +1,6 @@
-/** A message on a route is in the memory of its home until a client has it. A note says from where on that may be so in the archive of an account, and the next
- *  home stores those messages for it. The note lags by up to a second or two, so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
+/** A message on a route is in the memory of its home until a client has it. A note says from where on that may be so in
+ *  the archive of an account, and the next home stores those messages for it. The note lags by up to a second or two,
+ *  so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome, ArchivePage } from '../store/archive-operations.ts';
@@ -19,7 +20,11 @@ const PAGE = 250;
 
 /** To be called before the archive is asked to keep a message that goes on a route afterwards.
  *  @returns to be called with the outcome, in the step in which it does */
-export function watchOver(kernel: Kernel, home: Home, { owner, at }: ArchiveEntry): (outcome: ArchiveOutcome | undefined) => void {
+export function watchOver(
+  kernel: Kernel,
+  home: Home,
+  { owner, at }: ArchiveEntry,
+): (outcome: ArchiveOutcome | undefined) => void {
   const first = { type: 'unreceived', since: at, after: 0 } as const;
   const watch = home.unreceived.get(owner) ?? { pending: 0, asked: 0, last: first, received: first, noted: first };
   if (watch.noted === first) {
@@ -34,7 +39,8 @@ export function watchOver(kernel: Kernel, home: Home, { owner, at }: ArchiveEntr
   };
 }
 
-/** The sessions of an account have come from another home with all that they have not received: its note holds until they have.
+/** The sessions of an account have come from another home with all that they have not received: its note holds until
+ *  they have.
  *  @returns who owes the note */
 export function watchOn(kernel: Kernel, home: Home, owner: BareJid, noted: Unreceived['last']): Unreceived {
   const watch = home.unreceived.get(owner) ?? { pending: 0, asked: 0, last: { ...noted }, received: noted, noted };
@@ -43,15 +49,18 @@ export function watchOn(kernel: Kernel, home: Home, owner: BareJid, noted: Unrec
   return watch;
 }
 
-const lookLater = (kernel: Kernel, home: Home): void => kernel.startTimer(TIMER, '', () => noteReceived(kernel, home), PAUSE);
+const lookLater = (kernel: Kernel, home: Home): void =>
+  kernel.startTimer(TIMER, '', () => noteReceived(kernel, home), PAUSE);
 
-/** Brings the notes up to date. What was found the last time is written this time: by then it has left for a client that acknowledges nothing, too. */
+/** Brings the notes up to date. What was found the last time is written this time: by then it has left for a client
+ *  that acknowledges nothing, too. */
 export function noteReceived(kernel: Kernel, home: Home): void {
   kernel.cancelTimer(TIMER);
   for (const [owner, watch] of home.unreceived) {
     const account = kernel.accounts.get(owner);
     const isOver = watch.pending === 0 && (watch.received === watch.last || account === undefined);
-    if (isOver || watch.noted !== watch.received) home.owe(watch, owner, '', isOver ? undefined : (watch.noted = watch.received));
+    if (isOver || watch.noted !== watch.received)
+      home.owe(watch, owner, '', isOver ? undefined : (watch.noted = watch.received));
     if (isOver) home.unreceived.delete(owner);
     if (isOver || watch.asked > 0 || account === undefined || account.backlog !== undefined) continue;
     askClients(home, account, watch);
@@ -80,10 +89,22 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, afte
   const stored = yield* storedFor(kernel, account);
   let last: number | undefined;
   do {
-    const page: ArchivePage | null = yield* ask({ op: 'archive.read', owner: account, start: since, ...(last !== undefined && { after: last }), isLast: false, limit: PAGE, maxLength: pageLengthOf(config) });
-    const owed = (page?.messages ?? []).filter(({ id, xml }) => id > after && !stored.has(id) && parseJid(parse(xml).attrs.to ?? account)?.bare === account);
+    const page: ArchivePage | null = yield* ask({
+      op: 'archive.read',
+      owner: account,
+      start: since,
+      ...(last !== undefined && { after: last }),
+      isLast: false,
+      limit: PAGE,
+      maxLength: pageLengthOf(config),
+    });
+    const owed = (page?.messages ?? []).filter(
+      ({ id, xml }) => id > after && !stored.has(id) && parseJid(parse(xml).attrs.to ?? account)?.bare === account,
+    );
     // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
-    const requests = owed.map(({ id, at }) => ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }));
+    const requests = owed.map(({ id, at }) =>
+      ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }),
+    );
     yield* kernel.all(requests);
     last = page?.more === true ? page.messages.at(-1)?.id : undefined;
   } while (last !== undefined);

@@ -19,8 +19,12 @@ const MOST_PUSHES = 500;
  *  @param groups those that there are already, unless given */
 export function* regroup(kernel: Kernel, groups: Groups = kernel.groups.wanted): Task {
   kernel.groups.wanted = groups;
-  const accounts = Object.keys(groups).length === 0 ? [] : yield* ask({ op: 'account.list', domain: kernel.config.domain });
-  fill(kernel, accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true));
+  const accounts =
+    Object.keys(groups).length === 0 ? [] : yield* ask({ op: 'account.list', domain: kernel.config.domain });
+  fill(
+    kernel,
+    accounts.filter((account) => kernel.accounts.get(account)?.isLeaving !== true),
+  );
 }
 
 /** Runs {@link regroup} in the background. After a failure, the next change of groups or accounts tries again. */
@@ -36,12 +40,18 @@ export function regroupAll(kernel: Kernel): void {
 
 /** Takes an account that is being removed out of all groups. */
 export function leaveGroups(kernel: Kernel, account: BareJid): void {
-  if (kernel.groups.accounts.includes(account)) fill(kernel, kernel.groups.accounts.filter((other) => other !== account));
+  if (kernel.groups.accounts.includes(account))
+    fill(
+      kernel,
+      kernel.groups.accounts.filter((other) => other !== account),
+    );
 }
 
 function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
   const changed = kernel.groups.fill(accounts);
-  if (changed.size > 0) for (const account of [...kernel.accounts.values()]) if (account.roster !== undefined) share(kernel, account, account.roster, changed);
+  if (changed.size > 0)
+    for (const account of [...kernel.accounts.values()])
+      if (account.roster !== undefined) share(kernel, account, account.roster, changed);
 }
 
 /** Applies changed groups to one member's roster. The other members' rosters change in the same step if they have the
@@ -49,8 +59,12 @@ function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
 function share(kernel: Kernel, account: Account, roster: Roster, changed: ReadonlySet<BareJid>): void {
   const { groups } = kernel;
   const { jid } = account;
-  const concerned = changed.has(jid) ? new Set([...roster.shared.keys(), ...[...groups.of(jid)].map((record) => record.jid)]) : changed;
-  const contacts = [...concerned].filter((contact) => !isSame(roster.shared.get(contact)?.groups, groups.between(jid, contact)?.groups));
+  const concerned = changed.has(jid)
+    ? new Set([...roster.shared.keys(), ...[...groups.of(jid)].map((record) => record.jid)])
+    : changed;
+  const contacts = [...concerned].filter(
+    (contact) => !isSame(roster.shared.get(contact)?.groups, groups.between(jid, contact)?.groups),
+  );
   if (contacts.length === 0) return;
   roster.groupsVersion = groups.version;
   if (contacts.length > MOST_PUSHES) roster.isBehind = true;

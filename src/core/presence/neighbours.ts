@@ -19,23 +19,30 @@ import { outdate } from '../messages/coming.ts';
 import { put } from '../messages/held.ts';
 import { admits } from '../privacy/filter.ts';
 
-const resourceAt = (kernel: Kernel, jid: Jid | undefined): Resource | undefined => (jid?.resource === undefined ? undefined : kernel.accounts.get(jid.bare)?.resources.get(jid.resource));
+const resourceAt = (kernel: Kernel, jid: Jid | undefined): Resource | undefined =>
+  jid?.resource === undefined ? undefined : kernel.accounts.get(jid.bare)?.resources.get(jid.resource);
 
 /** Sends a broadcast to subscribers whom other homes answer for, once to each of these. */
 export function shareWithHomes(home: Home, broadcast: Element, subscribers: readonly Jid[]): void {
   const stanza = pack(broadcast);
-  for (const [shard, recipients] of home.byShard(subscribers)) home.send(shard, { type: 'presence.copy', stanza, recipients, manner: 'shared' });
+  for (const [shard, recipients] of home.byShard(subscribers))
+    home.send(shard, { type: 'presence.copy', stanza, recipients, manner: 'shared' });
 }
 
 /** @returns delivers presence that another home has sent */
-export function presenceCopier(kernel: Kernel, { stanza: packed, manner }: ShardRequest<'presence.copy'>): (recipients: readonly Jid[]) => undefined {
+export function presenceCopier(
+  kernel: Kernel,
+  { stanza: packed, manner }: ShardRequest<'presence.copy'>,
+): (recipients: readonly Jid[]) => undefined {
   const stanza = unpack(packed);
   const { from = '', type } = stanza.attrs;
   const write = writerOf(stanza);
   return (recipients) => {
     for (const to of recipients) {
-      if (manner === 'shared' && type === 'unavailable' && to.full === undefined && isLocal(kernel, to)) deliverGoodbye(kernel, to, stanza, write(to.bare));
-      else if (manner !== 'parting' || mayBelieve(kernel, to, from)) deliverPresence(kernel, to, stanza, write, manner !== 'shared');
+      if (manner === 'shared' && type === 'unavailable' && to.full === undefined && isLocal(kernel, to))
+        deliverGoodbye(kernel, to, stanza, write(to.bare));
+      else if (manner !== 'parting' || mayBelieve(kernel, to, from))
+        deliverPresence(kernel, to, stanza, write, manner !== 'shared');
     }
   };
 }
@@ -69,7 +76,8 @@ export function mayBelieve(kernel: Kernel, jid: Jid | undefined, other: string):
 export function probeHomes(home: Home, { jid: from, neighbours: known }: Resource, neighbours: readonly Jid[]): void {
   // The resource sees these contacts as available again only when the answer arrives.
   for (const { full = '' } of neighbours) if (known?.get(full) === false) known.delete(full);
-  for (const [shard, contacts] of home.byShard(neighbours)) home.send(shard, { type: 'presence.probe', from, contacts });
+  for (const [shard, contacts] of home.byShard(neighbours))
+    home.send(shard, { type: 'presence.probe', from, contacts });
 }
 
 /** Answers another home's probe. A resource that has only sent directed presence to the asker is shown as available,
@@ -81,8 +89,10 @@ export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'pre
   for (const { bare, full } of contacts.flatMap((contact) => parseJid(contact) ?? [])) {
     for (const other of kernel.accounts.get(bare)?.resources.values() ?? []) {
       if (full !== undefined && other.jid !== full) continue;
-      if (other.lastPresence !== undefined && isShownTo(kernel, other, seer.bare)) stanzas.push(pack(other.lastPresence));
-      else if (full !== undefined && isTold(kernel, other, seer)) stanzas.push(pack(presence({ from: full, to: from })));
+      if (other.lastPresence !== undefined && isShownTo(kernel, other, seer.bare))
+        stanzas.push(pack(other.lastPresence));
+      else if (full !== undefined && isTold(kernel, other, seer))
+        stanzas.push(pack(presence({ from: full, to: from })));
     }
   }
   if (stanzas.length > 0) home.send(home.shardOf(seer), { type: 'presence.show', to: from, stanzas });
@@ -95,6 +105,7 @@ export function showNeighbours(kernel: Kernel, { to: address, stanzas }: ShardRe
   const resource = resourceAt(kernel, to);
   if (to === undefined || resource === undefined) return;
   for (const stanza of stanzas.map((each) => unpack(each))) {
-    if (resource.hearsPresence || resource.neighbours?.get(stanza.attrs.from ?? '') === true) deliverPresence(kernel, to, stanza, () => writerOf(stanza)(to.bare));
+    if (resource.hearsPresence || resource.neighbours?.get(stanza.attrs.from ?? '') === true)
+      deliverPresence(kernel, to, stanza, () => writerOf(stanza)(to.bare));
   }
 }

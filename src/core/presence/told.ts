@@ -15,19 +15,37 @@ import type { Resource } from '../state/resources.ts';
 export function note(kernel: Kernel, resource: Resource, peer: string, event: DirectedPresenceEvent): boolean {
   const directed = (resource.directed ??= new Map());
   const before = directed.get(peer) ?? stepDirectedPresence.initial;
-  const { state, effects } = kernel.transit('directed-presence', `${resource.jid} ${peer}`, stepDirectedPresence, before, event);
+  const { state, effects } = kernel.transit(
+    'directed-presence',
+    `${resource.jid} ${peer}`,
+    stepDirectedPresence,
+    before,
+    event,
+  );
   const to = parseJid(peer);
   // What was withdrawn is worth remembering only where a broadcast would say it again.
-  const isForgotten = state.value === 'untold' || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
+  const isForgotten =
+    state.value === 'untold'
+    || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
-  kernel.home?.owe(resource, resource.account.jid, peer, state.value === 'told' ? { type: 'directed', from: resource.jid, to: peer } : undefined);
+  kernel.home?.owe(
+    resource,
+    resource.account.jid,
+    peer,
+    state.value === 'told' ? { type: 'directed', from: resource.jid, to: peer } : undefined,
+  );
   return effects.length > 0;
 }
 
 /** In a cluster, notes whether subscribers have been told of a resource. */
 export function noteShown({ home }: Kernel, resource: Resource): void {
-  home?.owe(resource, resource.account.jid, '', resource.isShown ? { type: 'shown', from: resource.jid, list: resource.activeList } : undefined);
+  home?.owe(
+    resource,
+    resource.account.jid,
+    '',
+    resource.isShown ? { type: 'shown', from: resource.jid, list: resource.activeList } : undefined,
+  );
 }
 
 /** Whether an address has been told that the resource is there, and has not parted since. */
@@ -50,10 +68,15 @@ export function isWithdrawn(resource: Resource, peer: BareJid): boolean {
 /** Whether an entity believes in a resource because of directed presence (RFC 6121 §4.6.6). In a room all occupants do,
  *  though it was told at one nick only (XEP-0045 §17.4). */
 export function isTold(kernel: Kernel, resource: Resource, peer: Jid): boolean {
-  return believes(resource, peer.bare) || (peer.full !== undefined && believes(resource, peer.full)) || kernel.isInRoom(resource, peer);
+  return (
+    believes(resource, peer.bare)
+    || (peer.full !== undefined && believes(resource, peer.full))
+    || kernel.isInRoom(resource, peer)
+  );
 }
 
-const believes = ({ directed, parted }: Resource, address: string): boolean => directed?.get(address)?.value === 'told' && parted?.get(address)?.isKnown !== true;
+const believes = ({ directed, parted }: Resource, address: string): boolean =>
+  directed?.get(address)?.value === 'told' && parted?.get(address)?.isKnown !== true;
 
 /** Whether one resource was told of another, at its full JID or where it hears what is sent to its bare JID. */
 export function hasToldResource({ directed }: Resource, { jid, account, hearsPresence }: Resource): boolean {
@@ -71,11 +94,12 @@ export function part(kernel: Kernel, resource: Resource, address: string, isKnow
 
 /** A room has said that the resource is not in it, or can't be asked: then it may believe that it is. */
 export function partFromRoom(kernel: Kernel, resource: Resource, room: BareJid, isKnown: boolean): void {
-  for (const address of resource.directed?.keys() ?? []) if (address.startsWith(`${room}/`)) part(kernel, resource, address, isKnown);
+  for (const address of resource.directed?.keys() ?? [])
+    if (address.startsWith(`${room}/`)) part(kernel, resource, address, isKnown);
 }
 
-/** A room shows a resource in under another nick than before, or than it was asked for: that is where it is told from now on
- *  (XEP-0045 §7.2.2, §7.6). */
+/** A room shows a resource in under another nick than before, or than it was asked for: that is where it is told from
+ *  now on (XEP-0045 §7.2.2, §7.6). */
 export function moveWithin(kernel: Kernel, resource: Resource, before: string, after: string): void {
   if (before === after || resource.directed?.get(before)?.value !== 'told') return;
   forget(kernel, resource, before);

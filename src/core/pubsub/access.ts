@@ -1,4 +1,5 @@
-/** Who may do what at a node. Spec: XEP-0060 §4.1, §4.5, §6.5.9, §7.1.3. Not here: what is done (publish.ts, read.ts, manage.ts). @module */
+/** Who may do what at a node. Spec: XEP-0060 §4.1, §4.5, §6.5.9, §7.1.3. Not here: what is done (publish.ts, read.ts,
+ *  manage.ts). @module */
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { StanzaError } from '../stanzas/error.ts';
@@ -10,19 +11,23 @@ import { optionOf } from './options.ts';
 /** An error with what XEP-0060 adds to it.
  *  @example
  *  pubsubError('bad-request', 'nodeid-required'); */
-export const pubsubError = (condition: ConstructorParameters<typeof StanzaError>[0], specific: string, text?: string): StanzaError =>
-  new StanzaError(condition, text, { name: specific, xmlns: NS.pubsubErrors });
+export const pubsubError = (
+  condition: ConstructorParameters<typeof StanzaError>[0],
+  specific: string,
+  text?: string,
+): StanzaError => new StanzaError(condition, text, { name: specific, xmlns: NS.pubsubErrors });
 
 /** The affiliation of an address at a node. */
 export function affiliationOf({ affiliations }: Node, { isOwner }: Relation, { bare }: Jid): NodeAffiliation | 'none' {
-  return isOwner ? 'owner' : affiliations.get(bare) ?? 'none';
+  return isOwner ? 'owner' : (affiliations.get(bare) ?? 'none');
 }
 
 /** The error for a reader who may not read a node or subscribe to it; undefined if it may. Without a presence
  *  subscription, the error is the same for every node, existing or not, so it reveals neither nodes nor accounts
  *  (THEOREMS T5). */
 export function readingRefusal(node: Node | undefined, relation: Relation, reader: Jid): StanzaError | undefined {
-  if (node === undefined) return relation.isOwner || relation.isSubscriber ? new StanzaError('item-not-found') : unseen();
+  if (node === undefined)
+    return relation.isOwner || relation.isSubscriber ? new StanzaError('item-not-found') : unseen();
   const affiliation = affiliationOf(node, relation, reader);
   if (affiliation === 'outcast') return new StanzaError('forbidden');
   if (affiliation !== 'none' && affiliation !== 'publish-only') return undefined;
@@ -53,8 +58,18 @@ export function subscriptionOf({ options, affiliations }: Node, address: string)
 /** Whether somebody may publish at a node (§4.1, §16.4.3 `publish_model`). */
 export function mayPublish(node: Node, relation: Relation, publisher: Jid): boolean {
   const affiliation = affiliationOf(node, relation, publisher);
-  if (affiliation === 'outcast' || affiliation === 'owner' || affiliation === 'publisher' || affiliation === 'publish-only') return affiliation !== 'outcast';
+  if (
+    affiliation === 'outcast'
+    || affiliation === 'owner'
+    || affiliation === 'publisher'
+    || affiliation === 'publish-only'
+  )
+    return affiliation !== 'outcast';
   const model = optionOf(node.options, 'publish_model');
-  if (model === 'subscribers') return [publisher.bare, publisher.full].some((address) => address !== undefined && node.subscriptions.has(address) && subscriptionOf(node, address) === 'subscribed');
+  if (model === 'subscribers')
+    return [publisher.bare, publisher.full].some(
+      (address) =>
+        address !== undefined && node.subscriptions.has(address) && subscriptionOf(node, address) === 'subscribed',
+    );
   return model === 'open' && readingRefusal(node, relation, publisher) === undefined;
 }

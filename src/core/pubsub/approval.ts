@@ -1,5 +1,6 @@
-/** Subscriptions that an owner approves. Who is approved is a member of the node from then on, so a subscription of anybody else is one that waits, and the store
- *  keeps nothing more for it. Spec: XEP-0060 §4.5, §6.1.4, §8.6. Not here: asking for one (read.ts). @module */
+/** Subscriptions that an owner approves. Who is approved is a member of the node from then on, so a subscription of
+ *  anybody else is one that waits, and the store keeps nothing more for it. Spec: XEP-0060 §4.5, §6.1.4, §8.6.
+ *  Not here: asking for one (read.ts). @module */
 import { Element } from 'ltx';
 import { defaultRoomLimits } from '../config.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -17,11 +18,19 @@ const formType = `${NS.pubsub}#subscribe_authorization`;
 export function askOwners({ send }: Asked, { name, affiliations }: Node, address: string): void {
   for (const [owner, affiliation] of affiliations) {
     if (affiliation !== 'owner') continue;
-    send?.(owner, formElement('form', formType, [
-      { var: 'pubsub#node', type: 'text-single', label: 'Node', values: [name] },
-      { var: 'pubsub#subscriber_jid', type: 'jid-single', label: 'Who wants to subscribe', values: [address] },
-      { var: 'pubsub#allow', type: 'boolean', label: 'Allow that?', values: ['false'] },
-    ], { title: 'Somebody wants to subscribe' }));
+    send?.(
+      owner,
+      formElement(
+        'form',
+        formType,
+        [
+          { var: 'pubsub#node', type: 'text-single', label: 'Node', values: [name] },
+          { var: 'pubsub#subscriber_jid', type: 'jid-single', label: 'Who wants to subscribe', values: [address] },
+          { var: 'pubsub#allow', type: 'boolean', label: 'Allow that?', values: ['false'] },
+        ],
+        { title: 'Somebody wants to subscribe' },
+      ),
+    );
   }
 }
 
@@ -43,14 +52,20 @@ export function decisionIn(message: Element): Element | StanzaError | null | und
 
 /** Approves or ends a subscription, with the right to read the node, and notifies the subscriber.
  *  @returns why there is no room for him */
-export function* decide({ collection, send }: Asked, node: Node, { bare, full }: Jid, isApproved: boolean): Task<StanzaError | undefined> {
+export function* decide(
+  { collection, send }: Asked,
+  node: Node,
+  { bare, full }: Jid,
+  isApproved: boolean,
+): Task<StanzaError | undefined> {
   const { affiliations, subscriptions } = node;
   const address = full ?? bare;
   const before = affiliations.get(bare);
   // While an earlier decision was written, the node may have been removed: to write it would bring it back.
   if (!subscriptions.has(address) || collection.nodes.get(node.name) !== node) return undefined;
   if (isApproved && before === undefined) {
-    if (affiliations.size >= collection.limits.people) return beyond(collection.limits.people, 'affiliations of a node');
+    if (affiliations.size >= collection.limits.people)
+      return beyond(collection.limits.people, 'affiliations of a node');
     affiliations.set(bare, 'member');
   }
   if (!isApproved) subscriptions.delete(address);

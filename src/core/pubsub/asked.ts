@@ -1,4 +1,5 @@
-/** A request to the nodes of an owner. Spec: XEP-0060 §5 to §8. Not here: what is done with it (requests.ts). @module */
+/** A request to the nodes of an owner. Spec: XEP-0060 §5 to §8. Not here: what is done with it (requests.ts).
+ *  @module */
 import type { Element } from 'ltx';
 import { StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -38,12 +38,20 @@ interface ClientInterests extends Interested {
 export interface MovedAudience {
   /** The distinct lists of interests; each client has an index into them. */
   readonly interests: readonly Interests[];
-  readonly wishes: readonly { readonly jid: string; readonly isHere: boolean; readonly key: string; readonly interests: number; readonly told: readonly BareJid[] }[];
+  readonly wishes: readonly {
+    readonly jid: string;
+    readonly isHere: boolean;
+    readonly key: string;
+    readonly interests: number;
+    readonly told: readonly BareJid[];
+  }[];
   /** The presence of those who have not answered yet: the next home asks them again. */
   readonly asked: readonly { readonly jid: string; readonly stanza: Packed; readonly account: BareJid | undefined }[];
 }
 
-export type ClientInterestsFields = NoneUndecided<Exclude<keyof ClientInterests, keyof MovedAudience['wishes'][number] | 'asked'>>;
+export type ClientInterestsFields = NoneUndecided<
+  Exclude<keyof ClientInterests, keyof MovedAudience['wishes'][number] | 'asked'>
+>;
 
 const audiences = new WeakMap<Kernel, Audience>();
 
@@ -74,10 +82,12 @@ export class Audience {
     if (account !== undefined) {
       for (const resource of account.resources.values()) {
         const client = this.#local.get(resource);
-        if (client !== undefined && client.interests.length > 0 && resource.isAvailable && !resource.isDraining) clients.push(client);
+        if (client !== undefined && client.interests.length > 0 && resource.isAvailable && !resource.isDraining)
+          clients.push(client);
       }
     }
-    if (this.#count > 0) for (const client of this.#remote.get(who)?.values() ?? []) if (client.interests.length > 0) clients.push(client);
+    if (this.#count > 0)
+      for (const client of this.#remote.get(who)?.values() ?? []) if (client.interests.length > 0) clients.push(client);
     return clients;
   }
 
@@ -89,7 +99,13 @@ export class Audience {
     const before = this.#local.get(resource);
     // Presence without a hash leaves the capabilities as they are (XEP-0115 §6.1).
     if (announced === undefined || announced.key === before?.key) return;
-    const client: ClientInterests = { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set(), asked: stanza };
+    const client: ClientInterests = {
+      jid: from,
+      key: announced.key,
+      interests: before?.interests ?? [],
+      told: new Set(),
+      asked: stanza,
+    };
     this.#local.set(resource, client);
     this.#capabilities.learn(announced, from, resource.account.jid, (interests) => {
       if (this.#local.get(resource) !== client) return;
@@ -111,7 +127,10 @@ export class Audience {
     const announced = announcementIn(stanza);
     const before = this.#remote.get(bare)?.get(resource);
     if (announced === undefined || (announced.key === before?.key && before.told.has(account))) return;
-    const client = announced.key === before?.key ? before : this.#remember(from, { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() });
+    const client =
+      announced.key === before?.key
+        ? before
+        : this.#remember(from, { jid: from, key: announced.key, interests: before?.interests ?? [], told: new Set() });
     client.told.add(account);
     client.asked = stanza;
     this.#capabilities.learn(announced, from, account, (interests) => {
@@ -126,17 +145,34 @@ export class Audience {
   pack(): MovedAudience {
     const here = new Set([...this.#kernel.detached].flatMap((resource) => this.#local.get(resource) ?? []));
     const all = [...here, ...[...this.#remote.values()].flatMap((wishes) => [...wishes.values()])];
-    const places = new Map([...new Set(all.map(({ interests }) => interests))].map((interests, place) => [interests, place]));
+    const places = new Map(
+      [...new Set(all.map(({ interests }) => interests))].map((interests, place) => [interests, place]),
+    );
     return {
       interests: [...places.keys()],
-      wishes: all.map((client) => ({ jid: packJid(client.jid), isHere: here.has(client), key: client.asked === undefined ? client.key : '', interests: places.get(client.interests) ?? 0, told: [...client.told] })),
-      asked: all.flatMap(({ jid, asked, told }) => (asked === undefined ? [] : (told.size === 0 ? [undefined] : [...told]).map((account) => ({ jid: packJid(jid), stanza: pack(asked), account })))),
+      wishes: all.map((client) => ({
+        jid: packJid(client.jid),
+        isHere: here.has(client),
+        key: client.asked === undefined ? client.key : '',
+        interests: places.get(client.interests) ?? 0,
+        told: [...client.told],
+      })),
+      asked: all.flatMap(({ jid, asked, told }) =>
+        asked === undefined
+          ? []
+          : (told.size === 0 ? [undefined] : [...told]).map((account) => ({
+              jid: packJid(jid),
+              stanza: pack(asked),
+              account,
+            })),
+      ),
     };
   }
 
   /** Restores the audience after a handoff; the sessions must be restored first. */
   unpack({ interests, wishes, asked }: MovedAudience): void {
-    const resourceAt = ({ bare, resource = '' }: Jid): Resource | undefined => this.#kernel.accounts.get(bare)?.resources.get(resource);
+    const resourceAt = ({ bare, resource = '' }: Jid): Resource | undefined =>
+      this.#kernel.accounts.get(bare)?.resources.get(resource);
     for (const { jid, isHere, key, told, interests: place } of wishes) {
       const client = { jid: unpackJid(jid), key, interests: interests[place] ?? [], told: new Set(told) };
       const resource = resourceAt(client.jid);
@@ -146,7 +182,8 @@ export class Audience {
     for (const { jid, stanza, account } of asked) {
       const from = unpackJid(jid);
       const resource = resourceAt(from);
-      if (resource !== undefined || account !== undefined) this.#kernel.extensions.hasPassed({ stanza: unpack(stanza), from, resource, account });
+      if (resource !== undefined || account !== undefined)
+        this.#kernel.extensions.hasPassed({ stanza: unpack(stanza), from, resource, account });
     }
   }
 

@@ -46,7 +46,8 @@ export function listOf(items: readonly Bookmark[], others: readonly Element[] = 
 }
 
 /** The children of a list that are not rooms. */
-export const othersIn = (storage: Element): readonly Element[] => childElements(storage).filter((child) => child.name !== 'conference');
+export const othersIn = (storage: Element): readonly Element[] =>
+  childElements(storage).filter((child) => child.name !== 'conference');
 
 /** Compares a list with the items. An unchanged room is not published again, or clients would leave and rejoin it.
  *  Extensions of an item, such as pins, are kept. */
@@ -64,13 +65,20 @@ export function changesIn(storage: Element, items: readonly Bookmark[]): Bookmar
     if (known !== undefined && contentOf(known).every((text, at) => text === content[at])) continue;
     published.push({ id: detached(room), xml: detached(serialize(conferenceOf(content, known))) });
   }
-  return { published, retracted: items.filter((item) => conferenceIn(item) !== undefined && !listed.has(item.id)).map(({ id }) => id) };
+  return {
+    published,
+    retracted: items.filter((item) => conferenceIn(item) !== undefined && !listed.has(item.id)).map(({ id }) => id),
+  };
 }
 
-function conferenceOf([name = '', autojoin = '', nick = '', password = '']: readonly string[], known: Element | undefined): Element {
+function conferenceOf(
+  [name = '', autojoin = '', nick = '', password = '']: readonly string[],
+  known: Element | undefined,
+): Element {
   const conference = new Element('conference', { xmlns: NS.bookmarks, ...(name !== '' && { name }), autojoin });
   if (nick !== '') conference.c('nick').t(nick);
   if (password !== '') conference.c('password').t(password);
-  for (const child of known === undefined ? [] : childElements(known)) if (child.name !== 'nick' && child.name !== 'password') conference.cnode(child);
+  for (const child of known === undefined ? [] : childElements(known))
+    if (child.name !== 'nick' && child.name !== 'password') conference.cnode(child);
   return conference;
 }

@@ -1,4 +1,5 @@
-/** What service discovery says of nodes. Spec: XEP-0060 §5.2 to §5.5. Not here: of the service or account that has them. @module */
+/** What service discovery says of nodes. Spec: XEP-0060 §5.2 to §5.5. Not here: of the service or account that has
+ *  them. @module */
 import { Element } from 'ltx';
 import type { IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
@@ -19,7 +20,8 @@ export function listNodes(collection: Collection | undefined, relation: Relation
   // would learn that the account exists.
   for (const node of collection !== undefined && relation.isSubscriber ? collection.nodes.values() : []) {
     const title = optionOf(node.options, 'title');
-    if (readingRefusal(node, relation, reader) === undefined) query.c('item', { jid: collection?.owner, node: node.name, ...(title !== '' && { name: title }) });
+    if (readingRefusal(node, relation, reader) === undefined)
+      query.c('item', { jid: collection?.owner, node: node.name, ...(title !== '' && { name: title }) });
   }
   return query;
 }
@@ -32,18 +34,34 @@ export function aboutNode(collection: Collection | undefined, name: string, rela
   if (refusal !== undefined && !relation.isSubscriber) return new StanzaError('service-unavailable');
   if (refusal !== undefined || node === undefined) return refusal ?? new StanzaError('item-not-found');
   const query = infoElement([{ category: 'pubsub', type: 'leaf' }], [NS.pubsub], name);
-  const known = ['title', 'description', 'type', 'access_model', 'publish_model', 'max_items'].map((option) => ({ var: `pubsub#${option}`, type: 'text-single', values: node.options[option] ?? [] }));
+  const known = ['title', 'description', 'type', 'access_model', 'publish_model', 'max_items'].map((option) => ({
+    var: `pubsub#${option}`,
+    type: 'text-single',
+    values: node.options[option] ?? [],
+  }));
   query.cnode(formElement('result', NS.pubsubMetaData, known));
   return query;
 }
 
 /** The disco#items of a node (§5.5). A stranger who may not read the node gets an empty list. */
-export function* itemsOfNode(collection: Collection | undefined, name: string, relation: Relation, reader: Jid): Task<IqAnswer> {
+export function* itemsOfNode(
+  collection: Collection | undefined,
+  name: string,
+  relation: Relation,
+  reader: Jid,
+): Task<IqAnswer> {
   const query = new Element('query', { xmlns: NS.discoItems, node: name });
   const refusal = readingRefusal(collection?.nodes.get(name), relation, reader);
   if (refusal !== undefined && !relation.isSubscriber) return query;
   if (refusal !== undefined || collection === undefined) return refusal ?? new StanzaError('item-not-found');
-  const page = yield* ask({ op: 'item.read', owner: collection.owner, node: name, isLast: false, limit: collection.limits.items, maxLength: 262_144 });
+  const page = yield* ask({
+    op: 'item.read',
+    owner: collection.owner,
+    node: name,
+    isLast: false,
+    limit: collection.limits.items,
+    maxLength: 262_144,
+  });
   // The reader may have lost access while the store was read.
   const since = readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader);
   if (since !== undefined) return collection.relationOf(reader).isSubscriber ? since : query;

@@ -21,11 +21,18 @@ import type { NodeAffiliation } from '../store/node-operations.ts';
 import { fixedIn } from './known-nodes.ts';
 import { isOn, optionOf, optionsForm, readOptions, usualOptions } from './options.ts';
 
-const affiliations: ReadonlySet<string> = new Set<NodeAffiliation>(['owner', 'publisher', 'publish-only', 'member', 'outcast']);
+const affiliations: ReadonlySet<string> = new Set<NodeAffiliation>([
+  'owner',
+  'publisher',
+  'publish-only',
+  'member',
+  'outcast',
+]);
 
 /** §8.1. */
 export function* create({ collection, element, payload, relation, from, at }: Asked): Task<IqAnswer> {
-  if (!relation.isOwner && relation.isCreator !== true) return readingRefusal(undefined, relation, from) ?? new StanzaError('forbidden');
+  if (!relation.isOwner && relation.isCreator !== true)
+    return readingRefusal(undefined, relation, from) ?? new StanzaError('forbidden');
   const { node: given = '' } = element.attrs;
   const name = given === '' ? `node-${at.toString(36)}-${collection.nodes.size}` : detached(given);
   if (collection.nodes.has(name)) return new StanzaError('conflict');
@@ -109,12 +116,18 @@ export function listAffiliations(asked: Asked): IqAnswer {
 export function* affiliate(asked: Asked): Task<IqAnswer> {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;
-  const { collection: { limits, owner }, element } = asked;
+  const {
+    collection: { limits, owner },
+    element,
+  } = asked;
   const before = new Map(node.affiliations);
   const changes = new Map<BareJid, string>();
-  for (const { attrs: { jid: text = '', affiliation = '' } } of ownChildren(element, 'affiliation')) {
+  for (const {
+    attrs: { jid: text = '', affiliation = '' },
+  } of ownChildren(element, 'affiliation')) {
     const jid = parseJid(text);
-    if (jid === undefined || (affiliation !== 'none' && !affiliations.has(affiliation))) return new StanzaError('bad-request');
+    if (jid === undefined || (affiliation !== 'none' && !affiliations.has(affiliation)))
+      return new StanzaError('bad-request');
     if (jid.bare === owner) return new StanzaError('not-acceptable', 'The owner of all nodes stays what he is.');
     changes.set(jid.bare, affiliation);
   }
@@ -156,11 +169,14 @@ export function* subscribePeople(asked: Asked): Task<IqAnswer> {
   if (node instanceof StanzaError) return node;
   const ended: Jid[] = [];
   const approved: Jid[] = [];
-  for (const { attrs: { jid: text = '', subscription } } of ownChildren(asked.element, 'subscription')) {
+  for (const {
+    attrs: { jid: text = '', subscription },
+  } of ownChildren(asked.element, 'subscription')) {
     const jid = parseJid(text);
     if (jid === undefined) return new StanzaError('bad-request');
     if (subscription === 'none') ended.push(jid);
-    else if (!node.subscriptions.has(jid.full ?? jid.bare)) return new StanzaError('not-acceptable', 'Who wants to subscribe does so himself.');
+    else if (!node.subscriptions.has(jid.full ?? jid.bare))
+      return new StanzaError('not-acceptable', 'Who wants to subscribe does so himself.');
     else if (subscription === 'subscribed' && subscriptionOf(node, jid.bare) === 'pending') approved.push(jid);
   }
   if (optionOf(node.options, 'access_model') === 'authorize') {

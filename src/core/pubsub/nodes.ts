@@ -1,4 +1,5 @@
-/** The nodes of one owner, in memory while somebody needs them; the store has the same. Spec: XEP-0060 §3. Not here: items, which stay in the store. @module */
+/** The nodes of one owner, in memory while somebody needs them; the store has the same. Spec: XEP-0060 §3. Not here:
+ *  items, which stay in the store. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { PubsubLimits } from '../config.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -69,17 +70,29 @@ export function* readNodes(owner: BareJid): Task<Map<string, Node>> {
 
 /** Makes a node of its stored record. An option that the record lacks has its default. */
 export function restored(name: string, { options, affiliations = [], subscriptions = [] }: NodeRecord): Node {
-  return { name, options: { ...usualOptions, ...options }, affiliations: new Map(affiliations.map(({ jid, affiliation }) => [jid, affiliation])), subscriptions: new Set(subscriptions) };
+  return {
+    name,
+    options: { ...usualOptions, ...options },
+    affiliations: new Map(affiliations.map(({ jid, affiliation }) => [jid, affiliation])),
+    subscriptions: new Set(subscriptions),
+  };
 }
 
 /** A node that nobody has written yet. */
-export const newNode = ({ usual = usualOptions }: Collection, name: string, options: Options = {}): Node => ({ name, options: fixedIn(name, { ...usual, ...usualOf(name), ...options }), affiliations: new Map(), subscriptions: new Set() });
+export const newNode = ({ usual = usualOptions }: Collection, name: string, options: Options = {}): Node => ({
+  name,
+  options: fixedIn(name, { ...usual, ...usualOf(name), ...options }),
+  affiliations: new Map(),
+  subscriptions: new Set(),
+});
 
 /** Keeps a node as it stands, and only as many items as it is to have. */
 export function* writeNode({ owner, limits }: Collection, { name, options, affiliations, subscriptions }: Node): Task {
   const record: NodeRecord = {
     options,
-    ...(affiliations.size > 0 && { affiliations: [...affiliations].map(([jid, affiliation]) => ({ jid, affiliation })) }),
+    ...(affiliations.size > 0 && {
+      affiliations: [...affiliations].map(([jid, affiliation]) => ({ jid, affiliation })),
+    }),
     ...(subscriptions.size > 0 && { subscriptions: [...subscriptions] }),
   };
   yield* ask({ op: 'node.write', owner, node: name, record, most: mostItems(options, limits) });
@@ -100,11 +113,15 @@ export function* keep(collection: Collection, node: Node, undo: () => void): Tas
  *  @returns why there is no room for it */
 export function* add(collection: Collection, node: Node, creator?: BareJid): Task<StanzaError | undefined> {
   const { nodes, limits } = collection;
-  const others = creator === undefined ? nodes.size : [...nodes.values()].filter(({ affiliations }) => affiliations.get(creator) === 'owner').length;
+  const others =
+    creator === undefined
+      ? nodes.size
+      : [...nodes.values()].filter(({ affiliations }) => affiliations.get(creator) === 'owner').length;
   if (others >= limits.nodes) return beyond(limits.nodes, 'nodes of one owner');
   if (nodes.size >= MOST_NODES) return beyond(MOST_NODES, 'nodes of all together');
   if (creator !== undefined) node.affiliations.set(creator, 'owner');
-  if (node.name.length > MOST_CHARACTERS) return new StanzaError('not-acceptable', `The name of a node has no more than ${MOST_CHARACTERS} characters.`);
+  if (node.name.length > MOST_CHARACTERS)
+    return new StanzaError('not-acceptable', `The name of a node has no more than ${MOST_CHARACTERS} characters.`);
   nodes.set(node.name, node);
   try {
     yield* writeNode(collection, node);

@@ -1,5 +1,5 @@
-/** The options of a node: what there is, how it is written in a form, and whether a publisher's conditions hold. Spec: XEP-0060 §7.1.5, §8.2, §16.4.3. Not here:
- *  what each option leads to (access.ts, events.ts, publish.ts). @module */
+/** The options of a node: what there is, how it is written in a form, and whether a publisher's conditions hold. Spec:
+ *  XEP-0060 §7.1.5, §8.2, §16.4.3. Not here: what each option leads to (access.ts, events.ts, publish.ts). @module */
 import type { Element } from 'ltx';
 import type { PubsubLimits } from '../config.ts';
 import { StanzaError } from '../stanzas/error.ts';
@@ -36,24 +36,65 @@ const all: Readonly<Record<string, Option>> = {
   description: { type: 'text-single', label: 'What it is about', usual: [] },
   type: { type: 'text-single', label: 'Namespace of its payloads', usual: [] },
   access_model: {
-    type: 'list-single', label: 'Who may read it', usual: ['presence'],
-    choices: [['open', 'Everybody'], ['presence', 'Who sees the owner online'], ['roster', 'Contacts in some groups'], ['whitelist', 'Members'], ['authorize', 'Whom an owner approves']],
+    type: 'list-single',
+    label: 'Who may read it',
+    usual: ['presence'],
+    choices: [
+      ['open', 'Everybody'],
+      ['presence', 'Who sees the owner online'],
+      ['roster', 'Contacts in some groups'],
+      ['whitelist', 'Members'],
+      ['authorize', 'Whom an owner approves'],
+    ],
   },
   roster_groups_allowed: { type: 'text-multi', label: 'These groups', usual: [] },
-  publish_model: { type: 'list-single', label: 'Who may publish', usual: ['publishers'], choices: [['publishers', 'Publishers'], ['subscribers', 'Subscribers'], ['open', 'Everybody']] },
+  publish_model: {
+    type: 'list-single',
+    label: 'Who may publish',
+    usual: ['publishers'],
+    choices: [
+      ['publishers', 'Publishers'],
+      ['subscribers', 'Subscribers'],
+      ['open', 'Everybody'],
+    ],
+  },
   persist_items: { type: 'boolean', label: 'Keep items', usual: yes },
   max_items: { type: 'text-single', label: 'How many', usual: yes, bound: ({ items }) => items },
-  item_expire: { type: 'list-single', label: 'For how long', usual: ['max'], choices: [['max', 'Until others take their place']] },
-  max_payload_size: { type: 'text-single', label: 'Characters of an item', usual: ['max'], bound: ({ itemCharacters }) => itemCharacters },
+  item_expire: {
+    type: 'list-single',
+    label: 'For how long',
+    usual: ['max'],
+    choices: [['max', 'Until others take their place']],
+  },
+  max_payload_size: {
+    type: 'text-single',
+    label: 'Characters of an item',
+    usual: ['max'],
+    bound: ({ itemCharacters }) => itemCharacters,
+  },
   deliver_notifications: { type: 'boolean', label: 'Tell of what is new', usual: yes },
   deliver_payloads: { type: 'boolean', label: 'Send items along', usual: yes },
   notify_config: { type: 'boolean', label: 'Tell when options change', usual: no },
   notify_delete: { type: 'boolean', label: 'Tell when the node is removed', usual: yes },
   notify_retract: { type: 'boolean', label: 'Tell when items are removed', usual: yes },
-  notification_type: { type: 'list-single', label: 'Type of messages', usual: ['headline'], choices: [['headline', 'Headline'], ['normal', 'Normal']] },
+  notification_type: {
+    type: 'list-single',
+    label: 'Type of messages',
+    usual: ['headline'],
+    choices: [
+      ['headline', 'Headline'],
+      ['normal', 'Normal'],
+    ],
+  },
   send_last_published_item: {
-    type: 'list-single', label: 'When to send the newest item', usual: ['on_sub_and_presence'],
-    choices: [['never', 'Never'], ['on_sub', 'To new subscribers'], ['on_sub_and_presence', 'To new subscribers, and to who comes online']],
+    type: 'list-single',
+    label: 'When to send the newest item',
+    usual: ['on_sub_and_presence'],
+    choices: [
+      ['never', 'Never'],
+      ['on_sub', 'To new subscribers'],
+      ['on_sub_and_presence', 'To new subscribers, and to who comes online'],
+    ],
   },
 };
 
@@ -78,7 +119,11 @@ export function mostItems(options: Options, { items }: NodeLimits): number {
 
 /** Reads a form; what it leaves out stays as it is.
  *  @param formType what its FORM_TYPE must be */
-export function readOptions(form: Element, formType: string, { limits, models = personalModels }: { readonly limits: NodeLimits; readonly models?: readonly string[] }): Options | StanzaError {
+export function readOptions(
+  form: Element,
+  formType: string,
+  { limits, models = personalModels }: { readonly limits: NodeLimits; readonly models?: readonly string[] },
+): Options | StanzaError {
   const fields = readForm(form, formType, { fields: 64, affiliations: MOST_VALUES, fieldCharacters: MOST_CHARACTERS });
   if (fields instanceof StanzaError) return fields;
   const options: Record<string, readonly string[]> = {};
@@ -88,13 +133,18 @@ export function readOptions(form: Element, formType: string, { limits, models = 
     const option = Object.hasOwn(all, name) ? all[name] : undefined;
     if (option === undefined) return new StanzaError('not-acceptable', `A node has no option ${field}.`); // §7.1.5
     const read = valuesOf(option, values, limits);
-    if (read === undefined || (name === 'access_model' && !models.includes(read[0] ?? ''))) return new StanzaError('not-acceptable', `'${values.join(' ')}' is no value of ${field}.`); // §8.2.5.2
+    if (read === undefined || (name === 'access_model' && !models.includes(read[0] ?? '')))
+      return new StanzaError('not-acceptable', `'${values.join(' ')}' is no value of ${field}.`); // §8.2.5.2
     options[name] = read;
   }
   return options;
 }
 
-function valuesOf({ type, usual, choices, bound }: Option, values: readonly string[], limits: NodeLimits): readonly string[] | undefined {
+function valuesOf(
+  { type, usual, choices, bound }: Option,
+  values: readonly string[],
+  limits: NodeLimits,
+): readonly string[] | undefined {
   if (type === 'text-multi') return values;
   const [value = ''] = values;
   if (values.length > 1) return undefined;
@@ -112,11 +162,24 @@ function valuesOf({ type, usual, choices, bound }: Option, values: readonly stri
 
 /** The first condition that a node doesn't meet (§7.1.5). */
 export function unmetIn(options: Options, conditions: Options): string | undefined {
-  return Object.keys(conditions).find((name) => (options[name] ?? []).join('\n') !== (conditions[name] ?? []).join('\n'));
+  return Object.keys(conditions).find(
+    (name) => (options[name] ?? []).join('\n') !== (conditions[name] ?? []).join('\n'),
+  );
 }
 
 /** Writes the form of a node, or what everybody may know of it. */
 export function optionsForm(options: Options, models = personalModels): Element {
-  return formElement('form', NS.pubsubNodeConfig, Object.entries(all).map(([name, { type, label, choices }]): FormField =>
-    ({ var: `pubsub#${name}`, type, label, values: options[name] ?? [], ...(choices !== undefined && { options: choices.filter(([choice]) => name !== 'access_model' || models.includes(choice)) }) })));
+  return formElement(
+    'form',
+    NS.pubsubNodeConfig,
+    Object.entries(all).map(([name, { type, label, choices }]): FormField => ({
+      var: `pubsub#${name}`,
+      type,
+      label,
+      values: options[name] ?? [],
+      ...(choices !== undefined && {
+        options: choices.filter(([choice]) => name !== 'access_model' || models.includes(choice)),
+      }),
+    })),
+  );
 }

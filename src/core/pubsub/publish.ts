@@ -40,7 +40,14 @@ export function* publish(asked: Asked): Task<IqAnswer> {
     if (refusal !== undefined) return refusal;
   }
   const most = mostItems(node.options, collection.limits);
-  if (most > 0) yield* ask({ op: 'item.write', owner: collection.owner, node: node.name, item: { id: item.id, publisher: from.bare, at, xml: item.xml }, most });
+  if (most > 0)
+    yield* ask({
+      op: 'item.write',
+      owner: collection.owner,
+      node: node.name,
+      item: { id: item.id, publisher: from.bare, at, xml: item.xml },
+      most,
+    });
   if (isOn(node.options, 'deliver_notifications')) asked.tell(node, itemsEvent(node, item));
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   answer.c('publish', { node: node.name }).c('item', { id: item.id });
@@ -56,12 +63,19 @@ function conditionsOf({ payload, collection }: Asked): Options | StanzaError {
 
 /** The error for publishing at a missing node; none for a requester who may create nodes, since publishing creates
  *  it. */
-const creationFault = ({ relation, from }: Asked): StanzaError | undefined => (relation.isOwner || relation.isCreator === true ? undefined : readingRefusal(undefined, relation, from));
+const creationFault = ({ relation, from }: Asked): StanzaError | undefined =>
+  relation.isOwner || relation.isCreator === true ? undefined : readingRefusal(undefined, relation, from);
 
 function publicationFault({ relation, from }: Asked, node: Node, conditions: Options): StanzaError | undefined {
   if (!mayPublish(node, relation, from)) return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
   const unmet = unmetIn(node.options, fixedIn(node.name, conditions));
-  return unmet === undefined ? undefined : pubsubError('conflict', 'precondition-not-met', `The node has another ${unmet}: ${(node.options[unmet] ?? []).join(' ')}.`);
+  return unmet === undefined
+    ? undefined
+    : pubsubError(
+        'conflict',
+        'precondition-not-met',
+        `The node has another ${unmet}: ${(node.options[unmet] ?? []).join(' ')}.`,
+      );
 }
 
 interface Item {
@@ -75,17 +89,23 @@ function itemOf({ element, collection, at }: Asked, node: Node): Item | StanzaEr
   const [item] = items;
   const isKept = isOn(node.options, 'persist_items');
   if (items.length > 1) return pubsubError('bad-request', 'max-items-exceeded');
-  if (item === undefined) return isKept || isOn(node.options, 'deliver_payloads') ? pubsubError('bad-request', 'item-required') : { id: '', xml: '' };
+  if (item === undefined)
+    return isKept || isOn(node.options, 'deliver_payloads')
+      ? pubsubError('bad-request', 'item-required')
+      : { id: '', xml: '' };
   const payloads = childElements(item);
   const [payload] = payloads;
   if (payloads.length > 1) return pubsubError('bad-request', 'invalid-payload');
-  if (payload === undefined && isOn(node.options, 'deliver_payloads')) return pubsubError('bad-request', 'payload-required');
+  if (payload === undefined && isOn(node.options, 'deliver_payloads'))
+    return pubsubError('bad-request', 'payload-required');
   const xml = payload === undefined ? '' : detached(serialize(payload));
   const size = optionOf(node.options, 'max_payload_size');
   const most = size === 'max' ? collection.limits.itemCharacters : Number(size);
-  if (xml.length > most) return pubsubError('not-acceptable', 'payload-too-big', `This node takes no more than ${most} characters.`);
+  if (xml.length > most)
+    return pubsubError('not-acceptable', 'payload-too-big', `This node takes no more than ${most} characters.`);
   const { id = '' } = item.attrs;
-  if (id.length > MOST_CHARACTERS) return new StanzaError('not-acceptable', `The id of an item has no more than ${MOST_CHARACTERS} characters.`);
+  if (id.length > MOST_CHARACTERS)
+    return new StanzaError('not-acceptable', `The id of an item has no more than ${MOST_CHARACTERS} characters.`);
   return { id: id === '' ? nameFor(collection, at) : detached(id), xml };
 }
 
@@ -102,7 +122,8 @@ export function* retract(asked: Asked): Task<IqAnswer> {
   const node = collection.nodes.get(name);
   if (node === undefined) return readingRefusal(undefined, relation, from) ?? new StanzaError('item-not-found');
   const affiliation = affiliationOf(node, relation, from);
-  if (affiliation !== 'owner' && affiliation !== 'publisher') return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
+  if (affiliation !== 'owner' && affiliation !== 'publisher')
+    return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
   if (!isOn(node.options, 'persist_items')) return pubsubError('feature-not-implemented', 'unsupported');
   const removed = yield* ask({ op: 'item.remove', owner: collection.owner, node: name, ids });
   if (removed === 0) return new StanzaError('item-not-found');
@@ -126,4 +147,3 @@ export function* purge(asked: Asked): Task<IqAnswer> {
   if (isOn(node.options, 'notify_retract')) asked.tell(node, new Element('purge', { node: node.name }));
   return null;
 }
-

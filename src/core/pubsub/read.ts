@@ -1,4 +1,5 @@
-/** Reading items, and subscribing to a node. Spec: XEP-0060 §5.6, §5.7, §6. Not here: subscriptions that owners make (manage.ts). @module */
+/** Reading items, and subscribing to a node. Spec: XEP-0060 §5.6, §5.7, §6. Not here: subscriptions that owners make
+ *  (manage.ts). @module */
 import { Element, parse } from 'ltx';
 import type { IqAnswer } from '../kernel/feature.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -29,22 +30,39 @@ function readable({ collection, element, relation, from }: Asked): Node | Stanza
 
 /** §6.5: all items, the newest, those that are named, or a page of them (XEP-0059). */
 export function* items(asked: Asked): Task<IqAnswer> {
-  const { collection: { owner, limits }, element, payload } = asked;
+  const {
+    collection: { owner, limits },
+    element,
+    payload,
+  } = asked;
   const node = readable(asked);
   if (node instanceof StanzaError) return node;
   const ids = ownChildren(element, 'item').flatMap(({ attrs: { id } }) => id ?? []);
   const set = childIn(payload, 'set', NS.resultSets);
   const [most, max] = [element.attrs.max_items, set === undefined ? '' : ownText(set, 'max').trim()];
-  if ([most, max].some((text) => text !== undefined && text !== '' && !/^\d+$/.test(text))) return new StanzaError('bad-request', 'How many items are wanted is a number.');
-  const [after, before] = ['after', 'before'].map((name) => (set === undefined ? undefined : ownChildren(set, name)[0]?.getText()));
-  const limit = Math.min(...[most, max].map((text) => (text === undefined || text === '' ? limits.items : Number(text))));
+  if ([most, max].some((text) => text !== undefined && text !== '' && !/^\d+$/.test(text)))
+    return new StanzaError('bad-request', 'How many items are wanted is a number.');
+  const [after, before] = ['after', 'before'].map((name) =>
+    set === undefined ? undefined : ownChildren(set, name)[0]?.getText(),
+  );
+  const limit = Math.min(
+    ...[most, max].map((text) => (text === undefined || text === '' ? limits.items : Number(text))),
+  );
   const page = yield* ask({
-    op: 'item.read', owner, node: node.name, limit, maxLength: MOST_LENGTH, isLast: before !== undefined || (most !== undefined && after === undefined),
-    ...(ids.length > 0 && { ids }), ...(after !== undefined && after !== '' && { after }), ...(before !== undefined && before !== '' && { before }),
+    op: 'item.read',
+    owner,
+    node: node.name,
+    limit,
+    maxLength: MOST_LENGTH,
+    isLast: before !== undefined || (most !== undefined && after === undefined),
+    ...(ids.length > 0 && { ids }),
+    ...(after !== undefined && after !== '' && { after }),
+    ...(before !== undefined && before !== '' && { before }),
   });
   // The reader may have lost access while the store was read.
   const refusal = readable({ ...asked, relation: asked.collection.relationOf(asked.from) });
-  if (page === null || refusal instanceof StanzaError) return refusal instanceof StanzaError ? refusal : new StanzaError('item-not-found');
+  if (page === null || refusal instanceof StanzaError)
+    return refusal instanceof StanzaError ? refusal : new StanzaError('item-not-found');
   return answerOf(node, page, set !== undefined || page.more);
 }
 
@@ -78,13 +96,21 @@ export function* subscribe(asked: Asked): Task<IqAnswer> {
   if (address instanceof StanzaError) return address;
   if (isPending && node.subscriptions.has(address)) return pubsubError('not-authorized', 'pending-subscription');
   if (!node.subscriptions.has(address)) {
-    if (node.subscriptions.size >= collection.limits.people) return beyond(collection.limits.people, 'subscribers of a node');
+    if (node.subscriptions.size >= collection.limits.people)
+      return beyond(collection.limits.people, 'subscribers of a node');
     node.subscriptions.add(address);
     yield* keep(collection, node, () => node.subscriptions.delete(address));
   }
   if (isPending) askOwners(asked, node, address);
   else if (optionOf(node.options, 'send_last_published_item') !== 'never' && isOn(node.options, 'persist_items')) {
-    const page = yield* ask({ op: 'item.read', owner: collection.owner, node: node.name, isLast: true, limit: 1, maxLength: 0 });
+    const page = yield* ask({
+      op: 'item.read',
+      owner: collection.owner,
+      node: node.name,
+      isLast: true,
+      limit: 1,
+      maxLength: 0,
+    });
     const [item] = page?.items ?? [];
     if (item !== undefined) asked.tell(node, itemsEvent(node, item), from.full ?? from.bare);
   }
@@ -101,7 +127,8 @@ export function* unsubscribe(asked: Asked): Task<IqAnswer> {
   if (address instanceof StanzaError) return address;
   if (node === undefined) return readingRefusal(undefined, relation, from) ?? new StanzaError('item-not-found');
   // To a requester who may not read the node, it looks like one that doesn't exist (THEOREMS T5).
-  if (!node.subscriptions.delete(address)) return readingRefusal(node, relation, from) ?? pubsubError('unexpected-request', 'not-subscribed');
+  if (!node.subscriptions.delete(address))
+    return readingRefusal(node, relation, from) ?? pubsubError('unexpected-request', 'not-subscribed');
   yield* keep(collection, node, () => node.subscriptions.add(address));
   return null;
 }
@@ -109,7 +136,8 @@ export function* unsubscribe(asked: Asked): Task<IqAnswer> {
 /** The address to subscribe, which must be the requester's own (§6.1.3.1). */
 function subscriberIn({ element, from }: Asked): string | StanzaError {
   const jid = parseJid(element.attrs.jid ?? '');
-  if (jid === undefined || jid.bare !== from.bare || (jid.full !== undefined && jid.full !== from.full)) return pubsubError('bad-request', 'invalid-jid');
+  if (jid === undefined || jid.bare !== from.bare || (jid.full !== undefined && jid.full !== from.full))
+    return pubsubError('bad-request', 'invalid-jid');
   return jid.full ?? jid.bare;
 }
 
@@ -119,7 +147,9 @@ export function ownSubscriptions({ collection: { nodes }, element, from }: Asked
   const list = answer.c('subscriptions', element.attrs);
   for (const node of nodes.values()) {
     if (element.attrs.node !== undefined && element.attrs.node !== node.name) continue;
-    for (const jid of [from.bare, from.full]) if (jid !== undefined && node.subscriptions.has(jid)) list.c('subscription', { node: node.name, jid, subscription: subscriptionOf(node, jid) });
+    for (const jid of [from.bare, from.full])
+      if (jid !== undefined && node.subscriptions.has(jid))
+        list.c('subscription', { node: node.name, jid, subscription: subscriptionOf(node, jid) });
   }
   return answer;
 }
@@ -130,7 +160,8 @@ export function ownAffiliations({ collection: { nodes }, element, from, relation
   const list = answer.c('affiliations', element.attrs);
   for (const node of nodes.values()) {
     const affiliation = affiliationOf(node, relation, from);
-    if (affiliation !== 'none' && (element.attrs.node === undefined || element.attrs.node === node.name)) list.c('affiliation', { node: node.name, affiliation });
+    if (affiliation !== 'none' && (element.attrs.node === undefined || element.attrs.node === node.name))
+      list.c('affiliation', { node: node.name, affiliation });
   }
   return answer;
 }

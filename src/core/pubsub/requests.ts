@@ -5,7 +5,17 @@ import { StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
-import { affiliate, configuration, configure, create, listAffiliations, listSubscriptions, remove, subscribePeople, usualConfiguration } from './manage.ts';
+import {
+  affiliate,
+  configuration,
+  configure,
+  create,
+  listAffiliations,
+  listSubscriptions,
+  remove,
+  subscribePeople,
+  usualConfiguration,
+} from './manage.ts';
 import type { Asked } from './asked.ts';
 import { publish, purge, retract } from './publish.ts';
 import { items, ownAffiliations, ownSubscriptions, subscribe, unsubscribe } from './read.ts';
@@ -38,5 +48,7 @@ export function answerPubsub(type: 'get' | 'set', asked: Omit<Asked, 'element'>)
   const [element] = childElements(asked.payload);
   if (element === undefined) return new StanzaError('bad-request');
   const answer = answering.get(`${type} ${asked.payload.attrs.xmlns} ${element.name}`);
-  return answer === undefined ? new StanzaError('feature-not-implemented', undefined, { name: 'unsupported', xmlns: NS.pubsubErrors }) : answer({ ...asked, element });
+  return answer === undefined
+    ? new StanzaError('feature-not-implemented', undefined, { name: 'unsupported', xmlns: NS.pubsubErrors })
+    : answer({ ...asked, element });
 }

@@ -68,6 +68,10 @@ export class Archiving {
       this.#awaiting.get(behind)?.forEach((done) => done());
     };
     const entry = entryOf(room, message, at);
-    this.#kernel.ask({ op: 'archive.append', entries: [entry] }, ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined), archived);
+    this.#kernel.ask(
+      { op: 'archive.append', entries: [entry] },
+      ([outcome]) => archived(typeof outcome === 'object' ? room.archiveIds.idOf(outcome.id) : undefined),
+      archived,
+    );
   }
 }

@@ -98,7 +98,11 @@ export class RoomDirectory {
     if (unkept === 'write') this.#write(room, done);
     else {
       this.#stored?.delete(bare);
-      this.#kernel.ask({ op: 'room.remove', room: bare }, () => done(true), () => done(false));
+      this.#kernel.ask(
+        { op: 'room.remove', room: bare },
+        () => done(true),
+        () => done(false),
+      );
     }
     return true;
   }
@@ -119,6 +123,10 @@ export class RoomDirectory {
       else doneLater(true);
       done(isDurable);
     };
-    this.#kernel.ask({ op: 'room.write', record: recordOf(room), listing }, () => finish(true), () => finish(false));
+    this.#kernel.ask(
+      { op: 'room.write', record: recordOf(room), listing },
+      () => finish(true),
+      () => finish(false),
+    );
   }
 }

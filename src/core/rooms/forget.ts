@@ -16,11 +16,15 @@ export function isKnownTo({ creator, affiliations, subject }: RoomRecord, user: 
 /** Forgets a user, who has left. */
 export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
   // A hashed key doesn't show whose it is; such entries are short-lived, so all are dropped.
-  const isTheirs = (key: string, { bare }: Jid): boolean => bare === user || key.startsWith(`${user} `) || !key.includes(' ');
+  const isTheirs = (key: string, { bare }: Jid): boolean =>
+    bare === user || key.startsWith(`${user} `) || !key.includes(' ');
   for (const pending of [room.invitations, room.underWay]) pending.forget(isTheirs);
   if (!isKnownTo(recordOf(room), user)) return [];
   const isOwner = room.affiliations.get(user)?.affiliation === 'owner';
-  const sent = [...changeAffiliation(room, user, { affiliation: 'none' }, {}), ...(isOwner ? transferOwnership(room) : [])];
+  const sent = [
+    ...changeAffiliation(room, user, { affiliation: 'none' }, {}),
+    ...(isOwner ? transferOwnership(room) : []),
+  ];
   if (room.subject?.by === user) room.subject = { ...room.subject, by: room.jid.bare };
   if (room.creator === user) room.creator = withAffiliation(room, 'owner')[0]?.[0] ?? room.jid.bare;
   noteChange(room);
@@ -31,8 +35,11 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
  *  neither becomes temporary. */
 function transferOwnership(room: Room): readonly Sent[] {
   if (withAffiliation(room, 'owner').length > 0) return [];
-  const successor = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) => user.includes('@'));
-  if (successor !== undefined) return changeAffiliation(room, successor[0], { ...successor[1], affiliation: 'owner' }, {});
+  const successor = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) =>
+    user.includes('@'),
+  );
+  if (successor !== undefined)
+    return changeAffiliation(room, successor[0], { ...successor[1], affiliation: 'owner' }, {});
   if (room.state.value !== 'persistent') return [];
   room.configuration = { ...room.configuration, isPersistent: false };
   return advanceRoom(room, { type: 'configuration.submitted', persistent: false, occupied: room.occupants.size > 0 });

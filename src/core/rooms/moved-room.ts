@@ -1,4 +1,5 @@
-/** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format may change (homes/handoff-state.ts). @module */
+/** A room with all who are in it, on its way to the next home of its shard. Not here: when it goes, and how the format
+ *  may change (homes/handoff-state.ts). @module */
 import { stepOccupant } from '../../../machines/occupant.ts';
 import { stepRoom } from '../../../machines/room.ts';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
@@ -44,7 +45,10 @@ export type OccupantFields = NoneUndecided<Exclude<keyof Occupant, keyof MovedOc
 export function packRoom(room: Room): MovedRoom {
   const { state, occupants, history, privates, invitations, underWay, waiting, identified } = room;
   return {
-    record: recordOf(room), state: packState(state), waiting, identified,
+    record: recordOf(room),
+    state: packState(state),
+    waiting,
+    identified,
     occupants: mapEntries(occupants, packOccupant),
     history: history.select(historyLimitsOf(undefined, 0), Infinity),
     privates: privates.entries(),
@@ -54,7 +58,10 @@ export function packRoom(room: Room): MovedRoom {
 }
 
 const packOccupant = ({ nick, user, state, sessions, isShown, requests }: Occupant): MovedOccupant => ({
-  nick, user, isShown, state: packState(state),
+  nick,
+  user,
+  isShown,
+  state: packState(state),
   sessions: mapEntries(sessions, ({ content }) => content.map(pack)),
   requests: mapEntries(requests.entries(), ({ asker, asked }) => ({ asker: packJid(asker), asked })),
 });
@@ -80,6 +87,9 @@ function unpackOccupant(room: Room, { nick, user, state, sessions, isShown, requ
     show(occupant, { jid: unpackJid(address), content: content.map((each) => unpack(each)) });
     room.sessions.set(address, occupant);
   }
-  refill(occupant.requests, mapEntries(requests, ({ asker, asked }) => ({ asker: unpackJid(asker), asked })));
+  refill(
+    occupant.requests,
+    mapEntries(requests, ({ asker, asked }) => ({ asker: unpackJid(asker), asked })),
+  );
   return occupant;
 }

@@ -1,5 +1,5 @@
-/** The rooms that the other homes of a cluster have: the list of rooms and the limits on their number are of the whole service. Spec: XEP-0045 §6.3, §10.1.
- *  Not here: what waits for the answer (service.ts). @module */
+/** The rooms that the other homes of a cluster have: the list of rooms and the limits on their number are of the whole
+ *  service. Spec: XEP-0045 §6.3, §10.1. Not here: what waits for the answer (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Survey } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
@@ -10,5 +10,12 @@ export const noRooms: Survey = { rooms: 0, created: 0, listings: [] };
 /** @param creator who is about to make a room; without one the public rooms are listed */
 export function* surveyOthers(home: Home, creator: BareJid | undefined): Task<Survey> {
   const surveys = yield* home.askOthers({ type: 'rooms.survey', creator });
-  return surveys.reduce((sum, each) => ({ rooms: sum.rooms + each.rooms, created: sum.created + each.created, listings: [...sum.listings, ...each.listings] }), noRooms);
+  return surveys.reduce(
+    (sum, each) => ({
+      rooms: sum.rooms + each.rooms,
+      created: sum.created + each.created,
+      listings: [...sum.listings, ...each.listings],
+    }),
+    noRooms,
+  );
 }

@@ -18,18 +18,30 @@ const MOST_QUESTIONS = 10_000;
 const keyOf = (address: string, id: string): string => `${address} ${id}`;
 
 /** Sends an IQ request to one address. The callback is called exactly once.
- *  @param answered told the payload of the result; undefined when there is none, or an error, or no answer within `delays.requestTimeout` */
-export function request(kernel: Kernel, { from = kernel.config.domain, to, type, payload }: Question, answered: (result: Element | undefined, error?: Element) => void): void {
+ *  @param answered told the payload of the result; undefined when there is none, or an error, or no answer within
+ *  `delays.requestTimeout` */
+export function request(
+  kernel: Kernel,
+  { from = kernel.config.domain, to, type, payload }: Question,
+  answered: (result: Element | undefined, error?: Element) => void,
+): void {
   const address = to.full ?? to.bare;
-  const resource = isLocal(kernel, to) && to.resource !== undefined ? kernel.accounts.get(to.bare)?.resources.get(to.resource) : undefined;
+  const resource =
+    isLocal(kernel, to) && to.resource !== undefined
+      ? kernel.accounts.get(to.bare)?.resources.get(to.resource)
+      : undefined;
   const isGone = isLocal(kernel, to) && (resource === undefined || resource.isDraining);
   if (isGone || kernel.questions.size >= MOST_QUESTIONS) return answered(undefined);
   const { home } = kernel;
   // The answer may come to another home, which finds this one by the `id`.
-  const mark = home === undefined || (resource !== undefined && [kernel.config.domain, to.bare].includes(from)) ? '' : `-${home.config.epoch}@${home.config.shard}`;
+  const mark =
+    home === undefined || (resource !== undefined && [kernel.config.domain, to.bare].includes(from))
+      ? ''
+      : `-${home.config.epoch}@${home.config.shard}`;
   let id = resource === undefined ? '' : resource.nextRequestId() + mark;
   // The lowest free number is used, so that the `id` doesn't reveal how many other requests there are.
-  for (let number = 1; id === ''; number += 1) if (!kernel.questions.has(keyOf(address, `server-${number}${mark}`))) id = `server-${number}${mark}`;
+  for (let number = 1; id === ''; number += 1)
+    if (!kernel.questions.has(keyOf(address, `server-${number}${mark}`))) id = `server-${number}${mark}`;
   const key = keyOf(address, id);
   kernel.questions.set(key, answered);
   kernel.startTimer(timerOf(key), 'requestTimeout', () => settle(kernel, key, undefined));
@@ -77,6 +89,11 @@ export function takeAnswer(kernel: Kernel, iq: Element, from: Jid): boolean {
   const key = keyOf(from.full ?? from.bare, iq.attrs.id ?? '');
   if (!kernel.questions.has(key)) return kernel.home !== undefined && passAnswerOn(kernel.home, iq);
   kernel.cancelTimer(timerOf(key));
-  settle(kernel, key, iq.attrs.type === 'result' ? childElements(iq)[0] : undefined, iq.attrs.type === 'error' ? childElements(iq).find(({ name }) => name === 'error') : undefined);
+  settle(
+    kernel,
+    key,
+    iq.attrs.type === 'result' ? childElements(iq)[0] : undefined,
+    iq.attrs.type === 'error' ? childElements(iq).find(({ name }) => name === 'error') : undefined,
+  );
   return true;
 }

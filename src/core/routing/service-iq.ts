@@ -1,5 +1,5 @@
-/** Requests to a domain of this server that has neither accounts nor rooms. Spec: RFC 6120 §8.2.3, XEP-0199. Not here: what a service answers (features/), rooms, which answer for
- *  their occupants too (rooms/service.ts). @module */
+/** Requests to a domain of this server that has neither accounts nor rooms. Spec: RFC 6120 §8.2.3, XEP-0199. Not here:
+ *  what a service answers (features/), rooms, which answer for their occupants too (rooms/service.ts). @module */
 import type { Element } from 'ltx';
 import { deliver } from '../kernel/destination.ts';
 import type { IqAnswer } from '../kernel/feature.ts';
@@ -28,7 +28,8 @@ export function answerForService(kernel: Kernel, stanza: Element, from: Jid, to:
   const fault = stanza.name === 'iq' ? faultOf(stanza) : undefined;
   const [payload] = childElements(stanza);
   if (fault !== undefined) return reply(fault);
-  if (stanza.name !== 'iq' || payload === undefined || to.local !== undefined || to.resource !== undefined) return reply(new StanzaError('service-unavailable'));
+  if (stanza.name !== 'iq' || payload === undefined || to.local !== undefined || to.resource !== undefined)
+    return reply(new StanzaError('service-unavailable'));
   if (payload.attrs.xmlns === NS.ping && type === 'get') return reply(null);
   const answer = answering(payload, type === 'get' ? 'get' : 'set');
   if (isTask(answer)) kernel.run(answer, reply, () => reply(new StanzaError('internal-server-error')));

@@ -1,5 +1,5 @@
-/** Resource binding with the log-in: the client gives a tag, and the server the name. Spec: XEP-0386. Not here: the log-in
- *  (streams/sasl2.ts), binding after it (binding.ts). @module */
+/** Resource binding with the log-in: the client gives a tag, and the server the name. Spec: XEP-0386. Not here: the
+ *  log-in (streams/sasl2.ts), binding after it (binding.ts). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
@@ -26,18 +26,26 @@ export const inlineBindOf = (authenticate: Element): Element | undefined => chil
 export function bindInline(kernel: Kernel, stream: Stream): void {
   const { account, login } = stream;
   const bind = login && inlineBindOf(login.request);
-  invariant(account !== undefined && login !== undefined && bind !== undefined, 'only an authenticated stream binds, and when it has asked to');
+  invariant(
+    account !== undefined && login !== undefined && bind !== undefined,
+    'only an authenticated stream binds, and when it has asked to',
+  );
   const tag = ownText(bind, 'tag');
   const own = nameFor(kernel, stream, account, tag);
   // A tag that can't be part of the name is left out (§3.2.1).
-  const go = (): void => bindAs(kernel, stream, account, (tag === '' ? undefined : prepareResourcepart(`${tag}/${own}`)) ?? own);
+  const go = (): void =>
+    bindAs(kernel, stream, account, (tag === '' ? undefined : prepareResourcepart(`${tag}/${own}`)) ?? own);
   if (!hasArchive(kernel)) return go();
   // The client learns what it has missed (§3.3).
   stream.isBusy = true;
-  kernel.run(metadataOf(account, idsOf(kernel, account)), (metadata) => {
-    login.archive = serialize(metadata);
-    go();
-  }, go);
+  kernel.run(
+    metadataOf(account, idsOf(kernel, account)),
+    (metadata) => {
+      login.archive = serialize(metadata);
+      go();
+    },
+    go,
+  );
 }
 
 const hasArchive = ({ config: { archive } }: Kernel): boolean => archive !== undefined && archive.accounts !== false;

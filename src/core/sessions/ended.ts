@@ -45,5 +45,7 @@ export function* endedAt(kernel: Kernel, jid: BareJid, id: string): Task<number 
 function* read(account: BareJid): Task<readonly Ended[]> {
   const xml = yield* ask({ op: 'document.read', account, space: NS.streamManagement, key: '' });
   if (xml === null) return [];
-  return parse(xml).getChildren('session').map(({ attrs: { id = '', h, at } }) => ({ id, h: Number(h), at: Number(at) }));
+  return parse(xml)
+    .getChildren('session')
+    .map(({ attrs: { id = '', h, at } }) => ({ id, h: Number(h), at: Number(at) }));
 }

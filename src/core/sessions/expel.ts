@@ -20,7 +20,8 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
   if (kernel.home !== undefined && kernel.home.config.shard !== PRE_AUTH) kernel.home.tell({ op: 'home.bar', account });
   endDetached(kernel, account, error);
   for (const stream of [...kernel.streams.values()]) {
-    if (stream.account === account && stream !== spared) kernel.wiring.stream(stream, { type: 'stream.failed', ...error });
+    if (stream.account === account && stream !== spared)
+      kernel.wiring.stream(stream, { type: 'stream.failed', ...error });
     // A SASL exchange in progress may have read the old credentials.
     else if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
   }
@@ -28,7 +29,8 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
 
 /** Ends the detached sessions of an account, so that they can't be resumed. */
 function endDetached(kernel: Kernel, account: BareJid, error: StreamErrorContent): void {
-  for (const resource of [...(kernel.accounts.get(account)?.resources.values() ?? [])]) if (resource.isDetached) kernel.dismiss(resource, error);
+  for (const resource of [...(kernel.accounts.get(account)?.resources.values() ?? [])])
+    if (resource.isDetached) kernel.dismiss(resource, error);
 }
 
 /** Whether a login that has just succeeded must be refused, because its account was changed or is being removed. */
@@ -42,10 +44,17 @@ export function expel(kernel: Kernel, account: BareJid): void {
   if (home?.owns(account) === false) return kernel.run(home.askAt(account, { type: 'account.expel', account }));
   endSessions(kernel, account, removed);
   // There is no time to wait for remote rooms: the server says their goodbyes, before the name can be registered again.
-  for (const { resource } of [...kernel.streams.values()]) if (resource?.account.jid === account) kernel.wiring.route(resource, { type: 'route.displaced' });
+  for (const { resource } of [...kernel.streams.values()])
+    if (resource?.account.jid === account) kernel.wiring.route(resource, { type: 'route.displaced' });
   kernel.accounts.delete(account);
   // Messages that its connections give back are not for whoever takes the name.
-  for (const [stream, { account: { jid } }] of kernel.sockets) if (jid === account) kernel.sockets.delete(stream);
+  for (const [
+    stream,
+    {
+      account: { jid },
+    },
+  ] of kernel.sockets)
+    if (jid === account) kernel.sockets.delete(stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);
@@ -64,7 +73,8 @@ export function reportRemoval(kernel: Kernel, removal: Removal): void {
 export function partFrom(kernel: Kernel, account: BareJid): void {
   for (const { resources } of kernel.accounts.values()) {
     for (const resource of resources.values()) {
-      for (const peer of [...(resource.directed?.keys() ?? [])]) if (parseJid(peer)?.bare === account) endDirected(kernel, resource, peer);
+      for (const peer of [...(resource.directed?.keys() ?? [])])
+        if (parseJid(peer)?.bare === account) endDirected(kernel, resource, peer);
     }
   }
   kernel.extensions.wasRemoved(account);

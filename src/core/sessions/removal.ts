@@ -1,6 +1,7 @@
-/** The removal of an account, whoever asks for it: its user, the operator, or the program around the core. What others keep of it ends first
- *  and what the store keeps of it last, so that a removal that was cut short can be asked for again. Spec: XEP-0077 §3.2. Not here: the
- *  requests for it (features/register.ts, server.ts), what becomes of its rooms (rooms/forget.ts). @module */
+/** The removal of an account, whoever asks for it: its user, the operator, or the program around the core. What others
+ *  keep of it ends first and what the store keeps of it last, so that a removal that was cut short can be asked for
+ *  again. Spec: XEP-0077 §3.2. Not here: the requests for it (features/register.ts, server.ts), what becomes of its
+ *  rooms (rooms/forget.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -59,7 +60,8 @@ function* leaveServices({ services, home }: Kernel, account: BareJid): Task {
 
 /** Removes an account from the loaded PEP nodes of others; the store does the same for the stored ones. */
 function leaveNodes(kernel: Kernel, account: BareJid): void {
-  for (const { nodes } of kernel.accounts.values()) for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
+  for (const { nodes } of kernel.accounts.values())
+    for (const node of nodes?.nodes.values() ?? []) forgetPerson(node, account);
 }
 
 /** Forgets an account that another home is about to remove, so that a later write of a node doesn't store its name

@@ -1,6 +1,7 @@
-/** Sessions that outlive their streams: a client comes back over another one, and goes on where it was. Everything about a request is checked
- *  before anything of the session changes. Spec: XEP-0198 §3, §5. Not here: the counts (outbox.ts), when a session may be had
- *  (machines/session.ts), what is remembered of one that has ended (ended.ts). @module */
+/** Sessions that outlive their streams: a client comes back over another one, and goes on where it was. Everything
+ *  about a request is checked before anything of the session changes. Spec: XEP-0198 §3, §5. Not here: the counts
+ *  (outbox.ts), when a session may be had (machines/session.ts), what is remembered of one that has ended (ended.ts).
+ *  @module */
 import { isWithin } from '../../../machines/acknowledged.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -37,7 +38,10 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
   }
   resource.outbox = outbox;
   const { resumption } = outbox;
-  return new Element('enabled', { xmlns: NS.streamManagement, ...(resumption && { id: resumption.id, resume: 'true', max: String(Math.floor(resumption.time / 1000)) }) });
+  return new Element('enabled', {
+    xmlns: NS.streamManagement,
+    ...(resumption && { id: resumption.id, resume: 'true', max: String(Math.floor(resumption.time / 1000)) }),
+  });
 }
 
 /** Begins to count, once the client has been told so. */
@@ -58,7 +62,8 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   if (h === undefined) return refuse(kernel, stream, 'bad-request');
   const resource = kernel.resumable.get(previd);
   // Another account's session is treated like one that never existed (XEP-0198 §5).
-  if (resource?.outbox === undefined || resource.account.jid !== stream.account || resource.isDraining) return explain(kernel, stream, previd);
+  if (resource?.outbox === undefined || resource.account.jid !== stream.account || resource.isDraining)
+    return explain(kernel, stream, previd);
   if (!isWithin(resource.outbox.state.context, h)) return refuse(kernel, stream, 'item-not-found');
   const { claim } = resource;
   if (claim !== undefined) kernel.wiring.stream(claim.stream, { type: 'stream.failed', condition: 'conflict' });
@@ -90,7 +95,13 @@ export function proceed(kernel: Kernel, resource: Resource): void {
 
 /** `<resumed/>` (XEP-0198 §5). */
 export function resumedXml({ outbox }: Resource): string {
-  return serialize(new Element('resumed', { xmlns: NS.streamManagement, previd: outbox?.resumption?.id ?? '', h: String(outbox?.state.context.handled ?? 0) }));
+  return serialize(
+    new Element('resumed', {
+      xmlns: NS.streamManagement,
+      previd: outbox?.resumption?.id ?? '',
+      h: String(outbox?.state.context.handled ?? 0),
+    }),
+  );
 }
 
 /** Drops the claim of a stream that ended before it had resumed its session. */
@@ -108,7 +119,11 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
 export function limitAway(kernel: Kernel, { resources }: Account): void {
   if (kernel.home?.isMoving === true) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
-  if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions) kernel.dismiss(away[0], { condition: 'resource-constraint', text: 'More clients of the account are away than may' });
+  if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions)
+    kernel.dismiss(away[0], {
+      condition: 'resource-constraint',
+      text: 'More clients of the account are away than may',
+    });
 }
 
 /** Concludes a session that ended without its client's knowledge. Once its stream's stanzas are all handled, their

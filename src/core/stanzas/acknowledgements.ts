@@ -1,5 +1,5 @@
-/** The elements by which two ends of a stream acknowledge each other's stanzas. Spec: XEP-0198 §3 to §6. Not here: the counts
- *  (machines/acknowledged.ts). @module */
+/** The elements by which two ends of a stream acknowledge each other's stanzas. Spec: XEP-0198 §3 to §6. Not here: the
+ *  counts (machines/acknowledged.ts). @module */
 import { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { NS } from '../xml/namespaces.ts';
@@ -23,7 +23,8 @@ export function failedXml(condition: StanzaErrorCondition, h?: number): string {
 }
 
 /** The stream error's detail for a peer that acknowledges more than it was sent (XEP-0198 §6). */
-export const tooHighXml = (h: number, sent: number): string => `<handled-count-too-high xmlns="${NS.streamManagement}" h="${h}" send-count="${sent}"/>`;
+export const tooHighXml = (h: number, sent: number): string =>
+  `<handled-count-too-high xmlns="${NS.streamManagement}" h="${h}" send-count="${sent}"/>`;
 
 /** The `h` attribute of an element; undefined if it is not a valid count. */
 export function countIn({ attrs: { h = '' } }: Element): number | undefined {

@@ -1,4 +1,5 @@
-/** The picture in a vCard. Spec: XEP-0054, XEP-0153 §4.1. Not here: whose it is (rooms/use-cases/card.ts, features/pep/avatars.ts). @module */
+/** The picture in a vCard. Spec: XEP-0054, XEP-0153 §4.1. Not here: whose it is (rooms/use-cases/card.ts,
+ *  features/pep/avatars.ts). @module */
 import { sha1 } from '@noble/hashes/legacy.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Element } from 'ltx';

@@ -83,7 +83,10 @@ const bareOf = (jid: string): string => jid.replace(/\/.*/s, '');
 /** The kind of state that a stanza reports, where a newer stanza replaces it; `each` where none does; undefined where
  *  it can't be deferred. */
 function kindOf(stanza: Element): 'presence' | 'gone' | 'state' | 'each' | undefined {
-  const { name, attrs: { type } } = stanza;
+  const {
+    name,
+    attrs: { type },
+  } = stanza;
   const children = childElements(stanza);
   if (name === 'presence') {
     if (type !== undefined && type !== 'unavailable') return undefined;
@@ -94,5 +97,10 @@ function kindOf(stanza: Element): 'presence' | 'gone' | 'state' | 'each' | undef
   }
   if (name !== 'message' || type === 'error') return undefined;
   const isState = children.some(({ attrs: { xmlns } }) => xmlns === NS.chatStates);
-  return isState && children.every((child) => child.name === 'thread' || child.attrs['xmlns'] === NS.chatStates || child.attrs['xmlns'] === NS.hints) ? 'state' : undefined;
+  return isState
+    && children.every(
+      (child) => child.name === 'thread' || child.attrs['xmlns'] === NS.chatStates || child.attrs['xmlns'] === NS.hints,
+    )
+    ? 'state'
+    : undefined;
 }

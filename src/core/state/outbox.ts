@@ -1,5 +1,5 @@
-/** What is on its way to a client that acknowledges what it gets: data. Spec: XEP-0198 §4, §5. Not here: what happens to it (write.ts), the counts
- *  (machines/acknowledged.ts). @module */
+/** What is on its way to a client that acknowledges what it gets: data. Spec: XEP-0198 §4, §5. Not here: what happens
+ *  to it (write.ts), the counts (machines/acknowledged.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -1,5 +1,5 @@
-/** What the core asks of a store that keeps archives (XEP-0313), beside what it asks of every store (store.ts): data only. Not here: who asks, and what is
- *  archived (../archive). @module */
+/** What the core asks of a store that keeps archives (XEP-0313), beside what it asks of every store (store.ts): data
+ *  only. Not here: who asks, and what is archived (../archive). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Aside, Store, StoreOperations } from './store.ts';
 
@@ -25,8 +25,9 @@ export interface ArchiveEntry {
   };
 }
 
-/** What became of an entry: its number, and whether it waits for the account where that was asked for; or why it was not kept. One that finds too many
- *  waiting is archived all the same, unless it has `offline.required`: then its `id` is 0, which no message has. */
+/** What became of an entry: its number, and whether it waits for the account where that was asked for; or why it was
+ *  not kept. One that finds too many waiting is archived all the same, unless it has `offline.required`: then its `id`
+ *  is 0, which no message has. */
 export type ArchiveOutcome = { readonly id: number; readonly waits?: boolean } | 'no-owner' | 'guarded';
 
 /** Which messages of an archive are wanted. All conditions hold together. */
@@ -37,7 +38,8 @@ export interface ArchiveQuery {
   /** From this time to that, both included; in milliseconds since the epoch. */
   readonly start?: number;
   readonly end?: number;
-  /** Behind this number, and before that one. A number that the archive does not have, with whomever, is answered with null. */
+  /** Behind this number, and before that one. A number that the archive does not have, with whomever, is answered with
+   *  null. */
   readonly after?: number;
   readonly before?: number;
   /** Only these; null when the archive lacks one. */
@@ -47,13 +49,14 @@ export interface ArchiveQuery {
   /** The most messages, and UTF-16 code units, of one page; one message at least, unless `limit` is 0. */
   readonly limit: number;
   readonly maxLength: number;
-  /** Count as well what all these conditions leave, whether it is on the page or not. Up to this number: more are answered with one more. */
+  /** Count as well what all these conditions leave, whether it is on the page or not. Up to this number: more are
+   *  answered with one more. */
   readonly countTo?: number;
 }
 
-/** One message as it is kept. `id` is a whole number above 0 and below 2^53. It grows with each message of an archive, is that of no other message in the whole
- *  store, and never comes again. `at` is the time of the entry; a store may count time by its numbers, and give a message the time of the one before it when the
- *  clock has gone back. */
+/** One message as it is kept. `id` is a whole number above 0 and below 2^53. It grows with each message of an archive,
+ *  is that of no other message in the whole store, and never comes again. `at` is the time of the entry; a store may
+ *  count time by its numbers, and give a message the time of the one before it when the clock has gone back. */
 export interface ArchivedMessage extends Pick<ArchiveEntry, 'peer' | 'at' | 'xml' | 'sender'> {
   readonly id: number;
 }
@@ -66,17 +69,21 @@ export interface ArchivePage {
   readonly count?: number;
 }
 
-/** Every request, and the reply that belongs to it. With an account goes its archive (`account.remove`), and with a room its own (`room.remove`): nobody reads
- *  it any more. A store may need time to clear a big one, and do so in `archive.expire`. */
+/** Every request, and the reply that belongs to it. With an account goes its archive (`account.remove`), and with a
+ *  room its own (`room.remove`): nobody reads it any more. A store may need time to clear a big one, and do so in
+ *  `archive.expire`. */
 export interface ArchiveOperations {
   /** Keeps messages in one transaction; answers for each, in their order. */
   'archive.append': { request: { readonly entries: readonly ArchiveEntry[] }; reply: readonly ArchiveOutcome[] };
   'archive.read': { request: ArchiveQuery; reply: ArchivePage | null };
   /** Puts another text in the place of a message (XEP-0424 §4); answers false when it is not there. */
-  'archive.replace': { request: { readonly owner: BareJid; readonly id: number; readonly xml: string }; reply: boolean };
-  /** Removes messages that are older than a time in milliseconds since the epoch, the oldest first, at most so many; answers how many. As many as `limit` mean
-   *  that there may be more. What waits for an account goes on waiting, with its text and without `archived`. Others wait meanwhile: SQLite needs some 30 ms for
-   *  250 messages. */
+  'archive.replace': {
+    request: { readonly owner: BareJid; readonly id: number; readonly xml: string };
+    reply: boolean;
+  };
+  /** Removes messages that are older than a time in milliseconds since the epoch, the oldest first, at most so many;
+   *  answers how many. As many as `limit` mean that there may be more. What waits for an account goes on waiting, with
+   *  its text and without `archived`. Others wait meanwhile: SQLite needs some 30 ms for 250 messages. */
   'archive.expire': { request: { readonly before: number; readonly limit: number }; reply: number };
 }
 
@@ -87,10 +94,14 @@ export type ArchiveOperation = keyof ArchiveOperations;
 export interface ArchivingOperations extends StoreOperations, ArchiveOperations {}
 
 /** A request: its operation's name beside its parameters. */
-export type ArchivingRequest = { [O in keyof ArchivingOperations]: { readonly op: O } & ArchivingOperations[O]['request'] }[keyof ArchivingOperations];
+export type ArchivingRequest = {
+  [O in keyof ArchivingOperations]: { readonly op: O } & ArchivingOperations[O]['request'];
+}[keyof ArchivingOperations];
 
 /** A store that keeps archives. It gives `OfflineMessage.archived`, and takes `archived` of `offline.append`. */
 export interface ArchivingStore extends Store {
   readonly keepsArchives: true;
-  perform<O extends keyof ArchivingOperations>(request: { readonly op: O } & ArchivingOperations[O]['request']): Promise<ArchivingOperations[O]['reply']>;
+  perform<O extends keyof ArchivingOperations>(
+    request: { readonly op: O } & ArchivingOperations[O]['request'],
+  ): Promise<ArchivingOperations[O]['reply']>;
 }

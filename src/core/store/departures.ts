@@ -4,8 +4,18 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AnyRequest } from './operations.ts';
 
 const changes: ReadonlySet<AnyRequest['op']> = new Set([
-  'account.remove', 'credentials.write', 'roster.write', 'roster.remove', 'offline.append', 'offline.remove', 'document.write', 'privacy.write',
-  'node.write', 'node.remove', 'item.write', 'item.remove',
+  'account.remove',
+  'credentials.write',
+  'roster.write',
+  'roster.remove',
+  'offline.append',
+  'offline.remove',
+  'document.write',
+  'privacy.write',
+  'node.write',
+  'node.remove',
+  'item.write',
+  'item.remove',
 ]);
 
 /** The removed accounts, each with the number of the last store request before its removal. */
@@ -34,6 +44,9 @@ export class Departures {
     if (this.#last.size === 0) return false;
     const hasGone = (account: BareJid): boolean => (this.#last.get(account) ?? 0) > since;
     if (request.op === 'archive.append') return request.entries.some(({ owner }) => hasGone(owner));
-    return changes.has(request.op) && (('account' in request && hasGone(request.account)) || ('owner' in request && hasGone(request.owner)));
+    return (
+      changes.has(request.op)
+      && (('account' in request && hasGone(request.account)) || ('owner' in request && hasGone(request.owner)))
+    );
   }
 }

@@ -1,5 +1,5 @@
-/** What the core asks of a store that keeps nodes (XEP-0060, XEP-0163), beside what it asks of every store (./store.ts): data only. Not here: who asks, and what
- *  a node may do (../pubsub). @module */
+/** What the core asks of a store that keeps nodes (XEP-0060, XEP-0163), beside what it asks of every store
+ *  (./store.ts): data only. Not here: who asks, and what a node may do (../pubsub). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord, Store, StoreOperations } from './store.ts';
 
@@ -56,30 +56,62 @@ export interface ItemPage {
   readonly index: number;
 }
 
-/** Every request, and the reply that belongs to it. `owner` is an account, or the domain of a service. With an account go its nodes, and what nodes of others
- *  say of it; with a node go its items.
- *  To write a node of an account that doesn't exist, or an item of a node that doesn't, is refused: the promise rejects. */
+/** Every request, and the reply that belongs to it. `owner` is an account, or the domain of a service. With an account
+ *  go its nodes, and what nodes of others say of it; with a node go its items.
+ *  To write a node of an account that doesn't exist, or an item of a node that doesn't, is refused: the promise
+ *  rejects. */
 export interface NodeOperations {
   /** The nodes of one owner, in the order of their names, as the store sorts texts. */
-  'node.list': { request: { readonly owner: BareJid }; reply: readonly { readonly node: string; readonly record: NodeRecord }[] };
+  'node.list': {
+    request: { readonly owner: BareJid };
+    reply: readonly { readonly node: string; readonly record: NodeRecord }[];
+  };
   /** Keeps a node, in the place of what is kept under its name. Its items stay; but of those only the newest `most`. */
-  'node.write': { request: { readonly owner: BareJid; readonly node: string; readonly record: NodeRecord; readonly most: number }; reply: null };
+  'node.write': {
+    request: { readonly owner: BareJid; readonly node: string; readonly record: NodeRecord; readonly most: number };
+    reply: null;
+  };
   /** Removes a node; answers false when there is none. */
   'node.remove': { request: { readonly owner: BareJid; readonly node: string }; reply: boolean };
-  /** Keeps an item as the newest of its node, in the place of the one with its id; the oldest go when there are more than `most`. */
-  'item.write': { request: { readonly owner: BareJid; readonly node: string; readonly item: ItemRecord; readonly most: number }; reply: null };
-  /** Items of a node: those with these ids, as far as they are there; or all behind the item `after`, and before the item `before`; what is given of this holds
-   *  together. Of them the oldest `limit`, with `isLast` the newest, and no more than have `maxLength` together (UTF-16 code units); one at least, unless `limit`
-   *  is 0. Null when there is no such node, or no item `after` or `before`. */
-  'item.read': { request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[]; readonly after?: string; readonly before?: string; readonly isLast: boolean; readonly limit: number; readonly maxLength: number }; reply: ItemPage | null };
+  /** Keeps an item as the newest of its node, in the place of the one with its id; the oldest go when there are more
+   *  than `most`. */
+  'item.write': {
+    request: { readonly owner: BareJid; readonly node: string; readonly item: ItemRecord; readonly most: number };
+    reply: null;
+  };
+  /** Items of a node: those with these ids, as far as they are there; or all behind the item `after`, and before the
+   *  item `before`; what is given of this holds together. Of them the oldest `limit`, with `isLast` the newest, and no
+   *  more than have `maxLength` together (UTF-16 code units); one at least, unless `limit` is 0. Null when there is no
+   *  such node, or no item `after` or `before`. */
+  'item.read': {
+    request: {
+      readonly owner: BareJid;
+      readonly node: string;
+      readonly ids?: readonly string[];
+      readonly after?: string;
+      readonly before?: string;
+      readonly isLast: boolean;
+      readonly limit: number;
+      readonly maxLength: number;
+    };
+    reply: ItemPage | null;
+  };
   /** The newest item of each of these nodes of each of these owners; with `reader`, also that reader's `standing`. */
-  'item.last': { request: { readonly owners: readonly BareJid[]; readonly nodes: readonly string[]; readonly reader?: BareJid }; reply: readonly LastItem[] };
+  'item.last': {
+    request: { readonly owners: readonly BareJid[]; readonly nodes: readonly string[]; readonly reader?: BareJid };
+    reply: readonly LastItem[];
+  };
   /** Removes the items with these ids, or all; answers how many there were. */
-  'item.remove': { request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[] }; reply: number };
+  'item.remove': {
+    request: { readonly owner: BareJid; readonly node: string; readonly ids?: readonly string[] };
+    reply: number;
+  };
 }
 
 /** A store that keeps nodes. */
 export interface NodeStore extends Store {
   readonly keepsNodes: true;
-  perform<O extends keyof StoreOperations | keyof NodeOperations>(request: { readonly op: O } & (StoreOperations & NodeOperations)[O]['request']): Promise<(StoreOperations & NodeOperations)[O]['reply']>;
+  perform<O extends keyof StoreOperations | keyof NodeOperations>(
+    request: { readonly op: O } & (StoreOperations & NodeOperations)[O]['request'],
+  ): Promise<(StoreOperations & NodeOperations)[O]['reply']>;
 }

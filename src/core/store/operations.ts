@@ -6,9 +6,13 @@ import type { NodeOperations, NodeStore } from './node-operations.ts';
 export interface AllOperations extends ArchivingOperations, NodeOperations {}
 
 /** A request: its operation's name beside its parameters. */
-export type AnyRequest = { [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'] }[keyof AllOperations];
+export type AnyRequest = {
+  [O in keyof AllOperations]: { readonly op: O } & AllOperations[O]['request'];
+}[keyof AllOperations];
 
 /** A store that can be asked all of it. */
 export interface FullStore extends ArchivingStore, NodeStore {
-  perform<O extends keyof AllOperations>(request: { readonly op: O } & AllOperations[O]['request']): Promise<AllOperations[O]['reply']>;
+  perform<O extends keyof AllOperations>(
+    request: { readonly op: O } & AllOperations[O]['request'],
+  ): Promise<AllOperations[O]['reply']>;
 }

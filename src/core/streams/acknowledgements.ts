@@ -1,5 +1,5 @@
-/** What a client says of stanzas that it has or wants acknowledged. Spec: XEP-0198 §3, §4, §6. Not here: the counts (outbox.ts), sessions that are
- *  asked for before a resource is bound (sessions/resumption.ts). @module */
+/** What a client says of stanzas that it has or wants acknowledged. Spec: XEP-0198 §3, §4, §6. Not here: the counts
+ *  (outbox.ts), sessions that are asked for before a resource is bound (sessions/resumption.ts). @module */
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
@@ -26,7 +26,8 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       return advanceOutbox(kernel, resource, { type: 'ack.requested' });
     case 'a': {
       const h = countIn(element);
-      if (h === undefined) return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
+      if (h === undefined)
+        return kernel.dismiss(resource, { condition: 'undefined-condition', text: 'An acknowledgement has a count' });
       return advanceOutbox(kernel, resource, { type: 'ack.received', h });
     }
     default:
@@ -35,19 +36,26 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
   }
 }
 
-/** The server stops, and what has arrived matters still; stanzas are not handled any more, and the client will send them again. */
+/** The server stops, and what has arrived matters still; stanzas are not handled any more, and the client will send
+ *  them again. */
 export function receiveLastWord(kernel: Kernel, stream: Stream, element: Element): void {
-  if (stream.resource !== undefined && element.attrs.xmlns === NS.streamManagement) receiveAcknowledgement(kernel, stream, stream.resource, element);
+  if (stream.resource !== undefined && element.attrs.xmlns === NS.streamManagement)
+    receiveAcknowledgement(kernel, stream, stream.resource, element);
 }
 
 /** A request waits behind a stanza that the store holds up: after a while it is answered with what is done. */
 export function answerInTime(kernel: Kernel, stream: Stream, { name, attrs }: Element): void {
   if (name !== 'r' || attrs.xmlns !== NS.streamManagement || stream.resource?.outbox === undefined) return;
   kernel.cancelTimer(timerOf(stream));
-  kernel.startTimer(timerOf(stream), '', () => {
-    const outbox = stream.isBound ? stream.resource?.outbox : undefined;
-    if (outbox !== undefined) kernel.send(stream, ackXml(outbox.state.context.handled));
-  }, patienceMs);
+  kernel.startTimer(
+    timerOf(stream),
+    '',
+    () => {
+      const outbox = stream.isBound ? stream.resource?.outbox : undefined;
+      if (outbox !== undefined) kernel.send(stream, ackXml(outbox.state.context.handled));
+    },
+    patienceMs,
+  );
 }
 
 /** Nobody waits for the answer any more. */

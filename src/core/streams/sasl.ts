@@ -1,5 +1,6 @@
-/** SASL as it is said over a stream, in both its profiles: SASL2 has a namespace of its own, and an element where the first has a
- *  text. Spec: RFC 6120 §6.4, XEP-0388 §2. Not here: the mechanisms (runtime), what SASL2 does beside (sasl2.ts). @module */
+/** SASL as it is said over a stream, in both its profiles: SASL2 has a namespace of its own, and an element where the
+ *  first has a text. Spec: RFC 6120 §6.4, XEP-0388 §2. Not here: the mechanisms (runtime), what SASL2 does beside
+ *  (sasl2.ts). @module */
 import { Element } from 'ltx';
 import type { StreamEvent } from '../../../machines/stream.ts';
 import type { SaslFailureCondition } from '../../../machines/vocabulary.ts';
@@ -11,7 +12,8 @@ import { serialize } from '../xml/writer.ts';
 import { userAgentOf } from './sasl2.ts';
 
 /** Whether an element belongs to a profile that is offered. */
-export const isSasl = ({ channel }: Stream, xmlns: string | undefined): boolean => xmlns === NS.sasl || (xmlns === NS.sasl2 && channel.tokenMechanisms !== undefined);
+export const isSasl = ({ channel }: Stream, xmlns: string | undefined): boolean =>
+  xmlns === NS.sasl || (xmlns === NS.sasl2 && channel.tokenMechanisms !== undefined);
 
 /** What an element of SASL means to a stream. */
 export function saslEvent(stream: Stream, element: Element): StreamEvent {
@@ -19,15 +21,26 @@ export function saslEvent(stream: Stream, element: Element): StreamEvent {
   const isBegun = stream.state.matches({ negotiating: 'authenticating' });
   // An exchange has one profile, and the second allows nothing else while it goes on (XEP-0388 §2.4).
   if (isBegun && (isSecond !== (stream.login !== undefined) || element.name === 'authenticate')) {
-    return { type: 'stream.failed', condition: 'policy-violation', text: `<${element.name}/> has no place in an exchange that has begun` };
+    return {
+      type: 'stream.failed',
+      condition: 'policy-violation',
+      text: `<${element.name}/> has no place in an exchange that has begun`,
+    };
   }
   if (element.name === (isSecond ? 'authenticate' : 'auth')) {
     stream.login = isSecond ? { request: element, steps: [], results: [] } : undefined;
     const { secure, tlsRequired } = stream.channel;
-    return { type: 'auth.requested', mechanism: element.attrs.mechanism ?? '', ...(isSecond ? initialOf(element) : dataOf(element)), permitted: secure || (!isSecond && !tlsRequired) };
+    return {
+      type: 'auth.requested',
+      mechanism: element.attrs.mechanism ?? '',
+      ...(isSecond ? initialOf(element) : dataOf(element)),
+      permitted: secure || (!isSecond && !tlsRequired),
+    };
   }
   if (element.name === 'response') return { type: 'auth.responded', ...dataOf(element) };
-  return element.name === 'abort' ? { type: 'auth.aborted' } : { type: 'stream.failed', condition: 'unsupported-stanza-type' };
+  return element.name === 'abort'
+    ? { type: 'auth.aborted' }
+    : { type: 'stream.failed', condition: 'unsupported-stanza-type' };
 }
 
 function dataOf(element: Element): { readonly data?: string } {
@@ -42,23 +55,39 @@ function initialOf(authenticate: Element): { readonly data?: string } {
 }
 
 /** Begins an exchange, unless the client says of itself what it may not. */
-export function beginSasl(kernel: Kernel, stream: Stream, exchange: { readonly mechanism: string; readonly data?: string }): void {
+export function beginSasl(
+  kernel: Kernel,
+  stream: Stream,
+  exchange: { readonly mechanism: string; readonly data?: string },
+): void {
   const agent = stream.login && userAgentOf(kernel, stream.login);
   stream.barred = undefined;
-  if (agent === null) kernel.wiring.stream(stream, { type: 'sasl.failed', condition: 'malformed-request', text: 'The id of a user agent is a UUID.' });
+  if (agent === null)
+    kernel.wiring.stream(stream, {
+      type: 'sasl.failed',
+      condition: 'malformed-request',
+      text: 'The id of a user agent is a UUID.',
+    });
   else kernel.effects.push({ type: 'authenticate', stream: stream.id, ...exchange, ...(agent && { agent }) });
 }
 
 const namespaceOf = ({ login }: Stream): string => (login === undefined ? NS.sasl : NS.sasl2);
 
-export const challengeXml = (stream: Stream, data: string): string => `<challenge xmlns="${namespaceOf(stream)}">${data}</challenge>`;
+export const challengeXml = (stream: Stream, data: string): string =>
+  `<challenge xmlns="${namespaceOf(stream)}">${data}</challenge>`;
 
 /** The success of the first profile; that of the second says more (sasl2.ts). */
 export function successXml(data: string | undefined): string {
-  return data === undefined ? `<success xmlns="${NS.sasl}"/>` : `<success xmlns="${NS.sasl}">${data === '' ? '=' : data}</success>`; // RFC 6120 §6.4.6
+  return data === undefined
+    ? `<success xmlns="${NS.sasl}"/>`
+    : `<success xmlns="${NS.sasl}">${data === '' ? '=' : data}</success>`; // RFC 6120 §6.4.6
 }
 
-export function failureXml(stream: Stream, lang: string, { condition, text }: { readonly condition: SaslFailureCondition; readonly text?: string }): string {
+export function failureXml(
+  stream: Stream,
+  lang: string,
+  { condition, text }: { readonly condition: SaslFailureCondition; readonly text?: string },
+): string {
   const xmlns = namespaceOf(stream);
   const failure = new Element('failure', { xmlns });
   failure.c(condition, xmlns === NS.sasl ? {} : { xmlns: NS.sasl }); // XEP-0388 §2.6.2

@@ -1,5 +1,6 @@
-/** SASL2: a client asks for all that it needs together with its log-in, and hears of it in one answer. Spec: XEP-0388, and for tokens XEP-0484.
- *  Not here: how an exchange goes on and fails (sasl.ts), the order of it all (machines/stream.ts), mechanisms and tokens (runtime). @module */
+/** SASL2: a client asks for all that it needs together with its log-in, and hears of it in one answer. Spec: XEP-0388,
+ *  and for tokens XEP-0484. Not here: how an exchange goes on and fails (sasl.ts), the order of it all
+ *  (machines/stream.ts), mechanisms and tokens (runtime). @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
@@ -19,24 +20,38 @@ import { serialize } from '../xml/writer.ts';
 
 /** What can be had with a log-in wherever there is SASL2 (XEP-0386 §3.1, XEP-0198 §9). */
 function inlineOf({ streamManagement = true }: CoreConfig, hasCarbons: boolean): string {
-  const features = [NS.clientState, ...(streamManagement ? [NS.streamManagement] : []), ...(hasCarbons ? [NS.carbons] : [])];
-  const bind = `<bind xmlns="${NS.bind2}"><inline>${features.map((name) => `<feature var="${name}"/>`).join('')}</inline></bind>`;
+  const features = [
+    NS.clientState,
+    ...(streamManagement ? [NS.streamManagement] : []),
+    ...(hasCarbons ? [NS.carbons] : []),
+  ];
+  const bind =
+    `<bind xmlns="${NS.bind2}">`
+    + `<inline>${features.map((name) => `<feature var="${name}"/>`).join('')}</inline></bind>`;
   return streamManagement ? `${bind}<sm xmlns="${NS.streamManagement}"/>` : bind;
 }
 
 /** What is offered beside the first profile, and only under TLS (XEP-0388 §3). */
-export function sasl2Feature({ config, features }: Kernel, { channel: { secure, mechanisms, tokenMechanisms } }: Stream): string {
+export function sasl2Feature(
+  { config, features }: Kernel,
+  { channel: { secure, mechanisms, tokenMechanisms } }: Stream,
+): string {
   if (!secure || tokenMechanisms === undefined || mechanisms.length === 0) return '';
   const fast = tokenMechanisms.length === 0 ? '' : `<fast xmlns="${NS.fast}">${mechanismsXml(tokenMechanisms)}</fast>`;
-  return `<authentication xmlns="${NS.sasl2}">${mechanismsXml(mechanisms)}<inline>${inlineOf(config, features.some(({ name }) => name === 'carbons'))}${fast}</inline></authentication>`;
+  return `<authentication xmlns="${NS.sasl2}">${mechanismsXml(mechanisms)}<inline>${inlineOf(
+    config,
+    features.some(({ name }) => name === 'carbons'),
+  )}${fast}</inline></authentication>`;
 }
 
 /** A list of mechanisms, in whatever it stands. */
-export const mechanismsXml = (names: readonly string[]): string => names.map((name) => `<mechanism>${name}</mechanism>`).join('');
+export const mechanismsXml = (names: readonly string[]): string =>
+  names.map((name) => `<mechanism>${name}</mechanism>`).join('');
 
 const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
-/** What the client says of itself and of tokens; undefined when it does not name itself, null when it does so in a way that is not allowed (§2.3). */
+/** What the client says of itself and of tokens; undefined when it does not name itself, null when it does so in a way
+ *  that is not allowed (§2.3). */
 export function userAgentOf({ config: { secret = '' } }: Kernel, { request }: Login): UserAgent | null | undefined {
   const id = ownChildren(request, 'user-agent')[0]?.attrs.id;
   if (id === undefined) return undefined;
@@ -50,7 +65,8 @@ export function userAgentOf({ config: { secret = '' } }: Kernel, { request }: Lo
   };
 }
 
-/** SASL has succeeded: the rest is done next, and a session that the client had comes before any new one (XEP-0198 §9.2). */
+/** SASL has succeeded: the rest is done next, and a session that the client had comes before any new one
+ *  (XEP-0198 §9.2). */
 export function complete(kernel: Kernel, stream: Stream, login: Login): void {
   stream.resumeRequest = childIn(login.request, 'resume', NS.streamManagement);
   if (stream.resumeRequest !== undefined) login.steps.push('resume.requested');
@@ -82,7 +98,12 @@ export function sendOutcome(kernel: Kernel, stream: Stream): void {
   const { data, token, results } = login;
   const parts = [serialize(new Element('authorization-identifier').t(resource?.jid ?? account)), ...results];
   if (data !== undefined) parts.unshift(`<additional-data>${data}</additional-data>`);
-  if (token !== undefined) parts.push(serialize(new Element('token', { xmlns: NS.fast, expiry: new Date(token.expiry).toISOString(), token: token.token })));
+  if (token !== undefined)
+    parts.push(
+      serialize(
+        new Element('token', { xmlns: NS.fast, expiry: new Date(token.expiry).toISOString(), token: token.token }),
+      ),
+    );
   stream.login = undefined;
   stream.resumeRequest = undefined;
   kernel.send(stream, `<success xmlns="${NS.sasl2}">${parts.join('')}</success>`);

@@ -8,12 +8,16 @@ const harmless: ReadonlySet<string> = new Set(['type', 'op', 'shard', 'errand', 
 
 /** Whether something is an errand that arrives, a note, or what a home asks of its node. */
 export const isSealed = (value: object): boolean =>
-  ('type' in value && value.type === 'errand.arrived') || ('owner' in value && 'key' in value && 'text' in value) || ('op' in value && /^(home|note)\./.test(String(value.op)));
+  ('type' in value && value.type === 'errand.arrived')
+  || ('owner' in value && 'key' in value && 'text' in value)
+  || ('op' in value && /^(home|note)\./.test(String(value.op)));
 
 /** A copy that keeps only the kind of a value and the addresses that it concerns. */
 export function sealed(value: object): object {
-  return Object.fromEntries((Object.entries(value) as [string, unknown][]).map(([name, field]) => {
-    if (typeof field === 'object' && field !== null) return [name, name === 'errand' ? sealed(field) : REDACTED];
-    return [name, harmless.has(name) || field === undefined ? field : REDACTED];
-  }));
+  return Object.fromEntries(
+    (Object.entries(value) as [string, unknown][]).map(([name, field]) => {
+      if (typeof field === 'object' && field !== null) return [name, name === 'errand' ? sealed(field) : REDACTED];
+      return [name, harmless.has(name) || field === undefined ? field : REDACTED];
+    }),
+  );
 }

@@ -4,7 +4,11 @@ import { Element } from 'ltx';
 /** Name, attributes, children. */
 export type Packed = readonly [string, Element['attrs'], readonly (Packed | string)[]];
 
-export const pack = ({ name, attrs, children }: Element): Packed => [name, { ...attrs }, children.map((child) => (typeof child === 'string' ? child : pack(child)))];
+export const pack = ({ name, attrs, children }: Element): Packed => [
+  name,
+  { ...attrs },
+  children.map((child) => (typeof child === 'string' ? child : pack(child))),
+];
 
 /** Makes a new element of packed data; changes to the element don't affect the data. */
 export function unpack([name, attrs, children]: Packed, parent: Element | null = null): Element {

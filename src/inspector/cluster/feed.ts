@@ -39,7 +39,10 @@ export class ClusterFeed {
   }
 
   async #follow(line: Line, query: Query): Promise<void> {
-    let asked: ViewQuery = { query: { ...query, offset: 0, limit: Math.min(query.offset + query.limit, mostRows) }, about: undefined };
+    let asked: ViewQuery = {
+      query: { ...query, offset: 0, limit: Math.min(query.offset + query.limit, mostRows) },
+      about: undefined,
+    };
     const window = { ...query, limit: Math.max(0, asked.query.limit - query.offset) };
     let last = '';
     for (let skipped = 0; this.#lines.has(line); await sleep(intervalMs, undefined, { ref: false })) {
@@ -53,7 +56,12 @@ export class ClusterFeed {
       if (opened !== undefined) asked = { query: { ...asked.query, since: opened.last }, about: aboutOf(opened.row) };
       // What is not found may be on a node that is silent.
       const isGone = query.open !== undefined && silent.length === 0;
-      const told = { list, silent, skipped, ...(opened === undefined ? isGone && { opened: null } : { opened: { ...opened, messages: concerned } }) };
+      const told = {
+        list,
+        silent,
+        skipped,
+        ...(opened === undefined ? isGone && { opened: null } : { opened: { ...opened, messages: concerned } }),
+      };
       const text = JSON.stringify(told);
       if (text === last) line.breathe();
       else line.tell(JSON.stringify({ at: Date.now(), ...told }));
@@ -62,4 +70,7 @@ export class ClusterFeed {
   }
 }
 
-const aboutOf = ({ key, name }: Row): ViewQuery['about'] => ({ name, kind: kinds.find((kind) => key.startsWith(`${kind} `)) ?? 'session' });
+const aboutOf = ({ key, name }: Row): ViewQuery['about'] => ({
+  name,
+  kind: kinds.find((kind) => key.startsWith(`${kind} `)) ?? 'session',
+});

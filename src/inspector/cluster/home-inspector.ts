@@ -39,9 +39,16 @@ export class HomeInspector {
     const { rows, messages, message, ...list } = listOf(recorder, { ...query, open });
     const opened = open === undefined ? undefined : openedOf(recorder, open, query.since);
     return {
-      list: { ...list, rows: rows.map((row) => this.#row(row)), messages: messages.map((each) => this.#message(each)), ...(message && { message: this.#message(message) }) },
+      list: {
+        ...list,
+        rows: rows.map((row) => this.#row(row)),
+        messages: messages.map((each) => this.#message(each)),
+        ...(message && { message: this.#message(message) }),
+      },
       opened: opened && { ...opened, row: this.#row(opened.row), messages: [] },
-      concerned: (opened?.messages ?? (about === undefined ? [] : messagesOf(recorder, about))).map((each) => this.#message(each)),
+      concerned: (opened?.messages ?? (about === undefined ? [] : messagesOf(recorder, about))).map((each) =>
+        this.#message(each),
+      ),
     };
   }
 
@@ -72,9 +79,12 @@ export class HomeInspector {
   #hold(name: string, begin: () => () => void): void {
     if (this.#held.get(name)?.refresh() !== undefined) return;
     const end = begin();
-    this.#held.set(name, setTimeout(() => {
-      this.#held.delete(name);
-      end();
-    }, lingerMs).unref());
+    this.#held.set(
+      name,
+      setTimeout(() => {
+        this.#held.delete(name);
+        end();
+      }, lingerMs).unref(),
+    );
   }
 }

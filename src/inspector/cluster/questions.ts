@@ -34,15 +34,26 @@ export interface Questions {
 }
 
 /** @param inspectors gives the inspectors of the homes that the node has at the moment */
-export function answerersOf(inspectors: () => readonly HomeInspector[], verdicts: () => readonly Verdicts[]): Questions {
-  const subjects = (key: string): readonly Subject[] => inspectors().flatMap((inspector) => inspector.subject(key) ?? []);
+export function answerersOf(
+  inspectors: () => readonly HomeInspector[],
+  verdicts: () => readonly Verdicts[],
+): Questions {
+  const subjects = (key: string): readonly Subject[] =>
+    inspectors().flatMap((inspector) => inspector.subject(key) ?? []);
   return {
-    'inspector.view': (asked) => merged(inspectors().map((inspector) => inspector.view(asked)), asked.query),
+    'inspector.view': (asked) =>
+      merged(
+        inspectors().map((inspector) => inspector.view(asked)),
+        asked.query,
+      ),
     'inspector.scenario': (key) => subjects(key).flatMap((subject) => scenarioOf(subject) ?? []),
     'inspector.trace': (key) => subjects(key).map(watchedTrace),
     'inspector.people': (part) => inspectors().flatMap(({ recorder }) => peopleLike(recorder.core, part)),
     'inspector.peers': (contact) => inspectors().flatMap(({ recorder }) => peersOf(recorder.core, contact)),
-    'inspector.sight': ({ shard, watcher, contact }) => inspectors().filter(({ home }) => home.shard === shard).flatMap(({ recorder }) => sighted(recorder, watcher, contact) ?? []),
+    'inspector.sight': ({ shard, watcher, contact }) =>
+      inspectors()
+        .filter(({ home }) => home.shard === shard)
+        .flatMap(({ recorder }) => sighted(recorder, watcher, contact) ?? []),
     'inspector.verdicts': verdicts,
   };
 }

@@ -1,4 +1,5 @@
-/** The inspector of a cluster, put together: the page of one core, with answers that are gathered from all nodes. @module */
+/** The inspector of a cluster, put together: the page of one core, with answers that are gathered from all nodes.
+ *  @module */
 import type { AskAll, Replies } from '../../cluster/node/admin-queries.ts';
 import type { Status } from '../../cluster/node/status.ts';
 import { FIRST_SHARD, shardOf } from '../../core/shards.ts';
@@ -32,9 +33,17 @@ const all = <T>({ answers }: Replies<readonly T[]>): readonly T[] => [...answers
 const asJson = (value: unknown): Found => found(JSON.stringify(value), 'application/json');
 
 export function clusterInspector(gate: Gate, cluster: InspectedCluster): SharedInspector {
-  const site = new Site(undefined, { ...cluster.traces, session: async (key) => all(await cluster.ask('inspector.trace', key))[0] }, {}, 'cluster');
+  const site = new Site(
+    undefined,
+    { ...cluster.traces, session: async (key) => all(await cluster.ask('inspector.trace', key))[0] },
+    {},
+    'cluster',
+  );
   const find = async (path: string, params: URLSearchParams): Promise<Found> =>
-    await gather(cluster, path, (name) => params.get(name) ?? '').catch(() => ({ status: 500, sentence: 'The server can\'t read the answer of a node.' })) ?? site.find(path, params);
+    (await gather(cluster, path, (name) => params.get(name) ?? '').catch(() => ({
+      status: 500,
+      sentence: "The server can't read the answer of a node.",
+    }))) ?? site.find(path, params);
   const feed = new ClusterFeed(cluster.ask);
   const { demo, stop } = demoOnDemand(Date.now);
   const handler = new Door(gate, { find }, { feed, demo }, '/');
@@ -50,15 +59,25 @@ export function clusterInspector(gate: Gate, cluster: InspectedCluster): SharedI
 }
 
 /** @returns undefined for a path that needs no other node */
-async function gather(cluster: InspectedCluster, path: string, param: (name: string) => string): Promise<Found | undefined> {
+async function gather(
+  cluster: InspectedCluster,
+  path: string,
+  param: (name: string) => string,
+): Promise<Found | undefined> {
   const { ask } = cluster;
   switch (path) {
-    case '/cluster': return asJson({ ...(await cluster.status()), sought: shardFor(cluster, param('address')) });
-    case '/scenario': return found(all(await ask('inspector.scenario', param('open')))[0], 'text/plain; charset=utf-8');
-    case '/people': return asJson([...new Set(all(await ask('inspector.people', param('part'))))].slice(0, mostPeople));
-    case '/why': return why(cluster, param('watcher'), param('contact'));
-    case '/monitors': return verdicts(cluster);
-    default: return undefined;
+    case '/cluster':
+      return asJson({ ...(await cluster.status()), sought: shardFor(cluster, param('address')) });
+    case '/scenario':
+      return found(all(await ask('inspector.scenario', param('open')))[0], 'text/plain; charset=utf-8');
+    case '/people':
+      return asJson([...new Set(all(await ask('inspector.people', param('part'))))].slice(0, mostPeople));
+    case '/why':
+      return why(cluster, param('watcher'), param('contact'));
+    case '/monitors':
+      return verdicts(cluster);
+    default:
+      return undefined;
   }
 }
 
@@ -69,18 +88,30 @@ function shardFor({ domains, shards }: InspectedCluster, address: string): numbe
 }
 
 async function why({ ask, shards }: InspectedCluster, watcher: string, contact: string): Promise<Found> {
-  if (parseJid(contact) === undefined || parseJid(watcher || contact) === undefined) return { status: 400, sentence: 'Give two addresses, such as juliet@localhost.' };
-  const seenBy = (jid: string): Promise<Visibility> => seenAcross(async (pair) => all(await ask('inspector.sight', pair))[0], shards, jid, contact);
+  if (parseJid(contact) === undefined || parseJid(watcher || contact) === undefined)
+    return { status: 400, sentence: 'Give two addresses, such as juliet@localhost.' };
+  const seenBy = (jid: string): Promise<Visibility> =>
+    seenAcross(async (pair) => all(await ask('inspector.sight', pair))[0], shards, jid, contact);
   if (watcher !== '') return asJson({ answer: await seenBy(watcher), watchers: [] });
   const peers = all(await ask('inspector.peers', contact));
-  return asJson({ watchers: await Promise.all(peers.map((jid) => seenBy(jid).then(({ answer, text }) => ({ jid, answer, text })))) });
+  return asJson({
+    watchers: await Promise.all(peers.map((jid) => seenBy(jid).then(({ answer, text }) => ({ jid, answer, text })))),
+  });
 }
 
 async function verdicts({ ask }: InspectedCluster): Promise<Found | undefined> {
   const nodes = all(await ask('inspector.verdicts', null));
-  const byTheorem = Map.groupBy(nodes.flatMap(({ lights }) => lights), ({ name }) => name);
-  return nodes.length === 0 ? undefined : asJson({
-    lights: [...byTheorem.values()].map((lights) => ({ ...lights[0], ...summed({ premises: 0, violations: 0 }, lights) })),
-    violations: nodes.flatMap(({ violations }) => violations).sort((a, b) => a.at - b.at),
-  });
+  const byTheorem = Map.groupBy(
+    nodes.flatMap(({ lights }) => lights),
+    ({ name }) => name,
+  );
+  return nodes.length === 0
+    ? undefined
+    : asJson({
+        lights: [...byTheorem.values()].map((lights) => ({
+          ...lights[0],
+          ...summed({ premises: 0, violations: 0 }, lights),
+        })),
+        violations: nodes.flatMap(({ violations }) => violations).sort((a, b) => a.at - b.at),
+      });
 }

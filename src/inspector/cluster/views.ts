@@ -22,24 +22,47 @@ const newestFirst = (a: MessageRow, b: MessageRow): number => b.at - a.at;
 
 export function merged(views: readonly View[], { sort, offset, limit, open }: Query): View {
   const lists = views.map(({ list }) => list);
-  const facets = Map.groupBy(lists.flatMap((list) => list.facets), ({ state }) => state);
+  const facets = Map.groupBy(
+    lists.flatMap((list) => list.facets),
+    ({ state }) => state,
+  );
   return {
     list: {
       ...summed({ matched: 0 }, lists),
-      counts: summed({ session: 0, room: 0, link: 0, account: 0, actor: 0, message: 0 }, lists.map(({ counts }) => counts)),
-      dropped: summed({ messages: 0, unlisted: 0, faults: 0 }, lists.map(({ dropped }) => dropped)),
-      rows: lists.flatMap(({ rows }) => rows).sort(orderOf<Row>(sort, ({ waiting }) => waiting)).slice(offset, offset + limit),
-      messages: lists.flatMap(({ messages }) => messages).sort(newestFirst).slice(offset, offset + limit),
-      facets: [...facets].map(([state, all]) => ({ state, ...summed({ count: 0 }, all) })).sort((a, b) => a.state.localeCompare(b.state)),
+      counts: summed(
+        { session: 0, room: 0, link: 0, account: 0, actor: 0, message: 0 },
+        lists.map(({ counts }) => counts),
+      ),
+      dropped: summed(
+        { messages: 0, unlisted: 0, faults: 0 },
+        lists.map(({ dropped }) => dropped),
+      ),
+      rows: lists
+        .flatMap(({ rows }) => rows)
+        .sort(orderOf<Row>(sort, ({ waiting }) => waiting))
+        .slice(offset, offset + limit),
+      messages: lists
+        .flatMap(({ messages }) => messages)
+        .sort(newestFirst)
+        .slice(offset, offset + limit),
+      facets: [...facets]
+        .map(([state, all]) => ({ state, ...summed({ count: 0 }, all) }))
+        .sort((a, b) => a.state.localeCompare(b.state)),
       ...(open?.startsWith('message ') === true && { message: lists.find(({ message }) => message)?.message ?? null }),
     },
     opened: views.find(({ opened }) => opened)?.opened,
-    concerned: views.flatMap(({ concerned }) => concerned).sort(newestFirst).slice(0, most.messages),
+    concerned: views
+      .flatMap(({ concerned }) => concerned)
+      .sort(newestFirst)
+      .slice(0, most.messages),
   };
 }
 
 /** Adds up the fields that `zero` has. */
-export function summed<K extends string>(zero: Readonly<Record<K, number>>, parts: readonly Readonly<Record<NoInfer<K>, number>>[]): Record<K, number> {
+export function summed<K extends string>(
+  zero: Readonly<Record<K, number>>,
+  parts: readonly Readonly<Record<NoInfer<K>, number>>[],
+): Record<K, number> {
   const sum: Record<K, number> = { ...zero };
   for (const part of parts) for (const key of Object.keys(zero) as K[]) sum[key] += part[key];
   return sum;

@@ -1,5 +1,5 @@
-/** The inspector's port, on loopback: open from the start, also where the inspector behind it is loaded only when somebody comes. Not here:
- *  what it answers (door.ts). @module */
+/** The inspector's port, on loopback: open from the start, also where the inspector behind it is loaded only when
+ *  somebody comes. Not here: what it answers (door.ts). @module */
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -13,8 +13,8 @@ export interface SharedInspector {
   /** The inspector's path, to be printed behind the origin; with the token, where it has one, only for the eyes of
    *  whoever started the server. */
   readonly path: string;
-  /** Answers a request under its path: to a browser on this machine, by a name of loopback, that has the token; or to whom
-   *  `mayLook` lets in.
+  /** Answers a request under its path: to a browser on this machine, by a name of loopback, that has the token; or to
+   *  whom `mayLook` lets in.
    *  @returns false, with nothing done, when it is for something else */
   answer(request: IncomingMessage, response: ServerResponse): boolean;
   /** Takes a WebSocket of another inspector under its path, or refuses it.
@@ -34,8 +34,12 @@ export interface Inspector {
 /** Opens the port.
  *  @param make called once it is open, for the path `/`
  *  @throws (rejects) when it can't be opened, and when it would be open to other machines */
-export async function openPort({ host = '127.0.0.1', port = 0 }: { readonly host?: string; readonly port?: number }, make: () => SharedInspector): Promise<Inspector> {
-  if (!isLoopback(host)) throw new Error(`The inspector is for this machine only, but ${host} is not a loopback address.`);
+export async function openPort(
+  { host = '127.0.0.1', port = 0 }: { readonly host?: string; readonly port?: number },
+  make: () => SharedInspector,
+): Promise<Inspector> {
+  if (!isLoopback(host))
+    throw new Error(`The inspector is for this machine only, but ${host} is not a loopback address.`);
   const server = createServer({ maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 15_000 });
   server.maxConnections = 64;
   // In a worker of node:cluster, port 0 would otherwise be shared with the first such port of the other workers.
@@ -68,14 +72,24 @@ export function loadedLater(load: (gate: Gate) => Promise<SharedInspector>): Sha
   return {
     path: `/?token=${gate.token}`,
     answer(request, response) {
-      inspector().then((found) => found.answer(request, response), () => response.writeHead(503).end('The inspector could not be loaded. Start the server again.\n'));
+      inspector().then(
+        (found) => found.answer(request, response),
+        () => response.writeHead(503).end('The inspector could not be loaded. Start the server again.\n'),
+      );
       return true;
     },
     upgrade(request, socket, head) {
       socket.on('error', () => socket.destroy());
-      inspector().then((found) => found.upgrade(request, socket, head), () => socket.destroy());
+      inspector().then(
+        (found) => found.upgrade(request, socket, head),
+        () => socket.destroy(),
+      );
       return true;
     },
-    stop: () => void loaded?.then((found) => found.stop(), () => {}),
+    stop: () =>
+      void loaded?.then(
+        (found) => found.stop(),
+        () => {},
+      ),
   };
 }

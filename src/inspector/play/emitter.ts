@@ -1,4 +1,5 @@
-/** What ltx needs of Node's module `events`, for a browser, which has none. Not here: all else that an emitter can do. @module */
+/** What ltx needs of Node's module `events`, for a browser, which has none. Not here: all else that an emitter can do.
+ *  @module */
 
 type Listener = (...told: unknown[]) => void;
 
@@ -12,7 +13,10 @@ export class EventEmitter {
   }
 
   removeListener(name: string, listener: Listener): this {
-    this.#listeners.set(name, (this.#listeners.get(name) ?? []).filter((each) => each !== listener));
+    this.#listeners.set(
+      name,
+      (this.#listeners.get(name) ?? []).filter((each) => each !== listener),
+    );
     return this;
   }
 

@@ -1,5 +1,5 @@
-/** A machine of the embedding program that is played without its code: the visitor answers for each guard, and actions only say that
- *  it was their turn. Not here: how it came to the page (src/inspector/data/own.ts). @module */
+/** A machine of the embedding program that is played without its code: the visitor answers for each guard, and actions
+ *  only say that it was their turn. Not here: how it came to the page (src/inspector/data/own.ts). @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
 import { interpreted } from '../../../machines/step.ts';
@@ -18,14 +18,20 @@ export function playableOf({ name, config }: OwnMachine): OwnPlayable {
   const answers = new Map(guardsIn(config).map((guard) => [guard, false]));
   const guards = Object.fromEntries([...answers.keys()].map((guard) => [guard, () => answers.get(guard)]));
   const machine = createMachine(config as never, { guards } as never) as unknown as AnyStateMachine;
-  const alphabet = [...new Set(machine.events as readonly string[])].filter((type) => !type.includes('*')).map((type) => ({ type }));
+  const alphabet = [...new Set(machine.events as readonly string[])]
+    .filter((type) => !type.includes('*'))
+    .map((type) => ({ type }));
   return { name, step: interpreted(machine), alphabet, answers, states: statesOf(machine) };
 }
 
 function guardsIn(part: unknown): readonly string[] {
   if (typeof part !== 'object' || part === null) return [];
-  return [...new Set(Object.entries(part).flatMap(([key, inner]: [string, unknown]) => {
-    if (key !== 'guard') return guardsIn(inner);
-    return [typeof inner === 'string' ? inner : (inner as { readonly type: string }).type];
-  }))];
+  return [
+    ...new Set(
+      Object.entries(part).flatMap(([key, inner]: [string, unknown]) => {
+        if (key !== 'guard') return guardsIn(inner);
+        return [typeof inner === 'string' ? inner : (inner as { readonly type: string }).type];
+      }),
+    ),
+  ];
 }

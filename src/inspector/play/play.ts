@@ -1,6 +1,6 @@
-/** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the others by
- *  the table of wires, and the way back. Runs in the browser. Not here: how it is shown (page/views/play/play-machines.js), a whole server
- *  (server.ts). @module */
+/** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the
+ *  others by the table of wires, and the way back. Runs in the browser. Not here: how it is shown
+ *  (page/views/play/play-machines.js), a whole server (server.ts). @module */
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { Stepper } from '../../../machines/step.ts';
@@ -58,15 +58,23 @@ export interface Moment {
 }
 
 /** The machines of the catalogue. */
-export const playables: readonly Playable[] = catalogue.map(({ name, step, alphabet }) => ({ name, step, alphabet: alphabet as readonly Sent[] }));
+export const playables: readonly Playable[] = catalogue.map(({ name, step, alphabet }) => ({
+  name,
+  step,
+  alphabet: alphabet as readonly Sent[],
+}));
 
 /** The machines that the wires join, in the order of a resource's life. */
 export const joined: readonly string[] = ['stream', 'session', 'presence', 'route', 'farewell'];
 
 /** How a client comes to have a session, presence and a route. */
 export const binding: readonly Sent[] = [
-  { type: 'header.received', secure: true }, { type: 'auth.requested', mechanism: 'PLAIN', permitted: true }, { type: 'sasl.succeeded' },
-  { type: 'header.received', secure: true }, { type: 'bind.requested' }, { type: 'bind.succeeded' },
+  { type: 'header.received', secure: true },
+  { type: 'auth.requested', mechanism: 'PLAIN', permitted: true },
+  { type: 'sasl.succeeded' },
+  { type: 'header.received', secure: true },
+  { type: 'bind.requested' },
+  { type: 'bind.succeeded' },
 ];
 
 export class Play {
@@ -82,7 +90,9 @@ export class Play {
     this.machines = new Map(machines.map((machine) => [machine.name, machine]));
     this.#isWired = machines.length > 1;
     const timers = machines.flatMap(({ name, step }) => [...timersAfter(new Set(), name, step.initialEffects)]);
-    this.#moments = [{ states: new Map(machines.map(({ name, step }) => [name, step.initial])), timers: new Set(timers), taken: [] }];
+    this.#moments = [
+      { states: new Map(machines.map(({ name, step }) => [name, step.initial])), timers: new Set(timers), taken: [] },
+    ];
     const [first] = machines;
     if (first === undefined || before.length === 0) return;
     for (const event of before) this.send(first.name, event);
@@ -111,13 +121,22 @@ export class Play {
   stateOf(machine: string): Pick<StateSheet, 'path' | 'description' | 'spec'> {
     const [playable, { value }] = this.#at(machine);
     const path = statePath(value);
-    return (playable.states ?? sheets.get(machine)?.states)?.find((state) => state.path === path) ?? { path, description: '', spec: [] };
+    return (
+      (playable.states ?? sheets.get(machine)?.states)?.find((state) => state.path === path) ?? {
+        path,
+        description: '',
+        spec: [],
+      }
+    );
   }
 
   /** Whether an event means nothing in the state that its machine is in. */
   isIgnored(machine: string, event: Sent): boolean {
     const [playable, state] = this.#at(machine);
-    return playable.step(state, event as never).ignored || (isTimer(event) && !this.now.timers.has(`${machine} ${event.type}`));
+    return (
+      playable.step(state, event as never).ignored
+      || (isTimer(event) && !this.now.timers.has(`${machine} ${event.type}`))
+    );
   }
 
   /** Which transition an event would take; undefined when it means nothing. */
@@ -135,10 +154,15 @@ export class Play {
       const done = this.#take(to, next, { states }, depth, by);
       states.set(to, done.state);
       taken.push(done.taken);
-      timers = timersAfter(isTimer(next) ? new Set([...timers].filter((timer) => timer !== `${to} ${next.type}`)) : timers, to, done.taken.effects);
+      timers = timersAfter(
+        isTimer(next) ? new Set([...timers].filter((timer) => timer !== `${to} ${next.type}`)) : timers,
+        to,
+        done.taken.effects,
+      );
       for (const effect of done.taken.effects) {
         const wire = this.#isWired ? wireOf(to, effect) : undefined;
-        if (wire !== undefined && states.has(wire.to)) follow(wire.to, wire.event, depth + 1, { machine: to, effect: effect.type });
+        if (wire !== undefined && states.has(wire.to))
+          follow(wire.to, wire.event, depth + 1, { machine: to, effect: effect.type });
       }
     };
     follow(machine, event, 0);
@@ -169,13 +193,42 @@ export class Play {
     return [playable, state];
   }
 
-  #take(machine: string, event: Sent, moment: Pick<Moment, 'states'>, depth: number, by?: Taken['by']): { readonly state: Snapshot; readonly taken: Taken } {
+  #take(
+    machine: string,
+    event: Sent,
+    moment: Pick<Moment, 'states'>,
+    depth: number,
+    by?: Taken['by'],
+  ): { readonly state: Snapshot; readonly taken: Taken } {
     const [{ step, states }, before] = this.#at(machine, moment);
     const { state, effects, ignored } = step(before, event as never);
     const [from, to] = [statePath(before.value), statePath(state.value)];
     const ordered = effects as readonly Ordered[];
-    const transition = ignored || states !== undefined ? undefined : takenOf(machine, event.type, from, to, ordered.map(({ type }) => type));
-    return { state, taken: { machine, event, from, to, effects: ordered, ignored, context: state.context as unknown, transition, depth, ...(by && { by }) } };
+    const transition =
+      ignored || states !== undefined
+        ? undefined
+        : takenOf(
+            machine,
+            event.type,
+            from,
+            to,
+            ordered.map(({ type }) => type),
+          );
+    return {
+      state,
+      taken: {
+        machine,
+        event,
+        from,
+        to,
+        effects: ordered,
+        ignored,
+        context: state.context as unknown,
+        transition,
+        depth,
+        ...(by && { by }),
+      },
+    };
   }
 }
 
@@ -184,7 +237,9 @@ export const isTimer = ({ type }: EventObject): boolean => type.startsWith('xsta
 
 /** The wire of an effect: `endSession` has one for each way in which a stream ends, and its parameter names it. */
 function wireOf(machine: string, { type, params }: Ordered): Wire | undefined {
-  const wire = (wires as Readonly<Record<string, Readonly<Record<string, Wire | Readonly<Record<string, Wire>>>>>>)[machine]?.[type];
+  const wire = (wires as Readonly<Record<string, Readonly<Record<string, Wire | Readonly<Record<string, Wire>>>>>>)[
+    machine
+  ]?.[type];
   if (wire === undefined || typeof wire['to'] === 'string') return wire as Wire | undefined;
   return (wire as Readonly<Record<string, Wire>>)[(params as { readonly event: string }).event];
 }

@@ -1,5 +1,5 @@
-/** What was played with a whole server, as a scenario that can be run (docs/guides/scenarios.md). Not here: how a stanza is
- *  written in one (cast.ts), tests of machines (test-text.ts). @module */
+/** What was played with a whole server, as a scenario that can be run (docs/guides/scenarios.md). Not here: how a
+ *  stanza is written in one (cast.ts), tests of machines (test-text.ts). @module */
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import { REDACTED } from '../../core/watching/redaction.ts';
@@ -10,22 +10,41 @@ import type { Act, Client, Line, Turn } from './acts.ts';
 const passing: ReadonlySet<string> = new Set(['urn:xmpp:sid:0', 'urn:xmpp:occupant-id:0']);
 
 /** The clients that have connected, in order. */
-export const clientsOf = (turns: readonly Pick<Turn, 'act'>[]): readonly string[] => [...new Set(turns.flatMap(({ act }) => (act.do === 'connect' ? [act.who] : [])))];
+export const clientsOf = (turns: readonly Pick<Turn, 'act'>[]): readonly string[] => [
+  ...new Set(turns.flatMap(({ act }) => (act.do === 'connect' ? [act.who] : []))),
+];
 
 /** The text of the scenario. */
 export function scenarioOf(turns: readonly Pick<Turn, 'act' | 'number'>[], clients: readonly Client[]): string {
   const cast = new Cast('localhost');
-  const names = new Map(clients.flatMap(({ who }) => {
-    const jid = parseJid(who.replace('/', '@localhost/'));
-    return jid === undefined ? [] : [[who, cast.enter(jid)]];
-  }));
-  const given = new Set(clients.flatMap(({ lines: all }) => all.flatMap(({ way, xml }) => (way === 'said' ? idsIn(xml) : []))));
+  const names = new Map(
+    clients.flatMap(({ who }) => {
+      const jid = parseJid(who.replace('/', '@localhost/'));
+      return jid === undefined ? [] : [[who, cast.enter(jid)]];
+    }),
+  );
+  const given = new Set(
+    clients.flatMap(({ lines: all }) => all.flatMap(({ way, xml }) => (way === 'said' ? idsIn(xml) : []))),
+  );
   const lines = turns.flatMap(({ act, number }) => [
     ...openingOf(act, names),
-    ...clients.toSorted((a, b) => Number(isBy(act, b)) - Number(isBy(act, a)))
-      .flatMap(({ who, lines: said }) => dialogueOf(names.get(who) ?? who, said.filter(({ turn }) => turn === number), (xml) => cast.expected(lasting(parse(xml), given)), cast)),
+    ...clients
+      .toSorted((a, b) => Number(isBy(act, b)) - Number(isBy(act, a)))
+      .flatMap(({ who, lines: said }) =>
+        dialogueOf(
+          names.get(who) ?? who,
+          said.filter(({ turn }) => turn === number),
+          (xml) => cast.expected(lasting(parse(xml), given)),
+          cast,
+        ),
+      ),
   ]);
-  return [`# What was played by hand: ${clientsOf(turns).join(', ')}`, ...[...cast.accounts].map((account) => `account ${account}`), ...lines, ''].join('\n');
+  return [
+    `# What was played by hand: ${clientsOf(turns).join(', ')}`,
+    ...[...cast.accounts].map((account) => `account ${account}`),
+    ...lines,
+    '',
+  ].join('\n');
 }
 
 const isBy = (act: Act, { who }: Client): boolean => 'who' in act && act.who === who;
@@ -35,20 +54,29 @@ function openingOf(act: Act, names: Map<string, string>): readonly string[] {
   if (act.do === 'wait') return [`# ${act.ms / 1000} s pass here. A scenario has no line for that.`];
   const name = names.get(act.who) ?? act.who;
   switch (act.do) {
-    case 'connect': return [`${name} connects`];
-    case 'close': return [`${name} closes`];
-    case 'cut': return [`${name} is cut off`];
+    case 'connect':
+      return [`${name} connects`];
+    case 'close':
+      return [`${name} closes`];
+    case 'cut':
+      return [`${name} is cut off`];
     case 'return': {
       const again = `${name.replace(/#.*/, '')}#${Number(/#(\d+)/.exec(name)?.[1] ?? 1) + 1}`;
       names.set(act.who, again);
       return [`${again} logs in`];
     }
-    default: return [];
+    default:
+      return [];
   }
 }
 
 /** What one client says and hears in a turn. */
-function dialogueOf(name: string, lines: readonly Line[], expected: (xml: string) => string, cast: Cast): readonly string[] {
+function dialogueOf(
+  name: string,
+  lines: readonly Line[],
+  expected: (xml: string) => string,
+  cast: Cast,
+): readonly string[] {
   const written: string[] = [];
   let last = '';
   const write = (what: string, xml: string): void => {
@@ -71,13 +99,20 @@ const isCounting = ({ way, xml }: Line): boolean => xml.startsWith(way === 'hear
 
 /** Stanzas of several senders come in whatever order. */
 function orderOf(lines: readonly Line[]): string {
-  const heard = lines.filter(({ way, xml }) => way === 'heard' && xml.startsWith('<') && !xml.startsWith('</') && !xml.startsWith('<stream:'));
+  const heard = lines.filter(
+    ({ way, xml }) => way === 'heard' && xml.startsWith('<') && !xml.startsWith('</') && !xml.startsWith('<stream:'),
+  );
   const senders = new Set(heard.map(({ xml }) => parse(xml).attrs.from));
   return senders.size > 1 ? 'receives in any order' : 'receives';
 }
 
 /** A resumption id differs from run to run. */
-const resuming = (name: string, xml: string): string => xml.replace(/previd="[^"]*"/, `previd="{session of ${name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`))}}"`);
+const resuming = (name: string, xml: string): string =>
+  xml.replace(
+    /previd="[^"]*"/,
+    'previd="{session of '
+      + `${name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`))}}"`,
+  );
 
 const idsIn = (xml: string): readonly string[] => [...xml.matchAll(/ id=(["'])(.*?)\1/g)].map(([, , id = '']) => id);
 
@@ -85,7 +120,10 @@ const idsIn = (xml: string): readonly string[] => [...xml.matchAll(/ id=(["'])(.
  *  @param given the ids that clients have given; the server's own are others each time */
 function lasting(element: Element, given: ReadonlySet<string>): Element {
   const copy = new Element(element.name, { ...element.attrs });
-  for (const name of ['id', 'previd']) if (copy.attrs[name] !== undefined && !given.has(copy.attrs[name])) copy.attrs[name] = REDACTED;
-  copy.children = element.children.filter((child) => typeof child === 'string' || !passing.has(child.attrs.xmlns ?? ''));
+  for (const name of ['id', 'previd'])
+    if (copy.attrs[name] !== undefined && !given.has(copy.attrs[name])) copy.attrs[name] = REDACTED;
+  copy.children = element.children.filter(
+    (child) => typeof child === 'string' || !passing.has(child.attrs.xmlns ?? ''),
+  );
   return copy;
 }

@@ -1,6 +1,6 @@
-/** A whole server with its clients, in memory: stanzas, lines that break and come back, and a clock that stands still until it is
- *  told to go on. The same acts give the same way, so a step back is the way without its last act. Runs in the browser. Not here: how it is
- *  shown (page/views/play/play-server.js), the store, which is given. @module */
+/** A whole server with its clients, in memory: stanzas, lines that break and come back, and a clock that stands still
+ *  until it is told to go on. The same acts give the same way, so a step back is the way without its last act. Runs in
+ *  the browser. Not here: how it is shown (page/views/play/play-server.js), the store, which is given. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { defaultConfig } from '../../core/config.ts';
@@ -44,9 +44,16 @@ interface SimulatedClient {
   readonly lines: Line[];
 }
 
-const config: CoreConfig = { domain, ...defaultConfig, rooms: { domain: `rooms.${domain}` }, secret: 'a sandbox on a page has nothing to hide' };
+const config: CoreConfig = {
+  domain,
+  ...defaultConfig,
+  rooms: { domain: `rooms.${domain}` },
+  secret: 'a sandbox on a page has nothing to hide',
+};
 const limits = { maxStanzaBytes: 262_144, maxDepth: 64, maxAttributes: 64 };
-const header = `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
+const header =
+  '<stream:stream xmlns="jabber:client" '
+  + `xmlns:stream="http://etherx.jabber.org/streams" to="${domain}" version="1.0">`;
 const keys = { salt: '', iterations: 4096, storedKey: '', serverKey: '' };
 
 export class PlayServer {
@@ -71,14 +78,23 @@ export class PlayServer {
     this.#store = store;
     this.now = now;
     const core = createCore(config, standardFeatures);
-    core.observe({ onDecision: (decision) => this.#fates.decided(decision), onFate: (fate) => this.#fates.keep(fate, this.now) });
+    core.observe({
+      onDecision: (decision) => this.#fates.decided(decision),
+      onFate: (fate) => this.#fates.keep(fate, this.now),
+    });
     this.#core = recorded(watched(core), (step) => this.#steps.push(step) > 0, { keepBodies: true });
   }
 
   get clients(): readonly Client[] {
     return [...this.#parties].map(([who, { stream, isHere, session, lines }]) => {
       const states = this.#core.standing(stream)[0]?.states ?? {};
-      return { who, isHere, isResumable: session !== undefined, lines, states: Object.fromEntries(Object.entries(states).map(([machine, state]) => [machine, statePath(state)])) };
+      return {
+        who,
+        isHere,
+        isResumable: session !== undefined,
+        lines,
+        states: Object.fromEntries(Object.entries(states).map(([machine, state]) => [machine, statePath(state)])),
+      };
     });
   }
 
@@ -94,9 +110,17 @@ export class PlayServer {
     const [steps, fates] = [this.#steps.length, this.#fates.ring.last];
     await this.#do(act);
     const turn = {
-      number: this.#number, act,
+      number: this.#number,
+      act,
       taken: this.#steps.slice(steps).flatMap(({ transitions }) => transitions.map(takenBy)),
-      messages: this.#fates.ring.items.filter(({ n }) => n > fates).map(({ fate, decision }) => ({ from: fate.from ?? domain, to: fate.to, fate: fate.fate, why: reasonsOf(fate, decision) })),
+      messages: this.#fates.ring.items
+        .filter(({ n }) => n > fates)
+        .map(({ fate, decision }) => ({
+          from: fate.from ?? domain,
+          to: fate.to,
+          fate: fate.fate,
+          why: reasonsOf(fate, decision),
+        })),
     };
     this.turns.push(turn);
     return turn;
@@ -105,7 +129,10 @@ export class PlayServer {
   /** The history so far, as a trace (docs/reference/trace.md). */
   trace(): string {
     const made = sessionHeader({ config, features: standardFeatures, keepBodies: true });
-    return encodeTrace({ header: { ...made, title: `Played by hand: ${clientsOf(this.turns).join(', ') || 'nobody'}` }, steps: this.#steps });
+    return encodeTrace({
+      header: { ...made, title: `Played by hand: ${clientsOf(this.turns).join(', ') || 'nobody'}` },
+      steps: this.#steps,
+    });
   }
 
   /** The history so far, as a scenario (docs/guides/scenarios.md). */
@@ -128,10 +155,13 @@ export class PlayServer {
     if (act.do === 'wait') return this.#wait(act.ms);
     if (act.do === 'connect') return this.#connect(act.who, act.mayReturn);
     const party = this.#parties.get(act.who);
-    if (party === undefined || party.isHere === (act.do === 'return')) throw new Error(`${act.who} is ${party?.isHere ? 'still' : 'not'} connected.`);
+    if (party === undefined || party.isHere === (act.do === 'return'))
+      throw new Error(`${act.who} is ${party?.isHere ? 'still' : 'not'} connected.`);
     switch (act.do) {
-      case 'send': return this.#say(party, act.xml);
-      case 'enter': return this.#enter(party, act.who);
+      case 'send':
+        return this.#say(party, act.xml);
+      case 'enter':
+        return this.#enter(party, act.who);
       case 'close':
         party.isClosing = true;
         party.lines.push({ turn: this.#number, way: 'said', xml: '</stream:stream>' });
@@ -141,18 +171,28 @@ export class PlayServer {
         party.isHere = false;
         this.#feed({ type: 'stream.lost', stream: party.stream });
         return this.#settle();
-      case 'return': return this.#return(party, act.who);
+      case 'return':
+        return this.#return(party, act.who);
     }
   }
 
   async #connect(who: string, mayReturn: boolean): Promise<void> {
     const [name = '', resource = ''] = who.split('/');
     const account = parseBare(`${name}@${domain}`);
-    if (account === undefined || !/^[\w.-]+\/[\w.-]+$/.test(who)) throw new Error(`${who} is no name of a client. Write one such as juliet/balcony.`);
+    if (account === undefined || !/^[\w.-]+\/[\w.-]+$/.test(who))
+      throw new Error(`${who} is no name of a client. Write one such as juliet/balcony.`);
     if (this.#parties.get(who)?.isHere) throw new Error(`${who} is connected already.`);
-    await this.#store.perform({ op: 'account.create', account, credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys } });
+    await this.#store.perform({
+      op: 'account.create',
+      account,
+      credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys },
+    });
     const party = await this.#logIn(who, name);
-    this.#hear(party, `<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>${resource}</resource></bind></iq>`);
+    this.#hear(
+      party,
+      '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
+        + `<resource>${resource}</resource></bind></iq>`,
+    );
     await this.#settle();
     party.isBound = true;
     if (mayReturn) await this.#say(party, '<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
@@ -160,10 +200,27 @@ export class PlayServer {
 
   async #logIn(who: string, name: string): Promise<SimulatedClient> {
     this.#streams += 1;
-    const party: SimulatedClient = { stream: `s${this.#streams}`, reader: new StreamReader(limits), isHere: true, session: undefined, handled: 0, isBound: false, isClosing: false, lines: this.#parties.get(who)?.lines ?? [] };
+    const party: SimulatedClient = {
+      stream: `s${this.#streams}`,
+      reader: new StreamReader(limits),
+      isHere: true,
+      session: undefined,
+      handled: 0,
+      isBound: false,
+      isClosing: false,
+      lines: this.#parties.get(who)?.lines ?? [],
+    };
     this.#parties.set(who, party);
-    this.#feed({ type: 'stream.opened', stream: party.stream, channel: { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] } });
-    for (const text of [header, `<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa(`\0${name}\0secret`)}</auth>`, header]) {
+    this.#feed({
+      type: 'stream.opened',
+      stream: party.stream,
+      channel: { secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [] },
+    });
+    for (const text of [
+      header,
+      `<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa(`\0${name}\0secret`)}</auth>`,
+      header,
+    ]) {
       this.#hear(party, text);
       await this.#settle();
     }
@@ -186,9 +243,16 @@ export class PlayServer {
 
   async #enter(party: SimulatedClient, who: string): Promise<void> {
     const from = party.lines.length;
-    await this.#say(party, `<presence to="${room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`);
+    await this.#say(
+      party,
+      `<presence to="${room}/${who.split('/')[0]}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`,
+    );
     if (!party.lines.slice(from).some(({ xml }) => xml.includes('code="201"'))) return;
-    await this.#say(party, `<iq type="set" id="room" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
+    await this.#say(
+      party,
+      `<iq type="set" id="room" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner">`
+        + '<x xmlns="jabber:x:data" type="submit"/></query></iq>',
+    );
   }
 
   #say(party: SimulatedClient, xml: string): Promise<void> {
@@ -214,7 +278,13 @@ export class PlayServer {
     const { stream, reader } = party;
     for (const event of reader.push(new TextEncoder().encode(text))) {
       if (!party.isHere) return;
-      if (event.type === 'header') this.#feed({ type: 'stream.header', stream, header: event.header, entropy: `entropy-of-${stream}`.padEnd(32, '-') + 'the-secret-of-the-session' });
+      if (event.type === 'header')
+        this.#feed({
+          type: 'stream.header',
+          stream,
+          header: event.header,
+          entropy: `entropy-of-${stream}`.padEnd(32, '-') + 'the-secret-of-the-session',
+        });
       else if (event.type === 'element') this.#feed({ type: 'stream.element', stream, element: event.element });
       else if (event.type === 'end') this.#feed({ type: 'stream.ended', stream });
       else this.#feed({ type: 'stream.broken', stream, condition: event.condition });
@@ -231,13 +301,16 @@ export class PlayServer {
   }
 
   #perform(effect: Effect): void {
-    const party = 'stream' in effect ? [...this.#parties.values()].find(({ stream }) => stream === effect.stream) : undefined;
+    const party =
+      'stream' in effect ? [...this.#parties.values()].find(({ stream }) => stream === effect.stream) : undefined;
     switch (effect.type) {
-      case 'send': return party && this.#receive(party, effect.xml);
+      case 'send':
+        return party && this.#receive(party, effect.xml);
       case 'close':
         if (party?.isBound) party.lines.push({ turn: this.#number, way: 'heard', xml: '</stream:stream>' });
         // A client answers in kind.
-        if (party?.isClosing === false) this.#answers.push(Promise.resolve({ type: 'stream.ended', stream: effect.stream }));
+        if (party?.isClosing === false)
+          this.#answers.push(Promise.resolve({ type: 'stream.ended', stream: effect.stream }));
         return;
       case 'disconnect':
         if (party !== undefined) Object.assign(party, { isHere: false, session: undefined });
@@ -247,16 +320,28 @@ export class PlayServer {
         return;
       case 'authenticate': {
         const account = parseBare(`${atob(effect.data ?? '').split('\0')[1] ?? ''}@${domain}`);
-        if (account !== undefined) this.#answers.push(Promise.resolve({ type: 'sasl.succeeded', stream: effect.stream, account }));
+        if (account !== undefined)
+          this.#answers.push(Promise.resolve({ type: 'sasl.succeeded', stream: effect.stream, account }));
         return;
       }
       case 'store': {
         const { request, operation } = effect;
-        this.#answers.push(this.#store.perform(operation as never).then((reply) => ({ type: 'store.replied', request, reply }), () => ({ type: 'store.failed', request })));
+        this.#answers.push(
+          this.#store.perform(operation as never).then(
+            (reply) => ({ type: 'store.replied', request, reply }),
+            () => ({ type: 'store.failed', request }),
+          ),
+        );
         return;
       }
       case 'deriveCredentials':
-        this.#answers.push(Promise.resolve({ type: 'credentials.derived', request: effect.request, credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys } }));
+        this.#answers.push(
+          Promise.resolve({
+            type: 'credentials.derived',
+            request: effect.request,
+            credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys },
+          }),
+        );
         return;
       case 'startTimer':
         this.#timers.set(effect.timer, this.now + effect.delayMs);
@@ -264,7 +349,8 @@ export class PlayServer {
       case 'cancelTimer':
         this.#timers.delete(effect.timer);
         return;
-      case 'report': throw effect.error;
+      case 'report':
+        throw effect.error;
     }
   }
 
@@ -276,7 +362,9 @@ export class PlayServer {
     if (answer === undefined) return;
     party.lines.push({ turn: this.#number, way: 'said', xml: answer });
     // The client answers after the core's present step.
-    this.#answers.push(Promise.resolve().then(() => ({ type: 'stream.element', stream: party.stream, element: parse(answer) })));
+    this.#answers.push(
+      Promise.resolve().then(() => ({ type: 'stream.element', stream: party.stream, element: parse(answer) })),
+    );
   }
 }
 
@@ -285,12 +373,17 @@ export class PlayServer {
 function answerTo(xml: string, party: SimulatedClient): string | undefined {
   const element = elementOf(xml);
   if (element === undefined) return undefined;
-  const { name, attrs: { id = '', type } } = element;
+  const {
+    name,
+    attrs: { id = '', type },
+  } = element;
   if (name === 'enabled') Object.assign(party, { session: id === '' ? undefined : id, handled: 0 });
   if (name === 'r') return `<a xmlns="urn:xmpp:sm:3" h="${party.handled}"/>`;
   if (['message', 'presence', 'iq'].includes(name)) party.handled += 1;
   if (name === 'message' && party.session !== undefined) return `<a xmlns="urn:xmpp:sm:3" h="${party.handled}"/>`;
-  return name === 'iq' && type === 'set' && element.getChild('query', 'jabber:iq:roster') !== undefined ? `<iq type="result" id="${id}"/>` : undefined;
+  return name === 'iq' && type === 'set' && element.getChild('query', 'jabber:iq:roster') !== undefined
+    ? `<iq type="result" id="${id}"/>`
+    : undefined;
 }
 
 /** Parses a client's output, which may use the stream's namespace prefix. */
@@ -305,6 +398,14 @@ function elementOf(xml: string): Element | undefined {
 /** A transition, as machines that are played by themselves tell of it. */
 function takenBy({ machine, of, event, from, to, effects, ignored }: TraceStep['transitions'][number]): Taken {
   const [before, after] = [statePath(from), statePath(to)];
-  const transition = ignored ? undefined : takenOf(machine, event.type, before, after, effects.map(({ type }) => type));
+  const transition = ignored
+    ? undefined
+    : takenOf(
+        machine,
+        event.type,
+        before,
+        after,
+        effects.map(({ type }) => type),
+      );
   return { machine, of, event, from: before, to: after, effects, ignored, context: undefined, transition, depth: 0 };
 }

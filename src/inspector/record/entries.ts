@@ -1,5 +1,6 @@
-/** The last steps and stanzas of everybody an inspector knows of: redacted as they come in, bounded for each and for all together,
- *  told to whoever listens. Not here: whose a step is (roll.ts), which of them are looked at (recorder.ts). @module */
+/** The last steps and stanzas of everybody an inspector knows of: redacted as they come in, bounded for each and for
+ *  all together, told to whoever listens. Not here: whose a step is (roll.ts), which of them are looked at
+ *  (recorder.ts). @module */
 import type { Transition } from '../../core/kernel/observer.ts';
 import { redacted } from '../../core/watching/redaction.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
@@ -50,10 +51,17 @@ export class Entries {
   /** Keeps a step of a machine. */
   keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored }: Step): void {
     this.#keep(subject, (n) => ({
-      n, turn: this.#turn, at: this.at, machine, part, from, to, ignored,
+      n,
+      turn: this.#turn,
+      at: this.at,
+      machine,
+      part,
+      from,
+      to,
+      ignored,
       // Most events and effects have only a name, which needs no redaction.
-      event: isBare(event) ? event : redacted(event, this.#redaction) as Transition['event'],
-      effects: effects.every(isBare) ? effects : redacted(effects, this.#redaction) as Transition['effects'],
+      event: isBare(event) ? event : (redacted(event, this.#redaction) as Transition['event']),
+      effects: effects.every(isBare) ? effects : (redacted(effects, this.#redaction) as Transition['effects']),
     }));
   }
 
@@ -62,7 +70,13 @@ export class Entries {
   keepStanza(subject: Subject, way: StanzaEntry['way'], stanza: unknown): void {
     this.#keep(subject, (n) => {
       const xml = String(redacted(stanza, this.#redaction));
-      return { n, turn: this.#turn, at: this.at, way, xml: xml.length > this.#limits.stanza ? detached(`${xml.slice(0, this.#limits.stanza)}…`) : xml };
+      return {
+        n,
+        turn: this.#turn,
+        at: this.at,
+        way,
+        xml: xml.length > this.#limits.stanza ? detached(`${xml.slice(0, this.#limits.stanza)}…`) : xml,
+      };
     });
   }
 

@@ -19,6 +19,8 @@ export class Opened {
     const pages = (this.#pages.get(key) ?? 0) + by;
     if (pages > 0) this.#pages.set(key, pages);
     else this.#pages.delete(key);
-    this.streams = new Set(this.keys.flatMap((each) => (each.startsWith('session ') ? each.slice('session '.length) : [])));
+    this.streams = new Set(
+      this.keys.flatMap((each) => (each.startsWith('session ') ? each.slice('session '.length) : [])),
+    );
   }
 }

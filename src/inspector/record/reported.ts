@@ -1,6 +1,7 @@
-/** Actors of programs elsewhere, which tell of themselves over a WebSocket as `createWebSocketInspector` of @statelyai/inspect does: from Node, browsers and
- *  React Native. What they say is bounded, and shown as text. Not here: the messages that we write ourselves (stately-messages.ts), actors of this
- *  process (actors.ts), how it is kept and redacted (recorder.ts). @module */
+/** Actors of programs elsewhere, which tell of themselves over a WebSocket as `createWebSocketInspector`
+ *  of @statelyai/inspect does: from Node, browsers and React Native. What they say is bounded, and shown as text.
+ *  Not here: the messages that we write ourselves (stately-messages.ts), actors of this process (actors.ts), how it is
+ *  kept and redacted (recorder.ts). @module */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { createMachine } from 'xstate';
@@ -45,7 +46,12 @@ interface RemoteActor {
 export class Reported implements Source {
   readonly #clock: () => number;
   readonly #groupOf: GroupOf;
-  readonly #server = new WebSocketServer({ noServer: true, clientTracking: true, perMessageDeflate: false, maxPayload: most.bytes });
+  readonly #server = new WebSocketServer({
+    noServer: true,
+    clientTracking: true,
+    perMessageDeflate: false,
+    maxPayload: most.bytes,
+  });
   /** The actors, by program and session id. */
   readonly #actors = new Map<string, RemoteActor>();
   #tell: ((make: () => Told) => void) | undefined;
@@ -92,7 +98,11 @@ export class Reported implements Source {
   describe(key: string): Described | undefined {
     const family = [...this.#actors.values()].filter(({ of }) => key === `actor ${of.id}`);
     if (family.length === 0) return undefined;
-    const machines = new Map(family.filter(({ states }) => states.length > 0).map(({ machine, states }) => [machine, { name: machine, about: '', states }]));
+    const machines = new Map(
+      family
+        .filter(({ states }) => states.length > 0)
+        .map(({ machine, states }) => [machine, { name: machine, about: '', states }]),
+    );
     return {
       machines: [...machines.values()],
       contexts: family.map(({ machine, part, snapshot }) => {
@@ -111,7 +121,8 @@ export class Reported implements Source {
     const id = program + said.sessionId;
     const known = this.#actors.get(id);
     if (known === undefined) {
-      if ((said.type !== '@xstate.actor' && said.type !== '@xstate.snapshot') || this.#actors.size >= most.actors) return;
+      if ((said.type !== '@xstate.actor' && said.type !== '@xstate.snapshot') || this.#actors.size >= most.actors)
+        return;
       const actor = this.#meet(program, said.sessionId, said);
       this.#actors.set(id, actor);
       return this.#tell?.(() => this.#told(actor));
@@ -123,7 +134,10 @@ export class Reported implements Source {
     const event = bounded(recordOf(said.event)) as { type: string };
     const isStep = typeof event.type === 'string' && event.type !== '';
     // The protocol says nothing of transitions: what changes nothing that can be seen may have been ignored, or not.
-    this.#tell?.(() => ({ ...this.#told(known), ...(isStep && { step: { event, from, effects: [], ignored: false } }) }));
+    this.#tell?.(() => ({
+      ...this.#told(known),
+      ...(isStep && { step: { event, from, effects: [], ignored: false } }),
+    }));
     if (isOver(known)) this.#actors.delete(id);
   }
 
@@ -144,10 +158,18 @@ export class Reported implements Source {
     const machine = sheets.has(own) ? `yours:${own}` : own;
     const states = statesIn(config);
     const seen = { machine, states, snapshot, path: pathOf(snapshot) };
-    if (parent !== undefined) return { ...seen, of: parent.of, part: [parent.part, shortName(called)].filter(Boolean).join('/') };
+    if (parent !== undefined)
+      return { ...seen, of: parent.of, part: [parent.part, shortName(called)].filter(Boolean).join('/') };
     const group = this.#groupOf(called);
     this.#roots += 1;
-    return { ...seen, part: '', of: group === undefined ? { id: `r${this.#roots}`, name: shortName(called) } : { id: `${program.trim()}.${shortName(group)}/`, name: shortName(group) } };
+    return {
+      ...seen,
+      part: '',
+      of:
+        group === undefined
+          ? { id: `r${this.#roots}`, name: shortName(called) }
+          : { id: `${program.trim()}.${shortName(group)}/`, name: shortName(group) },
+    };
   }
 
   /** Removes the actors of a program that has disconnected. */
@@ -165,9 +187,11 @@ export class Reported implements Source {
   }
 }
 
-const isOver = ({ snapshot }: RemoteActor): boolean => ['done', 'error', 'stopped'].includes(String(recordOf(snapshot)['status']));
+const isOver = ({ snapshot }: RemoteActor): boolean =>
+  ['done', 'error', 'stopped'].includes(String(recordOf(snapshot)['status']));
 
-const recordOf = (value: unknown): Readonly<Record<string, unknown>> => (typeof value === 'object' && value !== null ? value as Readonly<Record<string, unknown>> : {});
+const recordOf = (value: unknown): Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 
 function read(text: string): Said {
   try {

@@ -1,9 +1,10 @@
-/** What a connection has read and has not worked on yet: bytes, and the elements in them. Nothing of it is lost, and nothing overtakes. Not here: when
- *  it is its turn (shares.ts), what an element means (connection.ts). @module */
+/** What a connection has read and has not worked on yet: bytes, and the elements in them. Nothing of it is lost, and
+ *  nothing overtakes. Not here: when it is its turn (shares.ts), what an element means (connection.ts). @module */
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Sharer, Sharing } from '../driver/shares.ts';
 
-/** Bytes that are parsed at a time: about what one share can work on. Elements that wait for the next share outlive the young generation of the heap. */
+/** Bytes that are parsed at a time: about what one share can work on. Elements that wait for the next share outlive the
+ *  young generation of the heap. */
 const pieceLength = 4_096;
 
 /** What a connection does. */
@@ -42,7 +43,9 @@ export class Intake implements Sharer {
    *  @param isWhole it is parsed at once, whatever its length */
   push(bytes: Buffer, isWhole = false): void {
     if (isWhole) this.#pieces.push(bytes);
-    else for (let from = 0; from < bytes.length; from += pieceLength) this.#pieces.push(bytes.subarray(from, from + pieceLength));
+    else
+      for (let from = 0; from < bytes.length; from += pieceLength)
+        this.#pieces.push(bytes.subarray(from, from + pieceLength));
     // A WebSocket that is paused still hands over what it had read.
     if (!this.#isHeld) this.go();
   }

@@ -1,6 +1,7 @@
-/** How much may wait for a peer that reads slowly, and what follows when it is more: what it asks waits until it has read the answers, what others write to a
- *  client waits in the core, and a peer that takes nothing goes. Spec: RFC 6120 §4.9.3.17, §13.12. Not here: what waits (output.ts), what the core does about
- *  a client that is slow (src/core/messages/congested.ts). @module */
+/** How much may wait for a peer that reads slowly, and what follows when it is more: what it asks waits until it has
+ *  read the answers, what others write to a client waits in the core, and a peer that takes nothing goes. Spec:
+ *  RFC 6120 §4.9.3.17, §13.12. Not here: what waits (output.ts), what the core does about a client that is slow
+ *  (src/core/messages/congested.ts). @module */
 import type { Clock, Timeout } from '../clock.ts';
 
 /** How far, and how long, a queue may be over its limit. */
@@ -67,16 +68,19 @@ export class Pressure {
     this.#clock.clearTimeout(this.#patience);
   }
 
-  /** What the peer asks for more than it reads waits, too: its next question is looked at when it has read the answers, or a little later. */
+  /** What the peer asks for more than it reads waits, too: its next question is looked at when it has read the answers,
+   *  or a little later. */
   #wait(): void {
     this.#patience = this.#clock.setTimeout(() => this.#lookAgain(), patienceMs);
     this.#peer.hold();
     // Behind the write at the end of this turn.
-    this.#clock.afterReading(() => this.#peer.whenWritten(() => {
-      this.#clock.clearTimeout(this.#patience);
-      this.#patience = undefined;
-      this.#peer.goOn();
-    }));
+    this.#clock.afterReading(() =>
+      this.#peer.whenWritten(() => {
+        this.#clock.clearTimeout(this.#patience);
+        this.#patience = undefined;
+        this.#peer.goOn();
+      }),
+    );
   }
 
   /** What one turn brings may be more than a peer can have read by now; what is there a second later is not. */

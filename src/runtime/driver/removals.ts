@@ -18,14 +18,16 @@ export class Removals {
    *  @throws (rejects) when the store fails, or the server stops before it is done */
   remove(account: BareJid): Promise<boolean> {
     const { order, observe } = this.#core;
-    if (order === undefined || observe === undefined) return Promise.reject(new Error('this core can\'t remove accounts'));
+    if (order === undefined || observe === undefined)
+      return Promise.reject(new Error("this core can't remove accounts"));
     return new Promise((resolve, reject) => {
       const leave = this.#core.observe?.({
         onRemoval: (removal) => {
           if (removal.account !== account) return;
           leave?.();
           this.#waiting.delete(reject);
-          if (removal.outcome === 'failed') reject(new Error(`the store has failed; the account ${account} has not been removed`));
+          if (removal.outcome === 'failed')
+            reject(new Error(`the store has failed; the account ${account} has not been removed`));
           else resolve(removal.outcome === 'removed');
         },
       });

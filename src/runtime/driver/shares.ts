@@ -1,5 +1,6 @@
-/** How long one turn of the event loop works on what has come in, and how the connections share that: who sends much waits for itself, and others for
- *  a few milliseconds. Spec: RFC 6120 §13.12, XEP-0205 §4. Not here: what a connection does with its share (intake.ts). @module */
+/** How long one turn of the event loop works on what has come in, and how the connections share that: who sends much
+ *  waits for itself, and others for a few milliseconds. Spec: RFC 6120 §13.12, XEP-0205 §4. Not here: what a connection
+ *  does with its share (intake.ts). @module */
 import { systemClock } from '../clock.ts';
 import type { Clock } from '../clock.ts';
 import { spend } from '../rate.ts';
@@ -13,7 +14,8 @@ const little = { perSecond: 50, burstMs: 0 };
 
 /** Something that works piece by piece. */
 export interface Sharer {
-  /** Until when the time that it has had is more than a little; `Infinity` for one that is in no hurry. Kept by who shares the time out. */
+  /** Until when the time that it has had is more than a little; `Infinity` for one that is in no hurry. Kept by who
+   *  shares the time out. */
   paidUntil: number;
   /** Works until a moment of `performance.now()`, but does one piece at least.
    *  @returns whether something is left that can be done */
@@ -72,7 +74,8 @@ export class Shares implements Sharing {
     if (isLeft) this.#wait(sharer, after);
   }
 
-  /** Others that have something to read come first in the next turn: their sockets are looked at before those that wait go on. */
+  /** Others that have something to read come first in the next turn: their sockets are looked at before those that wait
+   *  go on. */
   #goOnSoon(): void {
     if (this.#isGoingOn) return;
     this.#isGoingOn = true;

@@ -20,17 +20,32 @@ export const preflightHeaders = {
 /** With these fields, whatever a file holds, a browser runs nothing of it, and shows it in no page but its own. */
 export const securityHeaders = {
   'X-Content-Type-Options': 'nosniff',
-  'Content-Security-Policy': "default-src 'none'; img-src 'self'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox",
+  'Content-Security-Policy':
+    "default-src 'none'; img-src 'self'; media-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'; sandbox",
 } as const;
 
 /** How long the rest of a body that nobody wants is read. */
 const lingerMs = 5_000;
 
 /** Refuses a request, with a sentence that clients show to their users.
- *  @param isSending whether the body is on its way: a client that is cut off while it sends sees a broken connection in place of the answer */
-export function refuse(request: IncomingMessage, response: ServerResponse, status: number, sentence: string, isSending = false, more: Readonly<Record<string, string>> = {}): void {
+ *  @param isSending whether the body is on its way: a client that is cut off while it sends sees a broken connection in
+ *  place of the answer */
+export function refuse(
+  request: IncomingMessage,
+  response: ServerResponse,
+  status: number,
+  sentence: string,
+  isSending = false,
+  more: Readonly<Record<string, string>> = {},
+): void {
   const body = Buffer.from(`${sentence}\n`);
-  response.writeHead(status, { ...corsHeaders, ...securityHeaders, ...more, 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': body.length });
+  response.writeHead(status, {
+    ...corsHeaders,
+    ...securityHeaders,
+    ...more,
+    'Content-Type': 'text/plain; charset=utf-8',
+    'Content-Length': body.length,
+  });
   if (!isSending || request.complete || request.destroyed) return void response.end(body);
   response.write(body);
   const end = (): void => {
@@ -54,7 +69,8 @@ export function written(response: ServerResponse, piece: Uint8Array): Promise<vo
     if (response.destroyed) return gone();
     response.once('close', gone);
     if (response.write === ServerResponse.prototype.write) return void response.write(piece, done);
-    // Some middleware of a program's own server, such as one that compresses, doesn't tell when it is done with a piece.
+    // Some middleware of a program's own server, such as one that compresses, doesn't tell when it is done with a
+    // piece.
     if (response.write(Buffer.from(piece))) done();
     else response.once('drain', done);
   });

@@ -1,5 +1,5 @@
-/** Files on a disk: a folder for each day, in it each file as it was sent, and a list of whose they are. A file is written beside, and gets its name when it is
- *  whole. Not here: when files are removed (handler.ts). @module */
+/** Files on a disk: a folder for each day, in it each file as it was sent, and a list of whose they are. A file is
+ *  written beside, and gets its name when it is whole. Not here: when files are removed (handler.ts). @module */
 import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -9,9 +9,11 @@ import type { FileStorage, KeptFile, NewFile } from './storage.ts';
 export interface DiskFilesOptions {
   /** The directory, which is made if it is missing; only its user can read it. */
   readonly directory: string;
-  /** Bytes that stay free. A twentieth of the disk unless given, and no more than 1 GiB: the store may be on it, too. */
+  /** Bytes that stay free. A twentieth of the disk unless given, and no more than 1 GiB: the store may be on it,
+   *  too. */
   readonly reserveBytes?: number;
-  /** Where several processes of one server share the directory: the name of this one, in letters, digits, `-` and `_`, the same from start to start. */
+  /** Where several processes of one server share the directory: the name of this one, in letters, digits, `-` and `_`,
+   *  the same from start to start. */
   readonly writer?: string;
 }
 
@@ -84,7 +86,9 @@ class DiskFiles implements FileStorage {
         if (isMissing(error)) return '';
         throw error;
       });
-      for (const line of owners.split('\n')) if (line.slice(line.indexOf(' ') + 1) === account) await rm(join(folder, line.slice(0, line.indexOf(' '))), { force: true });
+      for (const line of owners.split('\n'))
+        if (line.slice(line.indexOf(' ') + 1) === account)
+          await rm(join(folder, line.slice(0, line.indexOf(' '))), { force: true });
     }
   }
 
@@ -125,7 +129,10 @@ class DiskFiles implements FileStorage {
       if (isMissing(error)) return [];
       throw error;
     });
-    return names.filter((name) => /^\d+$/.test(name)).map(Number).sort((one, other) => one - other);
+    return names
+      .filter((name) => /^\d+$/.test(name))
+      .map(Number)
+      .sort((one, other) => one - other);
   }
 
   #folderOf(day: number): string {
@@ -133,7 +140,8 @@ class DiskFiles implements FileStorage {
   }
 }
 
-/** Writes a file, and waits until the disk has all of it: after a power failure, none is there in part. Each write takes a trip to another thread, and takes many pieces along. */
+/** Writes a file, and waits until the disk has all of it: after a power failure, none is there in part. Each write
+ *  takes a trip to another thread, and takes many pieces along. */
 async function fill(path: string, content: AsyncIterable<Uint8Array>): Promise<void> {
   const file = await open(path, 'wx', 0o600);
   let pieces: Uint8Array[] = [];
@@ -159,7 +167,8 @@ async function fill(path: string, content: AsyncIterable<Uint8Array>): Promise<v
   }
 }
 
-/** Waits until the disk has the names in a folder, too: an upload that is answered outlasts a power failure. Windows opens no folders, and keeps names by itself. */
+/** Waits until the disk has the names in a folder, too: an upload that is answered outlasts a power failure. Windows
+ *  opens no folders, and keeps names by itself. */
 async function syncDirectory(folder: string): Promise<void> {
   if (process.platform === 'win32') return;
   const names = await open(folder);

@@ -21,18 +21,30 @@ interface Download {
 
 /** Answers with a file.
  *  @throws (rejects) when the client has gone, or the file can't be read */
-export async function sendFile(request: IncomingMessage, response: ServerResponse, file: KeptFile, { id, leftMs, moved }: Download): Promise<void> {
+export async function sendFile(
+  request: IncomingMessage,
+  response: ServerResponse,
+  file: KeptFile,
+  { id, leftMs, moved }: Download,
+): Promise<void> {
   const { size } = file;
   const { range, 'if-range': only, 'if-none-match': known } = request.headers;
   const tag = `"${id}"`;
-  const facts = { ...corsHeaders, 'ETag': tag, 'Cache-Control': `public, max-age=${Math.max(0, Math.floor(leftMs / 1_000))}, immutable`, 'Accept-Ranges': 'bytes' };
+  const facts = {
+    ...corsHeaders,
+    ETag: tag,
+    'Cache-Control': `public, max-age=${Math.max(0, Math.floor(leftMs / 1_000))}, immutable`,
+    'Accept-Ranges': 'bytes',
+  };
   if (known !== undefined && (known === '*' || known.includes(tag))) return void response.writeHead(304, facts).end();
   const part = request.method === 'GET' && (only === undefined || only === tag) ? partOf(range, size) : undefined;
-  if (part === 'none') return refuse(request, response, 416, 'The file has no such part.', false, { 'Content-Range': `bytes */${size}` });
+  if (part === 'none')
+    return refuse(request, response, 416, 'The file has no such part.', false, { 'Content-Range': `bytes */${size}` });
   const { first, last } = part ?? { first: 0, last: size - 1 };
   const type = shownTypeOf(id);
   response.writeHead(part === undefined ? 200 : 206, {
-    ...facts, ...securityHeaders,
+    ...facts,
+    ...securityHeaders,
     'Content-Type': type === 'text/plain' ? `${type}; charset=utf-8` : type,
     'Content-Length': last - first + 1,
     'Content-Disposition': type === 'application/octet-stream' ? 'attachment' : 'inline',

@@ -57,7 +57,13 @@ export class FileHandler {
     this.#path = path;
     this.#dependencies = dependencies;
     this.#clock = dependencies.clock ?? Date.now;
-    this.#uploads = new Uploads({ ...dependencies, storage, tokens: new SlotTokens(secret), allowance: this.#allowance, clock: this.#clock });
+    this.#uploads = new Uploads({
+      ...dependencies,
+      storage,
+      tokens: new SlotTokens(secret),
+      allowance: this.#allowance,
+      clock: this.#clock,
+    });
     this.#timer = setInterval(() => void this.tidy(), tidyMs).unref();
     void this.tidy();
   }
@@ -67,7 +73,9 @@ export class FileHandler {
    *  @param proceed tells a client that waits for it to send the body (RFC 9110 §10.1.1)
    *  @returns false, with nothing done, when the request is for something else */
   answer(request: IncomingMessage, response: ServerResponse, path: string, proceed?: () => void): boolean {
-    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`) ? path.slice(this.#path.length + 1).split('/') : [];
+    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`)
+      ? path.slice(this.#path.length + 1).split('/')
+      : [];
     const day = dayOf(id);
     if (day === undefined || name === undefined || more.length > 0) return false;
     this.#answer(request, response, { id, day }, proceed).catch((error: unknown) => {
@@ -92,7 +100,10 @@ export class FileHandler {
 
   /** Removes the files that have expired. */
   tidy(): Promise<void> {
-    return this.#attempt(() => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time)), 'old files could not be removed');
+    return this.#attempt(
+      () => this.#storage.tidy(lastGoneDay(this.#clock(), this.#allowance.time)),
+      'old files could not be removed',
+    );
   }
 
   /** Aborts the transfers in progress, and accepts no more. */
@@ -102,13 +113,26 @@ export class FileHandler {
     await Promise.all([this.#uploads.breakOff(), ...this.#forgetting]);
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse, file: FileKey, proceed?: () => void): Promise<void> {
-    if (this.#isStopping) return refuse(request, response, 503, 'The server is stopping. Try again later.', proceed === undefined);
+  async #answer(
+    request: IncomingMessage,
+    response: ServerResponse,
+    file: FileKey,
+    proceed?: () => void,
+  ): Promise<void> {
+    if (this.#isStopping)
+      return refuse(request, response, 503, 'The server is stopping. Try again later.', proceed === undefined);
     switch (request.method) {
-      case 'OPTIONS': return void response.writeHead(204, preflightHeaders).end();
-      case 'GET': case 'HEAD': return this.#sendFile(request, response, file);
-      case 'PUT': return this.#uploads.take(request, response, file, proceed);
-      default: return refuse(request, response, 405, 'This is the address of a file.', proceed === undefined, { Allow: preflightHeaders['Access-Control-Allow-Methods'] });
+      case 'OPTIONS':
+        return void response.writeHead(204, preflightHeaders).end();
+      case 'GET':
+      case 'HEAD':
+        return this.#sendFile(request, response, file);
+      case 'PUT':
+        return this.#uploads.take(request, response, file, proceed);
+      default:
+        return refuse(request, response, 405, 'This is the address of a file.', proceed === undefined, {
+          Allow: preflightHeaders['Access-Control-Allow-Methods'],
+        });
     }
   }
 
@@ -116,7 +140,11 @@ export class FileHandler {
     const file = await this.#storage.find(id, day);
     if (file === undefined) return refuse(request, response, 404, 'There is no such file, or it was removed.');
     const leftMs = (day + 1) * dayMs + this.#allowance.time - this.#clock();
-    return sendFile(request, response, file, { id, leftMs, moved: (bytes) => this.#dependencies.metrics?.moved('sent', bytes) });
+    return sendFile(request, response, file, {
+      id,
+      leftMs,
+      moved: (bytes) => this.#dependencies.metrics?.moved('sent', bytes),
+    });
   }
 
   async #attempt(work: () => Promise<unknown>, sentence: string): Promise<void> {

@@ -16,7 +16,8 @@ export function memoryFiles(maxBytes = 67_108_864): FileStorage {
   const files = new Map<string, Held>();
   /** The bytes received of unfinished uploads. */
   let arrived = 0;
-  const room = (): number => [...files.values()].reduce((left, { content }) => left - content.length, maxBytes - arrived);
+  const room = (): number =>
+    [...files.values()].reduce((left, { content }) => left - content.length, maxBytes - arrived);
   const removeWhere = (isGone: (file: Held) => boolean): void => {
     for (const [id, file] of files) if (isGone(file)) files.delete(id);
   };

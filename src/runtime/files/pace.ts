@@ -1,4 +1,5 @@
-/** How slow a transfer may be. A phone on a bad line is slow for hours and gets through; who sends a byte now and then only holds a connection. @module */
+/** How slow a transfer may be. A phone on a bad line is slow for hours and gets through; who sends a byte now and then
+ *  only holds a connection. @module */
 
 /** The least that a transfer must move in each period: 64 KiB, or whatever is left. */
 export const leastBytes = 65_536;

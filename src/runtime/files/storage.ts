@@ -33,8 +33,9 @@ export interface KeptFile {
  *  await storage.find('none of this name', 0); // undefined
  *  @public */
 export interface FileStorage {
-  /** Takes a file in: it can be found when this resolves, and nothing is left of it when this rejects. An error with the `code` `ENOSPC` says that it has no
-   *  room for it. Of one `id` several attempts may be under way, when a client has lost one of them.
+  /** Takes a file in: it can be found when this resolves, and nothing is left of it when this rejects. An error with
+   *  the `code` `ENOSPC` says that it has no room for it. Of one `id` several attempts may be under way, when a client
+   *  has lost one of them.
    *  @param content in pieces, which belong to the storage; it rejects when the upload breaks off */
   write(file: NewFile, content: AsyncIterable<Uint8Array>): Promise<void>;
   /** @returns undefined when there is no such file */

@@ -1,5 +1,5 @@
-/** Uploads: takes a file in where a slot says so, as long as there is room for it. Spec: XEP-0363 §7, RFC 9110 §10.1.1. Not here: slots
- *  (src/core/features/upload/upload.ts), where files are kept (storage.ts). @module */
+/** Uploads: takes a file in where a slot says so, as long as there is room for it. Spec: XEP-0363 §7, RFC 9110 §10.1.1.
+ *  Not here: slots (src/core/features/upload/upload.ts), where files are kept (storage.ts). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Slot, SlotTokens } from '../../core/features/upload/upload-token.ts';
@@ -41,7 +41,11 @@ interface Fault {
   readonly isBroken?: boolean;
 }
 
-const stranger: Fault = { status: 401, sentence: 'An upload needs the header field that came with its address.', fields: { 'WWW-Authenticate': 'Bearer' } };
+const stranger: Fault = {
+  status: 401,
+  sentence: 'An upload needs the header field that came with its address.',
+  fields: { 'WWW-Authenticate': 'Bearer' },
+};
 const noRoom: Fault = { status: 507, sentence: 'The server has no room for the file.' };
 
 /** An upload that is under way. */
@@ -75,9 +79,19 @@ export class Uploads {
 
   /** Takes a file, and answers.
    *  @param proceed tells a client that waits for it to send the body */
-  async take(request: IncomingMessage, response: ServerResponse, { id, day }: FileKey, proceed?: () => void): Promise<void> {
-    const slot = this.#dependencies.tokens.read(/^Bearer +([^ ]+) *$/i.exec(request.headers.authorization ?? '')?.[1] ?? '');
-    const outcome = slot?.id === id ? this.#begin({ slot, day, request, left: slot.size, ended: Promise.resolve() }, proceed) : stranger;
+  async take(
+    request: IncomingMessage,
+    response: ServerResponse,
+    { id, day }: FileKey,
+    proceed?: () => void,
+  ): Promise<void> {
+    const slot = this.#dependencies.tokens.read(
+      /^Bearer +([^ ]+) *$/i.exec(request.headers.authorization ?? '')?.[1] ?? '',
+    );
+    const outcome =
+      slot?.id === id
+        ? this.#begin({ slot, day, request, left: slot.size, ended: Promise.resolve() }, proceed)
+        : stranger;
     const fault = await outcome;
     if (fault === undefined) {
       this.#dependencies.metrics?.upload('kept');
@@ -97,7 +111,7 @@ export class Uploads {
       // The client has given up that attempt, or it wouldn't make another.
       before?.request.destroy();
       await before?.ended;
-      const refusal = this.#refusalOf(running) ?? await this.#lack(running);
+      const refusal = this.#refusalOf(running) ?? (await this.#lack(running));
       if (refusal !== undefined) return refusal;
       proceed?.();
       return this.#keep(running);
@@ -105,36 +119,55 @@ export class Uploads {
     const outcome = work().finally(() => {
       if (this.#running.get(id) === running) this.#running.delete(id);
     });
-    running.ended = outcome.then(() => {}, () => {});
+    running.ended = outcome.then(
+      () => {},
+      () => {},
+    );
     return outcome;
   }
 
   /** The fault of a request, if it has one. Its content type may be another than was announced: what is told to
    *  browsers is decided already, and some clients encrypt a file between the two. */
   #refusalOf({ slot: { size, until }, request }: Running): Fault | undefined {
-    if (this.#dependencies.clock() > until) return { status: 403, sentence: 'The address for the upload has expired. Send the file again.' };
+    if (this.#dependencies.clock() > until)
+      return { status: 403, sentence: 'The address for the upload has expired. Send the file again.' };
     const length = lengthOf(request);
     if (length === undefined || length === size) return undefined;
-    return { status: length > size ? 413 : 400, sentence: `The file was announced with ${size} bytes, and has ${length}.` };
+    return {
+      status: length > size ? 413 : 400,
+      sentence: `The file was announced with ${size} bytes, and has ${length}.`,
+    };
   }
 
   /** Checks the free space and the account's quota. If both suffice, the file is counted. */
   async #lack({ slot: { id, size, account }, day, request }: Running): Promise<Fault | undefined> {
-    if (await this.#dependencies.storage.find(id, day) !== undefined) return { status: 409, sentence: 'The file is there already.' };
+    if ((await this.#dependencies.storage.find(id, day)) !== undefined)
+      return { status: 409, sentence: 'The file is there already.' };
     const others = [...this.#running.values()].filter((running) => running.request !== request);
-    const room = await this.#dependencies.storage.room?.() ?? Infinity;
+    const room = (await this.#dependencies.storage.room?.()) ?? Infinity;
     if (size > others.reduce((rest, { left }) => rest - left, room)) {
       this.#dependencies.log.warn({ bytes: size }, 'a file was refused because there is too little room for it');
       return noRoom;
     }
     const refusal = await this.#usage.add({ account, size, day });
     if (refusal === 'no account') return { status: 403, sentence: 'There is no such account.' };
-    return refusal && { status: 507, sentence: `Your files take up all the space that you have. The maximum is ${this.#dependencies.allowance.accountBytes} bytes.` };
+    return (
+      refusal && {
+        status: 507,
+        sentence:
+          'Your files take up all the space that you have. '
+          + `The maximum is ${this.#dependencies.allowance.accountBytes} bytes.`,
+      }
+    );
   }
 
   /** Writes a file to the storage. */
   async #keep(running: Running): Promise<Fault | undefined> {
-    const { slot: { id, account, size, name, type }, day, request } = running;
+    const {
+      slot: { id, account, size, name, type },
+      day,
+      request,
+    } = running;
     const { log, metrics, storage } = this.#dependencies;
     const pace = new Pace(paceMs, () => request.destroy());
     const content = exactly(request, size, (bytes) => {
@@ -147,7 +180,9 @@ export class Uploads {
       log.debug({ account, bytes: size }, 'a file was uploaded');
       return undefined;
     } catch (error) {
-      await this.#usage.remove({ account, size, day }).catch((failure: unknown) => log.error({ err: failure }, 'the bytes of a broken upload still count'));
+      await this.#usage
+        .remove({ account, size, day })
+        .catch((failure: unknown) => log.error({ err: failure }, 'the bytes of a broken upload still count'));
       return this.#faultOf(error, request);
     } finally {
       pace.stop();
@@ -156,7 +191,8 @@ export class Uploads {
 
   #faultOf(error: unknown, request: IncomingMessage): Fault {
     const { log } = this.#dependencies;
-    if (error instanceof WrongSize) return { status: error.isMore ? 413 : 400, sentence: error.message, isBroken: true };
+    if (error instanceof WrongSize)
+      return { status: error.isMore ? 413 : 400, sentence: error.message, isBroken: true };
     if (['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) {
       log.warn({ err: error }, 'a file could not be written because there is no room for it');
       return { ...noRoom, isBroken: true };
@@ -182,8 +218,13 @@ class WrongSize extends Error {
   }
 }
 
-/** The body of a request, as long as it has the length that it may have. What is left of it can still be read, and the request be answered. */
-async function* exactly(request: IncomingMessage, size: number, moved: (bytes: number) => void): AsyncGenerator<Uint8Array> {
+/** The body of a request, as long as it has the length that it may have. What is left of it can still be read, and the
+ *  request be answered. */
+async function* exactly(
+  request: IncomingMessage,
+  size: number,
+  moved: (bytes: number) => void,
+): AsyncGenerator<Uint8Array> {
   let left = size;
   for await (const piece of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     left -= piece.length;

@@ -1,5 +1,6 @@
-/** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the account. A file counts from its first byte
- *  on, so that many at a time can't be more than there may be. Not here: the document (src/core/features/upload/upload-usage.ts). @module */
+/** Counts the bytes of each account where the core looks for them, when it is asked for a slot: in a document of the
+ *  account. A file counts from its first byte on, so that many at a time can't be more than there may be. Not here: the
+ *  document (src/core/features/upload/upload-usage.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { fitsFrom, usageDocument, withFile } from '../../core/features/upload/upload-usage.ts';
 import type { Allowance } from '../../core/features/upload/upload-usage.ts';

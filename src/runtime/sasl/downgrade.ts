@@ -1,5 +1,5 @@
-/** Downgrade protection: with its challenge the server signs what it has offered, so that a client notices when somebody in between has taken the
- *  better mechanisms out. Spec: XEP-0474. @module */
+/** Downgrade protection: with its challenge the server signs what it has offered, so that a client notices when
+ *  somebody in between has taken the better mechanisms out. Spec: XEP-0474. @module */
 import type { SaslChannel } from '../authenticator.ts';
 import { encodeBase64 } from './base64.ts';
 import { hashOf } from './credentials.ts';

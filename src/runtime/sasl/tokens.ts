@@ -1,7 +1,8 @@
 /** Tokens that take the place of a password: which an account has, and how long they are good. Spec: XEP-0484.
  *
- *  Whoever checks a token has to know it, so a hash of it would be as good as the token itself. Hence none is kept: each is made, whenever it is
- *  needed, from the secret of the server and a few random bytes, and the store has the bytes. Not here: how one is shown (hashed-token.ts). @module */
+ *  Whoever checks a token has to know it, so a hash of it would be as good as the token itself. Hence none is kept:
+ *  each is made, whenever it is needed, from the secret of the server and a few random bytes, and the store has the
+ *  bytes. Not here: how one is shown (hashed-token.ts). @module */
 import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { Element, parse } from 'ltx';
@@ -64,17 +65,25 @@ export class Tokens {
   }
 
   /** Gives a token to a client that has proved to know the password (§3.3).
-   *  @param storedKey what the password was checked by, if it was; the account may have another by the time the client gets the token */
-  after(exchange: SaslExchange, { digest }: UserAgent, mechanism: string, storedKey: () => string | undefined): SaslExchange {
+   *  @param storedKey what the password was checked by, if it was; the account may have another by the time the client
+   *  gets the token */
+  after(
+    exchange: SaslExchange,
+    { digest }: UserAgent,
+    mechanism: string,
+    storedKey: () => string | undefined,
+  ): SaslExchange {
     const issue = async (account: BareJid, checked: string): Promise<LoginToken> => {
       const made = this.#make(digest, mechanism, fingerprintOf(checked));
-      return this.#shown(await this.#change(account, digest, ({ isUsed }) => isUsed, made) ?? made);
+      return this.#shown((await this.#change(account, digest, ({ isUsed }) => isUsed, made)) ?? made);
     };
     return {
       async respond(data) {
         const outcome = await exchange.respond(data);
         const checked = storedKey();
-        return outcome.type !== 'success' || checked === undefined ? outcome : { ...outcome, token: await issue(outcome.account, checked) };
+        return outcome.type !== 'success' || checked === undefined
+          ? outcome
+          : { ...outcome, token: await issue(outcome.account, checked) };
       },
     };
   }
@@ -85,11 +94,17 @@ export class Tokens {
     const isLast = fast?.invalidate === true;
     return async (account, isShown) => {
       const { store } = this.#options;
-      const [xml, credentials] = await Promise.all([this.#read(account), store.perform({ op: 'credentials.read', account })]);
+      const [xml, credentials] = await Promise.all([
+        this.#read(account),
+        store.perform({ op: 'credentials.read', account }),
+      ]);
       const own = keptIn(xml).filter((kept) => kept.client === digest && kept.mechanism === mechanism);
       // Who has no token is refused as slowly as who has another.
-      const found = (own.length === 0 ? [this.#make(digest, mechanism, '')] : own).find((kept) => isShown(this.#tokenOf(kept)));
-      if (found === undefined || !this.#isYounger(found, this.#options.lifetimeMs) || !isOf(credentials, found)) return undefined;
+      const found = (own.length === 0 ? [this.#make(digest, mechanism, '')] : own).find((kept) =>
+        isShown(this.#tokenOf(kept)),
+      );
+      if (found === undefined || !this.#isYounger(found, this.#options.lifetimeMs) || !isOf(credentials, found))
+        return undefined;
       const wanted = tokenFor ?? (isLast || this.#isYounger(found, renewalMs) ? undefined : mechanism);
       const token = this.#tokenOf(found);
       if (wanted === undefined && !isLast && found.isUsed) return { token };
@@ -101,7 +116,14 @@ export class Tokens {
   }
 
   #make(client: string, mechanism: string, password: string): Kept {
-    return { client, mechanism, password, salt: encodeBase64(this.#options.entropy(18)), at: this.#options.clock(), isUsed: false };
+    return {
+      client,
+      mechanism,
+      password,
+      salt: encodeBase64(this.#options.entropy(18)),
+      at: this.#options.clock(),
+      isUsed: false,
+    };
   }
 
   /** Of the mechanism too: a token for one is none for another. */
@@ -121,35 +143,65 @@ export class Tokens {
     return this.#options.store.perform({ op: 'document.read', account, space, key: '' });
   }
 
-  /** Ends those tokens of a client that it is not to keep, and gives it another; one that it was given lately, and has not shown, it is given again, since it
-   *  may not have got it.
+  /** Ends those tokens of a client that it is not to keep, and gives it another; one that it was given lately, and has
+   *  not shown, it is given again, since it may not have got it.
    *  @param keeps of its tokens; they count as used from now on
    *  @param shown the one that it has shown; if that has ended meanwhile, there is nothing to change
    *  @returns the one that it is given */
-  #change(account: BareJid, client: string, keeps: (kept: Kept) => boolean, made: Kept | undefined, shown?: Kept): Promise<Kept | undefined> {
+  #change(
+    account: BareJid,
+    client: string,
+    keeps: (kept: Kept) => boolean,
+    made: Kept | undefined,
+    shown?: Kept,
+  ): Promise<Kept | undefined> {
     const { store, limit, lifetimeMs } = this.#options;
     return this.#changes.run(account, async () => {
       const before = await this.#read(account);
       const all = keptIn(before);
       const own = all.filter((kept) => kept.client === client);
       if (shown !== undefined && !own.some(({ salt }) => salt === shown.salt)) return undefined;
-      const given = made && (own.find((kept) => !keeps(kept) && !kept.isUsed && isLike(kept, made) && this.#isYounger(kept, renewalMs)) ?? made);
-      const after = [...all.filter((kept) => kept.client !== client), ...own.filter(keeps).map((kept) => ({ ...kept, isUsed: true })), ...(given ? [given] : [])];
-      const xml = xmlOf(after.filter((kept) => this.#isYounger(kept, lifetimeMs)).sort((one, other) => one.at - other.at).slice(-limit));
+      const given =
+        made
+        && (own.find((kept) => !keeps(kept) && !kept.isUsed && isLike(kept, made) && this.#isYounger(kept, renewalMs))
+          ?? made);
+      const after = [
+        ...all.filter((kept) => kept.client !== client),
+        ...own.filter(keeps).map((kept) => ({ ...kept, isUsed: true })),
+        ...(given ? [given] : []),
+      ];
+      const xml = xmlOf(
+        after
+          .filter((kept) => this.#isYounger(kept, lifetimeMs))
+          .sort((one, other) => one.at - other.at)
+          .slice(-limit),
+      );
       if (xml !== before) await store.perform({ op: 'document.write', account, space, key: '', xml });
       return given;
     });
   }
 }
 
-const isLike = (one: Kept, other: Kept): boolean => one.mechanism === other.mechanism && one.password === other.password;
+const isLike = (one: Kept, other: Kept): boolean =>
+  one.mechanism === other.mechanism && one.password === other.password;
 
 const isOf = (credentials: Credentials | null, { password }: Kept): boolean =>
-  credentials !== null && Object.values(credentials).some(({ storedKey }: ScramKeys) => fingerprintOf(storedKey) === password);
+  credentials !== null
+  && Object.values(credentials).some(({ storedKey }: ScramKeys) => fingerprintOf(storedKey) === password);
 
 function keptIn(xml: string | null): readonly Kept[] {
-  return xml === null ? [] : parse(xml).getChildren('token').map(({ attrs: { client = '', mechanism = '', salt = '', at, password = '', used } }) =>
-    ({ client, mechanism, salt, at: Number(at), password, isUsed: used === 'true' }));
+  return xml === null
+    ? []
+    : parse(xml)
+        .getChildren('token')
+        .map(({ attrs: { client = '', mechanism = '', salt = '', at, password = '', used } }) => ({
+          client,
+          mechanism,
+          salt,
+          at: Number(at),
+          password,
+          isUsed: used === 'true',
+        }));
 }
 
 function xmlOf(all: readonly Kept[]): string {

@@ -1,9 +1,10 @@
-/** How a certificate is signed. Spec: RFC 5280 §4.1.1.2, RFC 4055. Node names the algorithm from 24.9 on, and never the hash function of
- *  RSASSA-PSS, which is among its parameters. What Node doesn't say is read at its place here, since what reads certificates whole is too
- *  large to be loaded for each server. @module */
+/** How a certificate is signed. Spec: RFC 5280 §4.1.1.2, RFC 4055. Node names the algorithm from 24.9 on, and never the
+ *  hash function of RSASSA-PSS, which is among its parameters. What Node doesn't say is read at its place here, since
+ *  what reads certificates whole is too large to be loaded for each server. @module */
 import type { X509Certificate } from 'node:crypto';
 
-/** Object identifiers in DER, under the names that OpenSSL has for them (RFC 3279 §2.2, RFC 4055 §5, RFC 5758 §3.2, RFC 8410 §3). */
+/** Object identifiers in DER, under the names that OpenSSL has for them (RFC 3279 §2.2, RFC 4055 §5, RFC 5758 §3.2,
+ *  RFC 8410 §3). */
 const names: ReadonlyMap<string, string> = new Map([
   ['2a864886f70d010104', 'md5WithRSAEncryption'],
   ['2a864886f70d010105', 'sha1WithRSAEncryption'],
@@ -18,18 +19,23 @@ const names: ReadonlyMap<string, string> = new Map([
 ]);
 const pss = '2a864886f70d01010a';
 const hashes: ReadonlyMap<string, string> = new Map([
-  ['2b0e03021a', 'sha1'], ['608648016503040201', 'sha256'], ['608648016503040202', 'sha384'], ['608648016503040203', 'sha512'],
+  ['2b0e03021a', 'sha1'],
+  ['608648016503040201', 'sha256'],
+  ['608648016503040202', 'sha384'],
+  ['608648016503040203', 'sha512'],
 ]);
 
 /** The name of the algorithm.
  *  @example
  *  signatureAlgorithmOf(new X509Certificate(pem)); // 'ecdsa-with-SHA256' */
-export const signatureAlgorithmOf = (certificate: X509Certificate): string | undefined => certificate.signatureAlgorithm ?? signatureAlgorithmIn(certificate.raw);
+export const signatureAlgorithmOf = (certificate: X509Certificate): string | undefined =>
+  certificate.signatureAlgorithm ?? signatureAlgorithmIn(certificate.raw);
 
 /** The same from the certificate itself.
  *  @param certificate in DER, as OpenSSL has read it
  *  @returns undefined for one that nothing here asks for */
-export const signatureAlgorithmIn = (certificate: Buffer): string | undefined => names.get(identifierIn(signatureIn(certificate)) ?? '');
+export const signatureAlgorithmIn = (certificate: Buffer): string | undefined =>
+  names.get(identifierIn(signatureIn(certificate)) ?? '');
 
 /** The hash function of a signature by RSASSA-PSS, as `node:crypto` calls it (RFC 4055 §3.1).
  *  @param certificate in DER, as OpenSSL has read it
@@ -40,20 +46,23 @@ export function pssHashOf(certificate: Buffer): string | undefined {
   const signature = signatureIn(certificate);
   if (identifierIn(signature) !== pss) return undefined;
   const parameters = valuesIn(signature?.content)[1];
-  const parameter = (tag: number): Value | undefined => valuesIn(valuesIn(parameters?.content).find((one) => one.tag === tag)?.content)[0];
+  const parameter = (tag: number): Value | undefined =>
+    valuesIn(valuesIn(parameters?.content).find((one) => one.tag === tag)?.content)[0];
   const hash = hashIn(parameter(0xa0));
   // The mask is made with a hash function as well.
   return hash === hashIn(valuesIn(parameter(0xa1)?.content)[1]) ? hash : undefined;
 }
 
 /** SHA-1 is what is left out. */
-const hashIn = (algorithm: Value | undefined): string | undefined => (algorithm === undefined ? 'sha1' : hashes.get(identifierIn(algorithm) ?? ''));
+const hashIn = (algorithm: Value | undefined): string | undefined =>
+  algorithm === undefined ? 'sha1' : hashes.get(identifierIn(algorithm) ?? '');
 
 /** `SEQUENCE { tbsCertificate, signatureAlgorithm, signatureValue }` (RFC 5280 §4.1). */
 const signatureIn = (certificate: Buffer): Value | undefined => valuesIn(valuesIn(certificate)[0]?.content)[1];
 
 /** `SEQUENCE { algorithm, parameters }` (RFC 5280 §4.1.1.2). */
-const identifierIn = (algorithm: Value | undefined): string | undefined => valuesIn(algorithm?.content)[0]?.content.toString('hex');
+const identifierIn = (algorithm: Value | undefined): string | undefined =>
+  valuesIn(algorithm?.content)[0]?.content.toString('hex');
 
 interface Value {
   readonly tag: number;

@@ -1,4 +1,5 @@
-/** The archives of the store in memory. Not here: whose they may be, and what waits for an account (memory.ts). @module */
+/** The archives of the store in memory. Not here: whose they may be, and what waits for an account (memory.ts).
+ *  @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { firstAt, numberAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
@@ -38,10 +39,21 @@ export class Archives {
     const { owner, with: peer, ids, countTo, isLast } = query;
     if (numbersIn(query).some((id) => this.find(owner, id) === undefined)) return null;
     const [first, last] = rangeOf(query);
-    const found = [...(this.#byOwner.get(owner)?.values() ?? [])].filter((message) =>
-      message.id >= first && message.id <= last && (ids?.includes(message.id) ?? true) && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]));
+    const found = [...(this.#byOwner.get(owner)?.values() ?? [])].filter(
+      (message) =>
+        message.id >= first
+        && message.id <= last
+        && (ids?.includes(message.id) ?? true)
+        && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]),
+    );
     const [messages, more] = fitting(isLast ? found.toReversed() : found, query);
-    const plain = messages.map(({ id, peer: by, at, xml, sender }) => ({ id, peer: by, at, xml, ...(sender !== undefined && { sender }) }));
+    const plain = messages.map(({ id, peer: by, at, xml, sender }) => ({
+      id,
+      peer: by,
+      at,
+      xml,
+      ...(sender !== undefined && { sender }),
+    }));
     return { messages: plain, more, ...(countTo !== undefined && { count: Math.min(found.length, countTo + 1) }) };
   }
 

@@ -33,7 +33,8 @@ export class Nodes {
 
   removeAll(owner: BareJid): void {
     this.#byOwner.delete(owner);
-    for (const nodes of this.#byOwner.values()) for (const node of nodes.values()) node.record = withoutPerson(node.record, owner);
+    for (const nodes of this.#byOwner.values())
+      for (const node of nodes.values()) node.record = withoutPerson(node.record, owner);
   }
 
   /** @throws Error when there is no such node */
@@ -50,7 +51,10 @@ export class Nodes {
     if (kept === undefined || [after, before].some((id) => id !== undefined && !kept.has(id))) return null;
     const all = [...kept.values()];
     const placeOf = (id: string): number => all.findIndex((item) => item.id === id);
-    const range = all.slice(after === undefined ? 0 : placeOf(after) + 1, before === undefined ? all.length : placeOf(before));
+    const range = all.slice(
+      after === undefined ? 0 : placeOf(after) + 1,
+      before === undefined ? all.length : placeOf(before),
+    );
     const found = ids === undefined ? range : range.filter(({ id }) => ids.includes(id));
     const [items, more] = fitting(bounds.isLast ? found.toReversed() : found, bounds);
     const [first] = items;
@@ -58,11 +62,13 @@ export class Nodes {
   }
 
   last(owners: readonly BareJid[], names: readonly string[]): NodeOperations['item.last']['reply'] {
-    return [...new Set(owners)].flatMap((owner) => [...new Set(names)].flatMap((node) => {
-      const found = this.#find(owner, node);
-      const item = found && [...found.items.values()].at(-1);
-      return found && item ? [{ owner, node, record: found.record, item }] : [];
-    }));
+    return [...new Set(owners)].flatMap((owner) =>
+      [...new Set(names)].flatMap((node) => {
+        const found = this.#find(owner, node);
+        const item = found && [...found.items.values()].at(-1);
+        return found && item ? [{ owner, node, record: found.record, item }] : [];
+      }),
+    );
   }
 
   retract(owner: BareJid, name: string, ids?: readonly string[]): number {

@@ -1,4 +1,5 @@
-/** Accounts with their credentials, rosters, documents and lists, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
+/** Accounts with their credentials, rosters, documents and lists, in PL/pgSQL. Not here: how that is written
+ *  (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { noAccount } from '../operations.ts';
@@ -72,14 +73,25 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
     sql: one(`
       SELECT jsonb_build_object('version', roster_version, 'records', ARRAY(SELECT record FROM roster WHERE roster.account = account.id ORDER BY roster.jid))
       FROM account WHERE jid = r->>'account'`),
-    reply: (row: { version: number; records: string[] } | null) => ({ version: row?.version ?? 0, records: row?.records.map(parsed<RosterRecord>) ?? [] }),
+    reply: (row: { version: number; records: string[] } | null) => ({
+      version: row?.version ?? 0,
+      records: row?.records.map(parsed<RosterRecord>) ?? [],
+    }),
   },
   'roster.write': {
     send: ({ record }) => ({ jid: record.jid, record: JSON.stringify(record) }),
-    ...changingRoster("INSERT INTO roster (account, jid, record) VALUES (_account, r->>'jid', r->>'record') ON CONFLICT (account, jid) DO UPDATE SET record = excluded.record"),
+    ...changingRoster(
+      "INSERT INTO roster (account, jid, record) VALUES (_account, r->>'jid', "
+        + "r->>'record') ON CONFLICT (account, jid) DO UPDATE SET record = excluded.record",
+    ),
   },
   'roster.remove': changingRoster("DELETE FROM roster WHERE account = _account AND jid = r->>'jid'"),
-  'document.read': { sql: one(`SELECT xml FROM document WHERE account = ${accountId} AND hashed(space) = hashed(r->>'space') AND hashed(key) = hashed(r->>'key')`) },
+  'document.read': {
+    sql: one(
+      `SELECT xml FROM document WHERE account = ${accountId} AND `
+        + `hashed(space) = hashed(r->>'space') AND hashed(key) = hashed(r->>'key')`,
+    ),
+  },
   'document.write': {
     sql: found(`
       INSERT INTO document (account, space, key, xml) SELECT id, r->>'space', r->>'key', r->>'xml' FROM account WHERE jid = r->>'account'

@@ -1,4 +1,5 @@
-/** The archives of accounts and rooms, in PL/pgSQL. Not here: what numbers mean (../archive.ts), how this is written (procedure.ts). @module */
+/** The archives of accounts and rooms, in PL/pgSQL. Not here: what numbers mean (../archive.ts), how this is written
+ *  (procedure.ts). @module */
 import type { ArchivedMessage } from '../../core/store/archive-operations.ts';
 import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
@@ -9,12 +10,15 @@ import type { ProceduresOf, Use } from './procedure.ts';
 
 const lastNumber = 'greatest(archive_id, (SELECT max(id) FROM archive))';
 
-const unusedPeers = 'FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL';
+const unusedPeers =
+  'FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL';
 
-const message = "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml";
+const message =
+  "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml";
 
-/** Reads a page and counts, both by one index. With `owner = _owner` the planner may walk through the messages of everybody, since they are in the right order
- *  too. With `= ANY` the column stays a part of the order, which only one index has. */
+/** Reads a page and counts, both by one index. With `owner = _owner` the planner may walk through the messages of
+ *  everybody, since they are in the right order too. With `= ANY` the column stays a part of the order, which only one
+ *  index has. */
 function reading(condition: string, ...order: readonly string[]): string {
   const range = `FROM archive WHERE ${condition} AND id BETWEEN (r->'range'->0)::bigint AND (r->'range'->1)::bigint`;
   return `
@@ -28,12 +32,14 @@ const ifShared = (use: Use, sql: string): string => (use === 'shared' ? sql : ''
 /** Keeps others from removing a row that this transaction is about to refer to. */
 const held = (use: Use): string => ifShared(use, 'FOR KEY SHARE');
 
-/** Has the sequence of a cluster go on where the archive ends. Nodes ask nothing else: to look for the last number would mean to pass all that others are writing.
+/** Has the sequence of a cluster go on where the archive ends. Nodes ask nothing else: to look for the last number
+ *  would mean to pass all that others are writing.
  *  @internal */
 export const startNumbers = `SELECT setval('archive_number', greatest(${lastNumber}, 1)) FROM retired`;
 
-/** Raises `_id` above all numbers so far, also those that are not committed. A sequence can't jump and count in one step, so that takes a lock; the block is undone to
- *  let go of it at once, which leaves the sequence and the variable as they are. */
+/** Raises `_id` above all numbers so far, also those that are not committed. A sequence can't jump and count in one
+ *  step, so that takes a lock; the block is undone to let go of it at once, which leaves the sequence and the variable
+ *  as they are. */
 const drawNumber = `
   BEGIN
     PERFORM pg_advisory_xact_lock(${lockKeys.number});
@@ -44,10 +50,15 @@ const drawNumber = `
 
 /** @internal */
 export const archiveFunctions = (use: Use): readonly string[] => [
-  define('is_archived(_jid text, _id bigint) RETURNS boolean', `
-    BEGIN RETURN coalesce((SELECT owner FROM archive WHERE id = _id) = (SELECT id FROM owner WHERE jid = _jid), false); END`),
+  define(
+    'is_archived(_jid text, _id bigint) RETURNS boolean',
+    `
+    BEGIN RETURN coalesce((SELECT owner FROM archive WHERE id = _id) = (SELECT id FROM owner WHERE jid = _jid), false); END`,
+  ),
   // Removes messages, and the peers of whom nothing is left; what waits for an account gets its text.
-  define('remove_messages(_ids bigint[]) RETURNS bigint', `
+  define(
+    'remove_messages(_ids bigint[]) RETURNS bigint',
+    `
     DECLARE _peers bigint[];
     BEGIN
       IF cardinality(_ids) = 0 THEN RETURN 0; END IF;
@@ -59,9 +70,12 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       ${ifShared(use, `_peers := ARRAY(SELECT id ${unusedPeers} FOR UPDATE SKIP LOCKED);`)}
       DELETE ${unusedPeers};
       RETURN cardinality(_ids);
-    END`),
+    END`,
+  ),
   // Removes the archived messages of deleted accounts and rooms.
-  define('clear_archives(_limit bigint) RETURNS bigint', `
+  define(
+    'clear_archives(_limit bigint) RETURNS bigint',
+    `
     DECLARE _owner bigint; _count bigint := 0;
     BEGIN
       FOR _owner IN SELECT id FROM owner WHERE jid IS NULL LOOP
@@ -70,15 +84,21 @@ export const archiveFunctions = (use: Use): readonly string[] => [
         DELETE FROM owner WHERE id = _owner;
       END LOOP;
       RETURN _count;
-    END`),
+    END`,
+  ),
   // Takes the archive from an address that has lost its account or its room.
-  define('leave_archive(_jid text) RETURNS void', `
+  define(
+    'leave_archive(_jid text) RETURNS void',
+    `
     BEGIN
       UPDATE owner SET jid = NULL WHERE jid = _jid AND NOT EXISTS (SELECT FROM account WHERE jid = _jid);
       IF FOUND THEN PERFORM clear_archives(${removalBatchSize}); END IF;
-    END`),
+    END`,
+  ),
   // Answers an `ArchiveOutcome`; `r` is an entry.
-  define('append_entry(r jsonb) RETURNS jsonb', `
+  define(
+    'append_entry(r jsonb) RETURNS jsonb',
+    `
     DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _queued text;
     BEGIN
       SELECT (SELECT id FROM owner WHERE jid = _jid ${held(use)}), (SELECT id FROM peer WHERE jid = r->'peer'->>0 ${held(use)}),
@@ -96,39 +116,54 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
       INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml');
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
-    END`),
+    END`,
+  ),
   // While there are few messages to sort them looks cheap, and the plan stays when there are many.
-  define('read_archive(r jsonb) RETURNS jsonb SET enable_sort = off', `
+  define(
+    'read_archive(r jsonb) RETURNS jsonb SET enable_sort = off',
+    `
     DECLARE
       _owner bigint := (SELECT id FROM owner WHERE jid = r->>'owner'); _peer bigint := (SELECT id FROM peer WHERE jid = r->'with'->>0);
       _resource text := r->'with'->>1; _page jsonb[] := '{}'; _count bigint;
     BEGIN
       IF EXISTS (SELECT FROM jsonb_array_elements(r->'numbers') WHERE NOT is_archived(r->>'owner', value::bigint)) THEN RETURN NULL; END IF;
-      IF r ? 'ids' THEN ${reading(`id = ANY (${texts('ids')}::bigint[]) AND (NOT r ? 'with' OR peer = _peer) AND (_resource IS NULL OR resource = _resource)`, 'id')}
-      ELSIF _resource IS NOT NULL THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner = _owner AND resource = _resource', 'archive.peer', 'id')}
+      IF r ? 'ids' THEN ${reading(`id = ANY (${texts('ids')}::bigint[]) ` + `AND (NOT r ? 'with' OR ` + 'peer = _peer) AND (_resource ' + 'IS NULL OR resource = _resource)', 'id')}
+      ELSIF _resource IS NOT NULL THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner ' + '= _owner AND resource = _resource', 'archive.peer', 'id')}
       ELSIF r ? 'with' THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner = _owner', 'archive.peer', 'id')}
       ELSE ${reading('owner = ANY (ARRAY[_owner])', 'owner', 'id')}
       END IF;
       RETURN jsonb_build_object('rows', _page, 'count', _count);
-    END`),
+    END`,
+  ),
 ];
 
 /** @internal */
 export const archiveProcedures: ProceduresOf<'archive'> = {
   'archive.append': {
-    send: ({ entries }) => ({ entries: entries.map((entry) => ({ ...entry, peer: partsOf(entry.peer), least: firstAt(entry.at) })) }),
+    send: ({ entries }) => ({
+      entries: entries.map((entry) => ({ ...entry, peer: partsOf(entry.peer), least: firstAt(entry.at) })),
+    }),
     sql: "BEGIN RETURN to_jsonb(ARRAY(SELECT append_entry(jsonb_array_elements(r->'entries')))); END",
   },
   'archive.read': {
-    send: (query) => ({ numbers: numbersIn(query), range: rangeOf(query), ...(query.with !== undefined && { with: partsOf(query.with) }) }),
+    send: (query) => ({
+      numbers: numbersIn(query),
+      range: rangeOf(query),
+      ...(query.with !== undefined && { with: partsOf(query.with) }),
+    }),
     sql: 'BEGIN RETURN read_archive(r); END',
     reply: (page: { rows: Omit<ArchivedMessage, 'at'>[]; count: number | null } | null, query) => {
       if (page === null) return null;
-      const [messages, more] = fitting(page.rows.map((row) => ({ ...row, at: timeOf(row.id) })), query);
+      const [messages, more] = fitting(
+        page.rows.map((row) => ({ ...row, at: timeOf(row.id) })),
+        query,
+      );
       return { messages, more, ...(page.count !== null && { count: page.count }) };
     },
   },
-  'archive.replace': { sql: found("UPDATE archive SET xml = r->>'xml' WHERE id = (r->'id')::bigint AND is_archived(r->>'owner', id)") },
+  'archive.replace': {
+    sql: found("UPDATE archive SET xml = r->>'xml' WHERE id = (r->'id')::bigint AND is_archived(r->>'owner', id)"),
+  },
   'archive.expire': {
     send: ({ before }) => ({ before: firstAt(before) }),
     sql: `

@@ -33,7 +33,10 @@ export class Claim extends Fence {
       await connection.run('BEGIN');
       await migrate(connection, options.url, mustExist);
       await excludeNodes(connection, options.url);
-      await replaceFunctions(connection, functionsOf('alone') + fenceFunction('_epoch bigint', 'shard', 'id = 0 AND epoch = _epoch'));
+      await replaceFunctions(
+        connection,
+        functionsOf('alone') + fenceFunction('_epoch bigint', 'shard', 'id = 0 AND epoch = _epoch'),
+      );
       const epoch = await raiseEpoch(connection, thisProcess());
       await connection.run('COMMIT');
       return new Claim(options, name, epoch, connection);
@@ -51,12 +54,16 @@ export class Claim extends Fence {
   /** How many commits the database knows of, if it is as this owner has left it. */
   async #commitsBy(connection: Connection, statement: string): Promise<number> {
     const { url } = this.#options;
-    const [shard] = await connection.withTimeout(connection.rows<{ epoch: number; commits: number; holder: string }>(statement)).catch((error: unknown) => {
-      if (stateOf(error) === noTable) return [];
-      throw error;
-    });
-    if (shard !== undefined && shard.epoch > this.#epoch) throw new DatabaseFailure(url, `was taken over by ${shard.holder}`, 'content');
-    if (shard?.epoch !== this.#epoch || shard.commits < this.commits) throw new DatabaseFailure(url, 'has lost writes that it had confirmed', 'content');
+    const [shard] = await connection
+      .withTimeout(connection.rows<{ epoch: number; commits: number; holder: string }>(statement))
+      .catch((error: unknown) => {
+        if (stateOf(error) === noTable) return [];
+        throw error;
+      });
+    if (shard !== undefined && shard.epoch > this.#epoch)
+      throw new DatabaseFailure(url, `was taken over by ${shard.holder}`, 'content');
+    if (shard?.epoch !== this.#epoch || shard.commits < this.commits)
+      throw new DatabaseFailure(url, 'has lost writes that it had confirmed', 'content');
     return shard.commits;
   }
 }
@@ -64,6 +71,13 @@ export class Claim extends Fence {
 /** The nodes of a cluster hold no lock: the database is theirs as long as one of them has a lease. */
 async function excludeNodes(connection: Connection, url: string): Promise<void> {
   await endIncarnations(connection, hasLapsed);
-  const [incarnation] = await connection.rows<{ node: string; holder: string }>('SELECT node, holder FROM life ORDER BY node');
-  if (incarnation !== undefined) throw new DatabaseFailure(url, `is in use by a cluster with the node ${incarnation.node} (${incarnation.holder})`, 'owner');
+  const [incarnation] = await connection.rows<{ node: string; holder: string }>(
+    'SELECT node, holder FROM life ORDER BY node',
+  );
+  if (incarnation !== undefined)
+    throw new DatabaseFailure(
+      url,
+      `is in use by a cluster with the node ${incarnation.node} (${incarnation.holder})`,
+      'owner',
+    );
 }

@@ -1,5 +1,5 @@
-/** One connection to the database, and the only file that knows the driver. Not here: whose the database is (claim.ts), what follows when the connection
- *  is lost (store.ts). @module */
+/** One connection to the database, and the only file that knows the driver. Not here: whose the database is (claim.ts),
+ *  what follows when the connection is lost (store.ts). @module */
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import pg from 'pg';
@@ -41,7 +41,10 @@ export class Connection {
 
   /** @param name under which `pg_stat_activity` shows it */
   static async open(options: PostgresStoreOptions, name: string, longestSilenceMs = silenceMs): Promise<Connection> {
-    const connection = new Connection(new pg.Client({ ...configOf(options), application_name: name }), longestSilenceMs);
+    const connection = new Connection(
+      new pg.Client({ ...configOf(options), application_name: name }),
+      longestSilenceMs,
+    );
     try {
       await connection.withTimeout(connection.#client.connect().then(() => connection.run(settings)));
       return connection;
@@ -69,7 +72,10 @@ export class Connection {
   /** Waits for work on this connection, which is cut when that takes too long.
    *  @param extraMs how long the work may rightly wait for somebody else */
   withTimeout<T>(work: Promise<T>, extraMs = 0): Promise<T> {
-    const timer = setTimeout(() => this.destroy(new Error(`no answer in ${(this.#silenceMs + extraMs) / 1000} s`)), this.#silenceMs + extraMs);
+    const timer = setTimeout(
+      () => this.destroy(new Error(`no answer in ${(this.#silenceMs + extraMs) / 1000} s`)),
+      this.#silenceMs + extraMs,
+    );
     return work.finally(() => clearTimeout(timer));
   }
 
@@ -91,17 +97,30 @@ function configOf({ url: text, password: given }: PostgresStoreOptions): pg.Clie
     if (!found) throw new DatabaseFailure(text, 'asks for a password', 'password');
     return found;
   };
-  return { host, port, database, user, password, ssl: tlsOf(url), enableChannelBinding: true, pipeline: true, keepAlive: true, keepAliveInitialDelayMillis: silenceMs };
+  return {
+    host,
+    port,
+    database,
+    user,
+    password,
+    ssl: tlsOf(url),
+    enableChannelBinding: true,
+    pipeline: true,
+    keepAlive: true,
+    keepAliveInitialDelayMillis: silenceMs,
+  };
 }
 
 /** The files are read for each connection, so that renewed ones need no restart. */
 function tlsOf({ sslmode, files: { ca, cert, key } }: DatabaseUrl): ConnectionOptions | false {
-  return sslmode !== 'disable' && {
-    ...(ca !== undefined && { ca: readFileSync(ca) }),
-    ...(cert !== undefined && { cert: readFileSync(cert) }),
-    ...(key !== undefined && { key: readFileSync(key) }),
-    // As in libpq, an authority that is named is asked with `require` too.
-    rejectUnauthorized: sslmode !== 'require' || ca !== undefined,
-    ...(sslmode !== 'verify-full' && { checkServerIdentity: () => undefined }),
-  };
+  return (
+    sslmode !== 'disable' && {
+      ...(ca !== undefined && { ca: readFileSync(ca) }),
+      ...(cert !== undefined && { cert: readFileSync(cert) }),
+      ...(key !== undefined && { key: readFileSync(key) }),
+      // As in libpq, an authority that is named is asked with `require` too.
+      rejectUnauthorized: sslmode !== 'require' || ca !== undefined,
+      ...(sslmode !== 'verify-full' && { checkServerIdentity: () => undefined }),
+    }
+  );
 }

@@ -1,5 +1,6 @@
-/** The transactions of one writer. Each begins at the fence: a row that is there only as long as the writer may write. The row also counts commits, which
- *  tells a writer that comes back what became of its last one. Not here: whose row it is (claim.ts, cluster/incarnation-fence.ts), when it comes back (store.ts). @module */
+/** The transactions of one writer. Each begins at the fence: a row that is there only as long as the writer may write.
+ *  The row also counts commits, which tells a writer that comes back what became of its last one. Not here: whose row
+ *  it is (claim.ts, cluster/incarnation-fence.ts), when it comes back (store.ts). @module */
 import { Connection } from './connection.ts';
 import { failureOf, isContention, isRefusal, stateOf } from './failure.ts';
 import type { DatabaseFailure } from './failure.ts';
@@ -8,19 +9,24 @@ import { define } from './procedure.ts';
 
 const fencedOut = 'WS001';
 
-/** The function that carries out a group. A write holds the row until it commits: a new owner waits for it, and after that no write of the old one finds the row.
+/** The function that carries out a group. A write holds the row until it commits: a new owner waits for it, and after
+ *  that no write of the old one finds the row.
  *  @internal */
-export const fenceFunction = (key: string, table: string, condition: string): string => define(`fenced(${key}, _writes boolean, _requests jsonb) RETURNS SETOF jsonb`, `
+export const fenceFunction = (key: string, table: string, condition: string): string =>
+  define(
+    `fenced(${key}, _writes boolean, _requests jsonb) RETURNS SETOF jsonb`,
+    `
   BEGIN
     IF _writes THEN UPDATE ${table} SET commits = commits + 1 WHERE ${condition};
     ELSE PERFORM FROM ${table} WHERE ${condition};
     END IF;
     IF NOT FOUND THEN RAISE 'the epoch is over' USING ERRCODE = '${fencedOut}'; END IF;
     FOR _index IN 0 .. jsonb_array_length(_requests) - 1 LOOP RETURN NEXT carry_out(_requests->_index); END LOOP;
-  END`);
+  END`,
+  );
 
-/** What became of a group. `lost`: the connection is of no use any more; with `answers` the group may have been committed.
- *  `contended`: another transaction was in its way, and nothing was kept.
+/** What became of a group. `lost`: the connection is of no use any more; with `answers` the group may have been
+ *  committed. `contended`: another transaction was in its way, and nothing was kept.
  *  @internal */
 export type Attempt =
   | { readonly type: 'done'; readonly answers: readonly unknown[] }
@@ -64,7 +70,8 @@ export abstract class Fence {
     return answers;
   }
 
-  /** Carries out a group as one transaction. The commit is a round trip of its own: so the answers are here before there can be any doubt about it. */
+  /** Carries out a group as one transaction. The commit is a round trip of its own: so the answers are here before
+   *  there can be any doubt about it. */
   async attempt(requests: readonly string[], writes: boolean): Promise<Attempt> {
     const connection = this.#connection;
     let answers: readonly unknown[] | undefined;
@@ -79,7 +86,12 @@ export abstract class Fence {
       const failure = failureOf(this.#options.url, error);
       if (answers !== undefined) return { type: 'lost', failure, answers };
       if (!(isRefusal(error) || isContention(error)) || stateOf(error) === fencedOut) return { type: 'lost', failure };
-      const isUndone = !writes || await connection.withTimeout(connection.run('ROLLBACK')).then(() => true, () => false);
+      const isUndone =
+        !writes
+        || (await connection.withTimeout(connection.run('ROLLBACK')).then(
+          () => true,
+          () => false,
+        ));
       if (!isUndone) return { type: 'lost', failure };
       return { type: isContention(error) ? 'contended' : 'refused', failure };
     }
@@ -92,7 +104,13 @@ export abstract class Fence {
     this.#connection.destroy();
     return connected(this.#options, this.#name, async (connection) => {
       // The database may not have noticed that the old connection is gone.
-      await connection.withTimeout(connection.rows('SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()', this.#name));
+      await connection.withTimeout(
+        connection.rows(
+          'SELECT pg_terminate_backend(pid) FROM pg_stat_activity '
+            + 'WHERE application_name = $1 AND pid <> pg_backend_pid()',
+          this.#name,
+        ),
+      );
       const commits = await this.recount(connection);
       const wasCommitted = commits > this.#commits;
       [this.#connection, this.#commits] = [connection, commits];
@@ -100,20 +118,29 @@ export abstract class Fence {
     });
   }
 
-  /** How many commits the row has, once the transaction of the old connection has ended. It asks by a write, since that waits for a synchronous standby, which a
-   *  commit that was cut off may not have done.
+  /** How many commits the row has, once the transaction of the old connection has ended. It asks by a write, since that
+   *  waits for a synchronous standby, which a commit that was cut off may not have done.
    *  @throws (rejects) DatabaseFailure when the row is not as this writer has left it */
   protected abstract recount(connection: Connection): Promise<number>;
 
   async #pass(requests: readonly string[], writes: boolean): Promise<readonly unknown[]> {
-    const rows = await this.#connection.rows<{ fenced: unknown }>(`SELECT ${this.#gate.name}($1, $2, $3) AS fenced`, this.#gate.key, writes, `[${requests.join()}]`);
+    const rows = await this.#connection.rows<{ fenced: unknown }>(
+      `SELECT ${this.#gate.name}($1, $2, $3) AS fenced`,
+      this.#gate.key,
+      writes,
+      `[${requests.join()}]`,
+    );
     return rows.map(({ fenced }) => fenced);
   }
 }
 
 /** Does something with a new connection, which stays open unless that fails.
  *  @internal */
-export async function connected<T>(options: PostgresStoreOptions, name: string, work: (connection: Connection) => Promise<T>): Promise<T> {
+export async function connected<T>(
+  options: PostgresStoreOptions,
+  name: string,
+  work: (connection: Connection) => Promise<T>,
+): Promise<T> {
   let connection: Connection | undefined;
   try {
     connection = await Connection.open(options, name);

@@ -1,4 +1,5 @@
-/** Brings a database to the tables and the functions of this release. Not here: what they are (schema.ts, procedures.ts). @module */
+/** Brings a database to the tables and the functions of this release. Not here: what they are (schema.ts,
+ *  procedures.ts). @module */
 import { hash } from 'node:crypto';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './failure.ts';
@@ -22,14 +23,23 @@ const look = `
  *  @internal */
 export async function migrate(connection: Connection, url: string, mustExist: boolean): Promise<void> {
   const { encoding, hasSchema, hasTables, isOurs } = await connection.row<Found>(look);
-  if (encoding !== 'UTF8') throw new DatabaseFailure(url, `has the encoding ${encoding}, and must have UTF8`, 'address');
-  if (hasTables && !isOurs) throw new DatabaseFailure(url, 'has tables of another program in the schema waystate', 'address');
+  if (encoding !== 'UTF8')
+    throw new DatabaseFailure(url, `has the encoding ${encoding}, and must have UTF8`, 'address');
+  if (hasTables && !isOurs)
+    throw new DatabaseFailure(url, 'has tables of another program in the schema waystate', 'address');
   if (mustExist && !isOurs) throw new DatabaseFailure(url, 'has no store', 'address');
   // IF NOT EXISTS would ask for the right to make a schema of a user who was given one.
   if (!hasSchema) await connection.run('CREATE SCHEMA waystate');
-  const had = isOurs ? await connection.row<{ migrations: number }>('SELECT * FROM waystate_version') : { migrations: 0 };
+  const had = isOurs
+    ? await connection.row<{ migrations: number }>('SELECT * FROM waystate_version')
+    : { migrations: 0 };
   if (had.migrations > migrations.length) {
-    throw new DatabaseFailure(url, `was written by a newer release of Waystate (schema ${had.migrations}; this release supports up to ${migrations.length})`, 'address');
+    throw new DatabaseFailure(
+      url,
+      `was written by a newer release of Waystate (schema ${had.migrations}; `
+        + `this release supports up to ${migrations.length})`,
+      'address',
+    );
   }
   if (had.migrations === migrations.length) return;
   for (const script of migrations.slice(had.migrations)) await connection.run(script);
@@ -40,6 +50,9 @@ export async function migrate(connection: Connection, url: string, mustExist: bo
  *  @param functions the script that makes them
  *  @internal */
 export async function replaceFunctions(connection: Connection, functions: string): Promise<void> {
-  const changed = await connection.rows('UPDATE waystate_version SET functions = $1 WHERE functions <> $1 RETURNING 1', hash('sha256', functions));
+  const changed = await connection.rows(
+    'UPDATE waystate_version SET functions = $1 WHERE functions <> $1 RETURNING 1',
+    hash('sha256', functions),
+  );
   if (changed.length > 0) await connection.run(functions);
 }

@@ -1,5 +1,6 @@
-/** Brings the accounts of one domain to another in PostgreSQL. Nearly every row has to pass through this process for that, so they pass through a temporary
- *  SQLite file, where the rules are written once (../sqlite/move.ts), and come back in one transaction. @module */
+/** Brings the accounts of one domain to another in PostgreSQL. Nearly every row has to pass through this process for
+ *  that, so they pass through a temporary SQLite file, where the rules are written once (../sqlite/move.ts), and come
+ *  back in one transaction. @module */
 import { DatabaseSync } from 'node:sqlite';
 import { move } from '../sqlite/move.ts';
 import type { Moved } from '../sqlite/move.ts';
@@ -13,7 +14,12 @@ import { postgresTables } from './tables.ts';
  *  @param isTrial says how much it would be, and changes nothing
  *  @throws (rejects) when somebody has the database, or an account or a room is there already
  *  @internal */
-export async function moveInPostgres(options: PostgresStoreOptions, from: string, to: string, isTrial: boolean): Promise<Moved> {
+export async function moveInPostgres(
+  options: PostgresStoreOptions,
+  from: string,
+  to: string,
+  isTrial: boolean,
+): Promise<Moved> {
   const kept = await postgresTables(options, { mustExist: true });
   // A file without a name, which goes with the process however that ends.
   const database = new DatabaseSync('');

@@ -10,15 +10,20 @@ import type { ProceduresOf } from './procedure.ts';
 const nodeId = "(SELECT id FROM node WHERE owner = r->>'owner' AND hashed(name) = hashed(r->>'node'))";
 const numberOf = (id: string): string => `(SELECT number FROM item WHERE node = _node AND hashed(id) = hashed(${id}))`;
 const isNamed = `number = ANY (ARRAY(SELECT ${numberOf('value')} FROM jsonb_array_elements_text(r->'ids')))`;
-const between = 'SELECT number, id, publisher, at, xml FROM item WHERE node = _node AND number > _after AND number < _before';
+const between =
+  'SELECT number, id, publisher, at, xml FROM item WHERE node = _node AND number > _after AND number < _before';
 
 /** Removes the oldest items of a node that are too many. */
-const trim = "DELETE FROM item WHERE node = _node AND number <= (SELECT number FROM item WHERE node = _node ORDER BY number DESC LIMIT 1 OFFSET (r->'most')::bigint)";
+const trim =
+  'DELETE FROM item WHERE node = _node AND number <= (SELECT number FROM item '
+  + "WHERE node = _node ORDER BY number DESC LIMIT 1 OFFSET (r->'most')::bigint)";
 
 /** @internal */
 export const nodeFunctions = [
   // Removes the items of deleted accounts, and answers how many; a node goes with its last item.
-  define('clear_nodes(_limit bigint) RETURNS bigint', `
+  define(
+    'clear_nodes(_limit bigint) RETURNS bigint',
+    `
     DECLARE _node bigint; _removed bigint; _count bigint := 0;
     BEGIN
       FOR _node IN SELECT id FROM node WHERE owner = '' LOOP
@@ -29,22 +34,29 @@ export const nodeFunctions = [
         DELETE FROM node WHERE id = _node;
       END LOOP;
       RETURN _count;
-    END`),
+    END`,
+  ),
   // As `withoutPerson` (../operations.ts).
-  define('without_person(_record json, _jid text) RETURNS text', `
+  define(
+    'without_person(_record json, _jid text) RETURNS text',
+    `
     BEGIN
       RETURN (SELECT json_object_agg(key, CASE key
         WHEN 'affiliations' THEN to_json(ARRAY(SELECT person FROM json_array_elements(part.value) AS person WHERE person->>'jid' <> _jid))
         WHEN 'subscriptions' THEN to_json(ARRAY(SELECT address FROM json_array_elements_text(part.value) AS address WHERE split_part(address, '/', 1) <> _jid))
         ELSE part.value END) FROM json_each(_record) AS part)::text;
-    END`),
+    END`,
+  ),
   // Takes the nodes from an address that has lost its account, and what nodes of others say of it.
-  define('leave_nodes(_jid text) RETURNS void', `
+  define(
+    'leave_nodes(_jid text) RETURNS void',
+    `
     BEGIN
       UPDATE node SET record = without_person(record::json, _jid) WHERE people = 1 AND strpos(record, btrim(to_json(_jid)::text, '"')) > 0;
       UPDATE node SET owner = '', name = id WHERE owner = _jid;
       IF FOUND THEN PERFORM clear_nodes(${removalBatchSize}); END IF;
-    END`),
+    END`,
+  ),
 ];
 
 /** @internal */
@@ -54,7 +66,11 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
     reply: (rows: [string, string][]) => rows.map(([node, record]) => ({ node, record: parsed<NodeRecord>(record) })),
   },
   'node.write': {
-    send: ({ owner, record }) => ({ record: JSON.stringify(record), people: Number(record.affiliations !== undefined || record.subscriptions !== undefined), isService: !isAccount(owner) }),
+    send: ({ owner, record }) => ({
+      record: JSON.stringify(record),
+      people: Number(record.affiliations !== undefined || record.subscriptions !== undefined),
+      isService: !isAccount(owner),
+    }),
     sql: `
       DECLARE _node bigint;
       BEGIN
@@ -96,7 +112,12 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
     reply: (page: { rows: (ItemRecord & { index: number })[]; count: number } | null, bounds) => {
       if (page === null) return null;
       const [rows, more] = fitting(page.rows, bounds);
-      return { items: rows.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })), more, count: page.count, index: rows[0]?.index ?? 0 };
+      return {
+        items: rows.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })),
+        more,
+        count: page.count,
+        index: rows[0]?.index ?? 0,
+      };
     },
   },
   'item.last': {
@@ -119,11 +140,20 @@ export const nodeProcedures: ProceduresOf<'node' | 'item'> = {
   },
 };
 
-type LastRow = readonly [owner: BareJid, node: string, record: string, item: ItemRecord, account: readonly [guarded: number, contact: string | null] | null];
+type LastRow = readonly [
+  owner: BareJid,
+  node: string,
+  record: string,
+  item: ItemRecord,
+  account: readonly [guarded: number, contact: string | null] | null,
+];
 
 function lastItemOf([owner, node, record, item, account]: LastRow, hasReader: boolean): LastItem {
   const [guarded, text = null] = account ?? [];
   const contact = parsed<RosterRecord | null>(text);
-  const standing = { isGuarded: guarded === 1, ...(contact && { contact: { subscription: contact.subscription, groups: contact.groups } }) };
+  const standing = {
+    isGuarded: guarded === 1,
+    ...(contact && { contact: { subscription: contact.subscription, groups: contact.groups } }),
+  };
   return { owner, node, record: parsed(record), item, ...(hasReader && { standing }) };
 }

@@ -1,4 +1,5 @@
-/** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written (procedure.ts). @module */
+/** The messages that wait for an account, and those that are set aside, in PL/pgSQL. Not here: how that is written
+ *  (procedure.ts). @module */
 import type { OfflineMessage } from '../../core/store/store.ts';
 import { notArchived, pageOf } from '../operations.ts';
 import type { Reply } from '../operations.ts';
@@ -8,13 +9,18 @@ import type { ProceduresOf } from './procedure.ts';
 /** @internal */
 export const offlineFunctions = [
   // As `namesOf` (../operations.ts).
-  define('names_of(_before jsonb, _more jsonb) RETURNS text', `
+  define(
+    'names_of(_before jsonb, _more jsonb) RETURNS text',
+    `
     DECLARE _names text[] := ARRAY(SELECT jsonb_array_elements_text((_before - ARRAY(SELECT jsonb_array_elements_text(_more))) || _more));
     BEGIN
       RETURN to_json(_names[cardinality(_names) - greatest(20, jsonb_array_length(_more)) + 1:])::text;
-    END`),
+    END`,
+  ),
   // Sets messages aside, and forgets what is too old or too much of it; answers how many of them had waited.
-  define('set_aside(_account bigint, _from bigint, _to bigint, r jsonb) RETURNS bigint', `
+  define(
+    'set_aside(_account bigint, _from bigint, _to bigint, r jsonb) RETURNS bigint',
+    `
     DECLARE _count bigint;
     BEGIN
       UPDATE aside SET had = names_of(had::jsonb, r->'had') WHERE account = _account AND sequence BETWEEN _from AND _to AND NOT had::jsonb @> (r->'had');
@@ -25,9 +31,12 @@ export const offlineFunctions = [
         SELECT sequence FROM aside WHERE account = _account AND at < (r->'since')::bigint
         UNION ALL (SELECT sequence FROM aside WHERE account = _account AND at >= (r->'since')::bigint ORDER BY sequence DESC OFFSET (r->'limit')::bigint)));
       RETURN _count;
-    END`),
+    END`,
+  ),
   // Answers as `offline.append` does; `r` has its `limit`, `screened` and `aside`.
-  define('enqueue(_jid text, _at bigint, _xml text, _archived bigint, r jsonb) RETURNS text', `
+  define(
+    'enqueue(_jid text, _at bigint, _xml text, _archived bigint, r jsonb) RETURNS text',
+    `
     DECLARE _account bigint; _sequence bigint; _screened integer := coalesce((r->'screened')::boolean, false)::integer; _aside boolean := r ? 'aside';
     BEGIN
       UPDATE account SET offline_sequence = offline_sequence + 1, offline_waiting = offline_waiting + (NOT _aside)::integer
@@ -38,10 +47,13 @@ export const offlineFunctions = [
       INSERT INTO offline (account, sequence, at, xml, archived) VALUES (_account, _sequence, _at, _xml, _archived);
       IF _aside THEN PERFORM set_aside(_account, _sequence, _sequence, r->'aside'); END IF;
       RETURN 'stored';
-    END`),
+    END`,
+  ),
 ];
 
-const itsAside = "(SELECT jsonb_build_object('had', had::jsonb, 'at', aside.at) FROM aside WHERE aside.account = offline.account AND aside.sequence = offline.sequence)";
+const itsAside =
+  "(SELECT jsonb_build_object('had', had::jsonb, 'at', "
+  + 'aside.at) FROM aside WHERE aside.account = offline.account AND aside.sequence = offline.sequence)';
 
 /** @internal */
 export const offlineProcedures: ProceduresOf<'offline'> = {
@@ -53,7 +65,8 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
         IF r ? 'archived' AND NOT is_archived(r->>'account', (r->'archived')::bigint) THEN RETURN NULL; END IF;
         RETURN to_jsonb(enqueue(r->>'account', (r->'at')::bigint, r->>'xml', (r->'archived')::bigint, r));
       END`,
-    reply: (outcome: Reply<'offline.append'> | null, { account, archived = 0 }) => outcome ?? refuse(notArchived(account, archived)),
+    reply: (outcome: Reply<'offline.append'> | null, { account, archived = 0 }) =>
+      outcome ?? refuse(notArchived(account, archived)),
   },
   'offline.read': {
     send: ({ maxBytes }) => ({ limit: Infinity, maxLength: maxBytes }),

@@ -3,8 +3,9 @@
 /** Where a PostgreSQL store is, and how long it waits.
  *  @public */
 export interface PostgresStoreOptions {
-  /** `postgres://user@host:port/database`, with the parameters `sslmode`, `sslrootcert`, `sslcert`, `sslkey`, `user`, `port`, and `host` for the directory
-   *  of a Unix socket. Without `sslmode`, a database that is not on loopback must have TLS and a trusted certificate for its name. */
+  /** `postgres://user@host:port/database`, with the parameters `sslmode`, `sslrootcert`, `sslcert`, `sslkey`, `user`,
+   *  `port`, and `host` for the directory of a Unix socket. Without `sslmode`, a database that is not on loopback must
+   *  have TLS and a trusted certificate for its name. */
   readonly url: string;
   /** By default the one in the URL, or else the environment variable `PGPASSWORD`. */
   readonly password?: string;

@@ -1,11 +1,13 @@
-/** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip. Variables of PL/pgSQL begin with an
- *  underscore, which no column does; `r` is the request. Not here: the table of all of them (procedures.ts). @module */
+/** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip.
+ *  Variables of PL/pgSQL begin with an underscore, which no column does; `r` is the request. Not here: the table of all
+ *  of them (procedures.ts). @module */
 import type { AllOperations } from '../../core/store/operations.ts';
 import type { Operation, Reply } from '../operations.ts';
 
 /** @internal */
 export interface Procedure<O extends Operation> {
-  /** A block of PL/pgSQL that returns `jsonb`. To refuse a request it returns before it has written anything, and `reply` throws. */
+  /** A block of PL/pgSQL that returns `jsonb`. To refuse a request it returns before it has written anything, and
+   *  `reply` throws. */
   readonly sql: string;
   /** Fields that `r` has in addition to the request's parameters, or instead of them. */
   readonly send?: (request: AllOperations[O]['request']) => object;
@@ -15,7 +17,9 @@ export interface Procedure<O extends Operation> {
 
 /** The procedures of the operations whose names begin with a noun.
  *  @internal */
-export type ProceduresOf<Noun extends string> = { readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O> };
+export type ProceduresOf<Noun extends string> = {
+  readonly [O in Extract<Operation, `${Noun}.${string}`>]: Procedure<O>;
+};
 
 /** Whether a process has the database to itself, or others write at the same time.
  *  @internal */
@@ -23,7 +27,8 @@ export type Use = 'alone' | 'shared';
 
 /** The statement that makes a function.
  *  @internal */
-export const define = (head: string, block: string): string => `CREATE OR REPLACE FUNCTION ${head} LANGUAGE plpgsql AS $$ ${block} $$;\n`;
+export const define = (head: string, block: string): string =>
+  `CREATE OR REPLACE FUNCTION ${head} LANGUAGE plpgsql AS $$ ${block} $$;\n`;
 
 /** A block that returns one value, or null where the query has no row.
  *  @internal */
@@ -45,8 +50,8 @@ export const accountId = "(SELECT id FROM account WHERE jid = r->>'account')";
  *  @internal */
 export const texts = (name: string): string => `ARRAY(SELECT jsonb_array_elements_text(r->'${name}'))`;
 
-/** A block that adds rows to `_page` until there is one more than fits. PostgreSQL counts code points, which are never more than the code units that
- *  the limit means: so it reads enough, and `fitting` (../operations.ts) makes the cut.
+/** A block that adds rows to `_page` until there is one more than fits. PostgreSQL counts code points, which are never
+ *  more than the code units that the limit means: so it reads enough, and `fitting` (../operations.ts) makes the cut.
  *  @internal */
 export const paging = (query: string): string => `
   DECLARE _row record; _length bigint := 0;
@@ -61,7 +66,7 @@ export const paging = (query: string): string => `
 /** A `paging` block that reads from the end that the request asks for.
  *  @internal */
 export const pagingBy = (query: string, ...columns: readonly string[]): string => `
-  IF (r->'isLast')::boolean THEN ${paging(`${query} ORDER BY ${columns.map((column) => `${column} DESC`).join()} LIMIT (r->'limit')::bigint + 1`)}
+  IF (r->'isLast')::boolean THEN ${paging(`${query} ORDER BY ` + `${columns.map((column) => `${column} DESC`).join()} ` + `LIMIT (r->'limit')::bigint + 1`)}
   ELSE ${paging(`${query} ORDER BY ${columns.join()} LIMIT (r->'limit')::bigint + 1`)}
   END IF;`;
 

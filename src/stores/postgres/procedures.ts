@@ -1,5 +1,5 @@
-/** Every operation as a function of the database, and how requests and answers travel. Not here: what each does (accounts.ts, offline.ts, archive.ts,
- *  nodes.ts, rooms.ts). @module */
+/** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
+ *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
 import type { AllOperations } from '../../core/store/operations.ts';
 import type { Operation, Reply } from '../operations.ts';
 import { accountProcedures } from './accounts.ts';
@@ -11,7 +11,13 @@ import type { Procedure, Use } from './procedure.ts';
 import { roomProcedures } from './rooms.ts';
 
 /** All procedures, the most frequent first, because the database tries them in this order. */
-const procedures: { readonly [O in Operation]: Procedure<O> } = { ...archiveProcedures, ...offlineProcedures, ...accountProcedures, ...nodeProcedures, ...roomProcedures };
+const procedures: { readonly [O in Operation]: Procedure<O> } = {
+  ...archiveProcedures,
+  ...offlineProcedures,
+  ...accountProcedures,
+  ...nodeProcedures,
+  ...roomProcedures,
+};
 
 const adminQueries = {
   domains: {
@@ -33,9 +39,14 @@ export type AdminQuery = keyof typeof adminQueries;
 export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
   const blocks = Object.entries({ ...more, ...procedures, ...adminQueries });
   return [
-    ...offlineFunctions, ...archiveFunctions(use), ...nodeFunctions,
+    ...offlineFunctions,
+    ...archiveFunctions(use),
+    ...nodeFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
-    define('carry_out(r jsonb) RETURNS jsonb', `BEGIN CASE r->>'op' ${blocks.map(([op]) => `WHEN '${op}' THEN RETURN "${op}"(r);`).join('\n')} END CASE; END`),
+    define(
+      'carry_out(r jsonb) RETURNS jsonb',
+      `BEGIN CASE r->>'op' ${blocks.map(([op]) => `WHEN '${op}' THEN RETURN "${op}"(r);`).join('\n')} END CASE; END`,
+    ),
   ].join('');
 }
 
@@ -60,5 +71,5 @@ export function representable(_key: string, value: unknown): unknown {
  *  @internal */
 export function replyOf<O extends Operation>(request: Request<O>, answer: unknown): Reply<O> {
   const { reply }: Procedure<O> = procedures[request.op];
-  return reply === undefined ? answer as Reply<O> : reply(answer as never, request);
+  return reply === undefined ? (answer as Reply<O>) : reply(answer as never, request);
 }

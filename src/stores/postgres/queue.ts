@@ -1,4 +1,5 @@
-/** The requests that have no answer yet, oldest first; bounded in size. Not here: who carries them out (store.ts). @module */
+/** The requests that have no answer yet, oldest first; bounded in size. Not here: who carries them out (store.ts).
+ *  @module */
 
 /** @internal */
 export interface Pending {
@@ -30,7 +31,8 @@ export class Queue {
   }
 
   add(pending: Pending): void {
-    if (this.#length + lengthOf(pending) > queueLength) return pending.reject(new Error('too many requests wait for the database'));
+    if (this.#length + lengthOf(pending) > queueLength)
+      return pending.reject(new Error('too many requests wait for the database'));
     this.#length += lengthOf(pending);
     this.#waiting.push(pending);
   }
@@ -38,7 +40,9 @@ export class Queue {
   /** The oldest requests. They stay until they are answered or refused. */
   group(): readonly Pending[] {
     let length = 0;
-    return this.#waiting.slice(0, groupLimit).filter((pending, index) => (length += lengthOf(pending)) <= groupLength || index === 0);
+    return this.#waiting
+      .slice(0, groupLimit)
+      .filter((pending, index) => (length += lengthOf(pending)) <= groupLength || index === 0);
   }
 
   /** Answers the oldest requests. */

@@ -11,7 +11,11 @@ export const roomProcedures: ProceduresOf<'room'> = {
   },
   'room.read': { sql: one("SELECT record FROM room WHERE jid = r->>'room'"), reply: parsed },
   'room.write': {
-    send: ({ record, listing }) => ({ room: record.room, record: JSON.stringify(record), listing: JSON.stringify(listing) }),
+    send: ({ record, listing }) => ({
+      room: record.room,
+      record: JSON.stringify(record),
+      listing: JSON.stringify(listing),
+    }),
     sql: `
       BEGIN
         INSERT INTO room (jid, record, listing) VALUES (r->>'room', r->>'record', r->>'listing')

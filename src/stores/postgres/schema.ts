@@ -1,7 +1,9 @@
-/** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../sqlite/schema.ts says what they mean. A migration, once released, is
- *  never edited: a change is one more at the end of the list. Not here: who applies them (migrate.ts). @module */
+/** The tables of the PostgreSQL store. They are those of SQLite, column by column, and ../sqlite/schema.ts says what
+ *  they mean. A migration, once released, is never edited: a change is one more at the end of the list. Not here: who
+ *  applies them (migrate.ts). @module */
 
-/** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no index depends on a locale.
+/** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no
+ *  index depends on a locale.
  *  @internal */
 export const migrations: readonly string[] = [
   String.raw`
@@ -129,7 +131,7 @@ export const migrations: readonly string[] = [
   `,
 ];
 
-/** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them what they need raises `oldestBeside`: then a
- *  cluster has to stop for the upgrade.
+/** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them
+ *  what they need raises `oldestBeside`: then a cluster has to stop for the upgrade.
  *  @internal */
 export const schemaVersion = { written: migrations.length, oldestBeside: 2 } as const;

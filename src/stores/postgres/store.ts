@@ -46,7 +46,10 @@ export class GroupedStore implements FullStore {
     this.#fence = fence;
     this.#options = options;
     this.#ended = this.#work();
-    this.#query('leftovers').then((hasAny) => hasAny === true && this.#clearSoon(), () => {});
+    this.#query('leftovers').then(
+      (hasAny) => hasAny === true && this.#clearSoon(),
+      () => {},
+    );
   }
 
   /** @throws (rejects) DatabaseFailure */
@@ -118,16 +121,22 @@ export class GroupedStore implements FullStore {
     void this.#fence.connection.lost.then(() => this.#wake());
   }
 
-  /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a savepoint. One that has met
-   *  the locks of another writer is halved too, since a smaller one holds fewer; a single request is tried again. */
+  /** A group that the database refuses is halved until the request is found. That is rare, so no request pays for a
+   *  savepoint. One that has met the locks of another writer is halved too, since a smaller one holds fewer; a single
+   *  request is tried again. */
   async #runGroup(group: readonly Pending[]): Promise<Outage | undefined> {
-    const attempt = await this.#fence.attempt(group.map(({ text }) => text), group.some(({ writes }) => writes));
-    if (attempt.type === 'lost') return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
+    const attempt = await this.#fence.attempt(
+      group.map(({ text }) => text),
+      group.some(({ writes }) => writes),
+    );
+    if (attempt.type === 'lost')
+      return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
     if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
-    if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue)) return this.#runGroup(group);
+    if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue))
+      return this.#runGroup(group);
     if (group.length <= 1) return void this.#queue.refuse(attempt.failure, group.length);
     const half = group.length >> 1;
-    return await this.#runGroup(group.slice(0, half)) ?? this.#runGroup(group.slice(half));
+    return (await this.#runGroup(group.slice(0, half))) ?? this.#runGroup(group.slice(half));
   }
 
   async #reconnect({ since, failure: first, doubted }: Outage): Promise<void> {
@@ -139,7 +148,8 @@ export class GroupedStore implements FullStore {
       const outcome = await this.#fence.resume().catch((error: unknown) => failureOf(url, error));
       const overdue = this.#overdue;
       if (typeof outcome === 'boolean') {
-        if (outcome && doubted === undefined) return this.#fail(new DatabaseFailure(url, 'has a commit that this process has not asked for', 'content'));
+        if (outcome && doubted === undefined)
+          return this.#fail(new DatabaseFailure(url, 'has a commit that this process has not asked for', 'content'));
         if (outcome) this.#queue.answer(doubted ?? []);
         // Requests expire after a reconnection too, or one that breaks each connection would be tried for ever.
         this.#queue.expire(failure, overdue);
@@ -151,7 +161,14 @@ export class GroupedStore implements FullStore {
       failure = outcome;
       // A refusal says that nothing was kept. Where that is not known, the server must not go on as if it were.
       if (doubted === undefined) this.#queue.expire(failure, overdue);
-      else if (since <= overdue) return this.#fail(new DatabaseFailure(url, 'went away during a commit and has not come back, so the last writes may or may not be stored', 'content'));
+      else if (since <= overdue)
+        return this.#fail(
+          new DatabaseFailure(
+            url,
+            'went away during a commit and has not come back, so the last writes may or may not be stored',
+            'content',
+          ),
+        );
     }
   }
 
@@ -166,7 +183,10 @@ export class GroupedStore implements FullStore {
   #clearSoon(): void {
     this.#clearing ??= setTimeout(() => {
       this.#clearing = undefined;
-      this.perform({ op: 'archive.expire', before: 0, limit: removalBatchSize }).then((count) => count === removalBatchSize && this.#clearSoon(), () => {});
+      this.perform({ op: 'archive.expire', before: 0, limit: removalBatchSize }).then(
+        (count) => count === removalBatchSize && this.#clearSoon(),
+        () => {},
+      );
     }, 100).unref();
   }
 }

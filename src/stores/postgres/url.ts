@@ -1,5 +1,5 @@
-/** Reads the URL of a database. The driver could, but it takes a mistyped `sslmode` for none, and a configuration is checked without loading it.
- *  Spec: libpq, "Connection URIs". @module */
+/** Reads the URL of a database. The driver could, but it takes a mistyped `sslmode` for none, and a configuration is
+ *  checked without loading it. Spec: libpq, "Connection URIs". @module */
 
 const modes = ['disable', 'require', 'verify-ca', 'verify-full'] as const;
 const parameters: readonly string[] = ['host', 'port', 'user', 'sslmode', 'sslrootcert', 'sslcert', 'sslkey'];

@@ -8,7 +8,8 @@ import { serialize } from '../../core/xml/writer.ts';
 import type { NodeRecord } from '../../core/store/node-operations.ts';
 import type { RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
 
-/** Attributes that hold an address, of a stanza (RFC 6120 §8.1), a bookmark (XEP-0048 §3) or an item of a privacy list (XEP-0016 §2.1). */
+/** Attributes that hold an address, of a stanza (RFC 6120 §8.1), a bookmark (XEP-0048 §3) or an item of a privacy list
+ *  (XEP-0016 §2.1). */
 const addressed: readonly string[] = ['from', 'to', 'jid', 'by', 'value'];
 
 /** New addresses for old ones.
@@ -25,15 +26,17 @@ export class Addresses {
     const jid = parseJid(text);
     const domain = jid === undefined ? undefined : this.#domains.get(jid.domain);
     if (jid === undefined || domain === undefined) return text;
-    return `${jid.local === undefined ? '' : `${jid.local}@`}${domain}${jid.resource === undefined ? '' : `/${jid.resource}`}` as T;
+    return (`${jid.local === undefined ? '' : `${jid.local}@`}${domain}`
+      + `${jid.resource === undefined ? '' : `/${jid.resource}`}`) as T;
   }
 
   xml(text: string): string {
     const visit = (element: Element): boolean => {
-      const isChanged = addressed.filter((name) => {
-        const before = element.attrs[name];
-        return before !== undefined && (element.attrs[name] = this.jid(before)) !== before;
-      }).length > 0;
+      const isChanged =
+        addressed.filter((name) => {
+          const before = element.attrs[name];
+          return before !== undefined && (element.attrs[name] = this.jid(before)) !== before;
+        }).length > 0;
       return element.getChildElements().map(visit).includes(true) || isChanged;
     };
     try {
@@ -45,12 +48,22 @@ export class Addresses {
   }
 
   contact(record: RosterRecord): RosterRecord {
-    return { ...record, jid: this.jid(record.jid), ...(record.request !== undefined && { request: this.xml(record.request) }) };
+    return {
+      ...record,
+      jid: this.jid(record.jid),
+      ...(record.request !== undefined && { request: this.xml(record.request) }),
+    };
   }
 
   room({ subject, ...record }: RoomRecord): RoomRecord {
     const affiliations = record.affiliations.map((each) => ({ ...each, jid: this.jid(each.jid) }));
-    return { ...record, room: this.jid(record.room), creator: this.jid(record.creator), affiliations, ...(subject && { subject: { ...subject, by: this.jid(subject.by) } }) };
+    return {
+      ...record,
+      room: this.jid(record.room),
+      creator: this.jid(record.creator),
+      affiliations,
+      ...(subject && { subject: { ...subject, by: this.jid(subject.by) } }),
+    };
   }
 
   listing(listing: RoomListing): RoomListing {

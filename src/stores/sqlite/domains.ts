@@ -1,5 +1,5 @@
-/** Which domains a store has anything of, and how much. A server serves one of them; the others are those that it served before.
- *  Not here: how accounts get to another domain (move.ts). @module */
+/** Which domains a store has anything of, and how much. A server serves one of them; the others are those that it
+ *  served before. Not here: how accounts get to another domain (move.ts). @module */
 import { DatabaseSync } from 'node:sqlite';
 import { databaseFile, defaultPatienceMs, wait } from './sqlite-database.ts';
 
@@ -21,7 +21,10 @@ export function domainsIn(directory: string): readonly KeptDomain[] {
   const database = new DatabaseSync(databaseFile(directory));
   try {
     wait(database, defaultPatienceMs);
-    return database.prepare(counted).all().map((row) => ({ ...row }) as unknown as KeptDomain);
+    return database
+      .prepare(counted)
+      .all()
+      .map((row) => ({ ...row }) as unknown as KeptDomain);
   } finally {
     database.close();
   }

@@ -45,8 +45,16 @@ export function moveDomain(options: SqliteStoreOptions, from: string, to: string
 /** Moves a domain in an open database.
  *  @internal */
 export function move(database: DatabaseSync, from: string, to: string): Moved {
-  const addresses = new Addresses(new Map([[from, to], ...domainsBelow(database, from).map((domain) => [domain, `${domain.slice(0, -from.length)}${to}`] as const)]));
-  const json = <T>(change: (record: T) => T) => (text: string): string => JSON.stringify(change(JSON.parse(text) as T));
+  const addresses = new Addresses(
+    new Map([
+      [from, to],
+      ...domainsBelow(database, from).map((domain) => [domain, `${domain.slice(0, -from.length)}${to}`] as const),
+    ]),
+  );
+  const json =
+    <T>(change: (record: T) => T) =>
+    (text: string): string =>
+      JSON.stringify(change(JSON.parse(text) as T));
   const functions = {
     new_jid: (text: string) => addresses.jid(text),
     new_xml: (text: string) => addresses.xml(text),
@@ -55,33 +63,51 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
     new_listing: json(addresses.listing.bind(addresses)),
     new_node: json(addresses.node.bind(addresses)),
     is_new: (jid: string) => Number(addresses.isNew(jid as BareJid)),
-    without_subscription: json((record: object) => ({ ...record, request: undefined, subscription: 'none', approved: false })),
+    without_subscription: json((record: object) => ({
+      ...record,
+      request: undefined,
+      subscription: 'none',
+      approved: false,
+    })),
   };
-  for (const [name, change] of Object.entries(functions)) database.function(name, { deterministic: true }, (text) => change(String(text)));
+  for (const [name, change] of Object.entries(functions))
+    database.function(name, { deterministic: true }, (text) => change(String(text)));
   refuseTaken(database);
   const change = (sql: string): number => Number(database.prepare(sql).run().changes);
   // Nobody's copy of a roster is good any more (RFC 6121 §2.6).
   change(`UPDATE account SET roster_version = max(roster_version + 1, ${Date.now()})`);
   const accounts = change('UPDATE account SET jid = new_jid(jid) WHERE jid <> new_jid(jid)');
-  const contacts = change('UPDATE OR REPLACE roster SET jid = new_jid(jid), record = new_contact(record) WHERE jid <> new_jid(jid)');
+  const contacts = change(
+    'UPDATE OR REPLACE roster SET jid = new_jid(jid), record = new_contact(record) WHERE jid <> new_jid(jid)',
+  );
   const strangers = change(`
     UPDATE roster SET record = without_subscription(record)
     WHERE account IN (SELECT id FROM account WHERE is_new(jid)) AND NOT is_new(jid) AND record ->> 'subscription' <> 'none'`);
-  const messages = change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)') + waitingInArchives(database);
+  const messages =
+    change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)') + waitingInArchives(database);
   moveArchives(change);
   change('UPDATE document SET xml = new_xml(xml) WHERE xml <> new_xml(xml)');
   change('UPDATE node SET owner = new_jid(owner), record = new_node(record)');
   // The name of an item may be an address: that of a room is the name of its bookmark (XEP-0402 §3).
   change('UPDATE OR REPLACE item SET id = new_jid(id), publisher = new_jid(publisher), xml = new_xml(xml)');
   change('UPDATE privacy SET lists = new_xml(lists) WHERE lists <> new_xml(lists)');
-  const rooms = Number(database.prepare('SELECT count(*) AS rooms FROM room WHERE jid <> new_jid(jid)').get()?.['rooms']);
+  const rooms = Number(
+    database.prepare('SELECT count(*) AS rooms FROM room WHERE jid <> new_jid(jid)').get()?.['rooms'],
+  );
   change('UPDATE room SET jid = new_jid(jid), record = new_room(record), listing = new_listing(listing)');
   return { accounts, rooms, contacts, messages, strangers };
 }
 
 /** Counts the offline messages whose text is in an archive and will be rewritten. */
 function waitingInArchives(database: DatabaseSync): number {
-  return Number(database.prepare('SELECT count(*) AS messages FROM offline JOIN archive ON archive.id = archived WHERE archive.xml <> new_xml(archive.xml)').get()?.['messages']);
+  return Number(
+    database
+      .prepare(
+        'SELECT count(*) AS messages FROM offline JOIN archive ON '
+          + 'archive.id = archived WHERE archive.xml <> new_xml(archive.xml)',
+      )
+      .get()?.['messages'],
+  );
 }
 
 /** Rewrites the archives. If an archive has a peer under both the old and the new address, the two are merged. */
@@ -97,19 +123,30 @@ function moveArchives(change: (sql: string) => number): void {
 
 /** The domains of rooms and of services with nodes below a domain. */
 function domainsBelow(database: DatabaseSync, domain: string): readonly string[] {
-  const all = database.prepare("SELECT substr(jid, instr(jid, '@') + 1) AS domain FROM room UNION SELECT owner FROM node WHERE instr(owner, '@') = 0").all();
+  const all = database
+    .prepare(
+      'SELECT substr(jid, instr(jid, '
+        + "'@') + 1) AS domain FROM room UNION SELECT owner FROM node WHERE instr(owner, '@') = 0",
+    )
+    .all();
   return all.map((row) => String(row['domain'])).filter((each) => each.endsWith(`.${domain}`));
 }
 
 /** Refuses a move that would give two accounts, rooms or nodes the same name. */
 function refuseTaken(database: DatabaseSync): void {
-  const named = (table: string): string => `SELECT new_jid(jid) AS name FROM ${table} WHERE jid <> new_jid(jid) AND new_jid(jid) IN (SELECT jid FROM ${table}) ORDER BY name`;
+  const named = (table: string): string =>
+    `SELECT new_jid(jid) AS name FROM ${table} WHERE jid <> new_jid(jid) `
+    + `AND new_jid(jid) IN (SELECT jid FROM ${table}) ORDER BY name`;
   const nodes = `
     SELECT 'the node ' || name || ' of ' || new_jid(owner) AS name FROM node AS old
     WHERE owner <> new_jid(owner) AND EXISTS (SELECT 1 FROM node WHERE owner = new_jid(old.owner) AND name = old.name) ORDER BY name`;
   for (const query of [named('account'), named('room'), nodes]) {
     const taken = database.prepare(query).all();
     const [first] = taken;
-    if (first !== undefined) throw new Error(`Nothing was moved: ${String(first['name'])} already exists${taken.length > 1 ? `, and so do ${taken.length - 1} others` : ''}.`);
+    if (first !== undefined)
+      throw new Error(
+        `Nothing was moved: ${String(first['name'])} already `
+          + `exists${taken.length > 1 ? `, and so do ${taken.length - 1} others` : ''}.`,
+      );
   }
 }

@@ -31,13 +31,15 @@ const ownedCode = 'WAYSTATE_OWNED';
 
 /** Whether a store can't be opened because its directory is somebody else's.
  *  @internal */
-export const isOwned = (error: unknown): boolean => error instanceof Error && 'code' in error && error.code === ownedCode;
+export const isOwned = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && error.code === ownedCode;
 
 const ownerFile = (directory: string): string => join(directory, 'waystate.owner');
 
 /** Makes this process the owner of a directory, which is made where it is missing.
  *  @returns lets go of it
- *  @throws Error for which {@link isOwned} is true, of one sentence that names the owner; or one that says why the store can't be opened.
+ *  @throws Error for which {@link isOwned} is true, of one sentence that names the owner; or one that says why the
+ *  store can't be opened.
  *  @internal */
 export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }: SqliteStoreOptions): () => void {
   const file = join(directory, 'waystate.lock');
@@ -49,7 +51,12 @@ export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }:
     lock = new DatabaseSync(file, { timeout: 0 });
     lock.exec('PRAGMA journal_mode = MEMORY');
     take(lock, directory, busyTimeoutMs);
-    describe(directory, { pid: process.pid, host: hostname(), since: new Date().toISOString(), isBrief: exclusive === 'briefly' });
+    describe(directory, {
+      pid: process.pid,
+      host: hostname(),
+      since: new Date().toISOString(),
+      isBrief: exclusive === 'briefly',
+    });
   } catch (error) {
     lock?.close();
     throw isOwned(error) ? error : failureOf(directory, error);
@@ -71,16 +78,24 @@ function take(lock: DatabaseSync, directory: string, patienceMs: number): void {
       // An owner describes itself as soon as it is one.
       pause(stepMs);
       const owner = ownerOf(directory);
-      if (owner?.isBrief === false || waitedMs >= patienceMs) throw Object.assign(new Error(refusalOf(directory, owner)), { code: ownedCode });
+      if (owner?.isBrief === false || waitedMs >= patienceMs)
+        throw Object.assign(new Error(refusalOf(directory, owner)), { code: ownedCode });
     }
   }
 }
 
 function refusalOf(directory: string, owner: Owner | undefined): string {
-  if (owner === undefined) return `The data directory ${directory} is in use by another process, or on a file system without locks.`;
+  if (owner === undefined)
+    return `The data directory ${directory} is in use by another process, or on a file system without locks.`;
   const { pid, host, since, address } = owner;
-  const place = [...(address === undefined ? [] : [`at ${address}`]), ...(host === hostname() ? [] : [`on ${host}`])].join(' ');
-  return `The data directory ${directory} is in use by process ${pid}${place && ` ${place}`}, since ${since.slice(0, 16).replace('T', ' ')} UTC.`;
+  const place = [
+    ...(address === undefined ? [] : [`at ${address}`]),
+    ...(host === hostname() ? [] : [`on ${host}`]),
+  ].join(' ');
+  return (
+    `The data directory ${directory} is in use by process ${pid}${place && ` ${place}`}, `
+    + `since ${since.slice(0, 16).replace('T', ' ')} UTC.`
+  );
 }
 
 /** The described owner of a directory, if any; after a crash it is a process that is gone.

@@ -1,5 +1,5 @@
-/** The archives of accounts and rooms, as SQL statements. Not here: what numbers mean (archive.ts), the tables (schema.ts), what waits for an account
- *  (sqlite-offline.ts). @module */
+/** The archives of accounts and rooms, as SQL statements. Not here: what numbers mean (archive.ts), the tables
+ *  (schema.ts), what waits for an account (sqlite-offline.ts). @module */
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchiveOutcome } from '../../core/store/archive-operations.ts';
@@ -13,8 +13,14 @@ import type { OfflineQueue } from './sqlite-offline.ts';
 
 /** Prepares the statements.
  *  @internal */
-export function archiveOperations(database: DatabaseSync, queue: OfflineQueue, known: IdCache): OperationsOf<'archive'> {
-  const replace = database.prepare('UPDATE archive SET xml = ? WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)');
+export function archiveOperations(
+  database: DatabaseSync,
+  queue: OfflineQueue,
+  known: IdCache,
+): OperationsOf<'archive'> {
+  const replace = database.prepare(
+    'UPDATE archive SET xml = ? WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
+  );
   return {
     'archive.append': appending(database, queue, known),
     'archive.read': reading(database, known),
@@ -23,8 +29,14 @@ export function archiveOperations(database: DatabaseSync, queue: OfflineQueue, k
   };
 }
 
-function appending(database: DatabaseSync, queue: OfflineQueue, known: IdCache): OperationsOf<'archive'>['archive.append'] {
-  const insert = database.prepare('INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (?, ?, ?, ?, ?, ?)');
+function appending(
+  database: DatabaseSync,
+  queue: OfflineQueue,
+  known: IdCache,
+): OperationsOf<'archive'>['archive.append'] {
+  const insert = database.prepare(
+    'INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (?, ?, ?, ?, ?, ?)',
+  );
   const append = ({ owner: jid, peer, at, xml, sender, offline }: ArchiveEntry): ArchiveOutcome => {
     const owner = known.ensureOwner(jid);
     if (owner === undefined) return 'no-owner';
@@ -47,7 +59,9 @@ const accessPaths = {
   owner: 'archive INDEXED BY archive_owner WHERE owner = ? AND id BETWEEN ? AND ?',
   peer: 'archive INDEXED BY archive_peer WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ?',
   resource: 'archive INDEXED BY archive_peer WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ? AND resource = ?',
-  ids: `archive WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ifnull(?, peer) AND resource IS ifnull(?, resource) AND id IN (SELECT value FROM json_each(?))`,
+  ids:
+    'archive WHERE owner = ? AND id BETWEEN ? AND ? AND peer = ifnull(?, '
+    + 'peer) AND resource IS ifnull(?, resource) AND id IN (SELECT value FROM json_each(?))',
 } as const;
 
 interface PageStatements {
@@ -58,24 +72,46 @@ interface PageStatements {
 
 function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'>['archive.read'] {
   const has = database.prepare('SELECT 1 FROM archive WHERE id = ? AND owner = ?');
-  const prepared = Object.fromEntries(Object.entries(accessPaths).map(([name, path]) => {
-    const page = `SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, resource, sender, xml FROM ${path} ORDER BY id`;
-    const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} LIMIT ?)`;
-    return [name, { oldest: database.prepare(`${page} LIMIT ?`), newest: database.prepare(`${page} DESC LIMIT ?`), count: database.prepare(count) }];
-  })) as Readonly<Record<keyof typeof accessPaths, PageStatements>>;
+  const prepared = Object.fromEntries(
+    Object.entries(accessPaths).map(([name, path]) => {
+      const page =
+        'SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, '
+        + `resource, sender, xml FROM ${path} ORDER BY id`;
+      const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} LIMIT ?)`;
+      return [
+        name,
+        {
+          oldest: database.prepare(`${page} LIMIT ?`),
+          newest: database.prepare(`${page} DESC LIMIT ?`),
+          count: database.prepare(count),
+        },
+      ];
+    }),
+  ) as Readonly<Record<keyof typeof accessPaths, PageStatements>>;
   return (query) => {
     const { owner: jid, with: peer, ids, countTo, isLast, limit } = query;
     // Nobody has the number 0.
     const owner = known.owner(jid) ?? 0;
     if (numbersIn(query).some((id) => has.get(id, owner) === undefined)) return null;
     const [bare, resource] = peer === undefined ? [null, null] : partsOf(peer);
-    const number = bare === null ? null : known.peer(bare) ?? 0;
+    const number = bare === null ? null : (known.peer(bare) ?? 0);
     const path = ids !== undefined ? 'ids' : resource !== null ? 'resource' : number !== null ? 'peer' : 'owner';
-    const values = [owner, ...rangeOf(query), ...{ ids: [number, resource, JSON.stringify(ids)], resource: [number, resource], peer: [number], owner: [] }[path]];
-    const rows = prepared[path][isLast ? 'newest' : 'oldest'].iterate(...values, Math.min(limit + 1, Number.MAX_SAFE_INTEGER));
+    const values = [
+      owner,
+      ...rangeOf(query),
+      ...{ ids: [number, resource, JSON.stringify(ids)], resource: [number, resource], peer: [number], owner: [] }[
+        path
+      ],
+    ];
+    const rows = prepared[path][isLast ? 'newest' : 'oldest'].iterate(
+      ...values,
+      Math.min(limit + 1, Number.MAX_SAFE_INTEGER),
+    );
     const [messages, more] = fitting(messagesOf(rows), query);
     if (countTo === undefined) return { messages, more };
-    const { count } = prepared[path].count.get(...values, Math.min(countTo + 1, Number.MAX_SAFE_INTEGER)) as { count: number };
+    const { count } = prepared[path].count.get(...values, Math.min(countTo + 1, Number.MAX_SAFE_INTEGER)) as {
+      count: number;
+    };
     return { messages, more, count };
   };
 }
@@ -83,8 +119,20 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
 /** Rows one by one, so that no more is read than is asked for. */
 function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<ArchivedMessage> {
   for (const row of rows) {
-    const { id, peer, resource, sender, xml } = row as { id: number; peer: string; resource: string | null; sender: BareJid | null; xml: string };
-    yield { id, peer: resource === null ? peer : `${peer}/${resource}`, at: timeOf(id), xml, ...(sender !== null && { sender }) };
+    const { id, peer, resource, sender, xml } = row as {
+      id: number;
+      peer: string;
+      resource: string | null;
+      sender: BareJid | null;
+      xml: string;
+    };
+    yield {
+      id,
+      peer: resource === null ? peer : `${peer}/${resource}`,
+      at: timeOf(id),
+      xml,
+      ...(sender !== null && { sender }),
+    };
   }
 }
 
@@ -96,7 +144,9 @@ export const removalBatchSize = 250;
 /** Takes the archive from an address that has lost its account or its room.
  *  @internal */
 export function archiveRemoval(database: DatabaseSync, known: IdCache): (owner: BareJid) => void {
-  const leave = database.prepare('UPDATE owner SET jid = NULL WHERE jid = :jid AND NOT EXISTS (SELECT 1 FROM account WHERE jid = :jid)');
+  const leave = database.prepare(
+    'UPDATE owner SET jid = NULL WHERE jid = :jid AND NOT EXISTS (SELECT 1 FROM account WHERE jid = :jid)',
+  );
   const clear = clearing(database, known);
   return (jid) => {
     if (leave.run({ jid }).changes === 0) return;
@@ -135,16 +185,28 @@ function expiring(database: DatabaseSync, known: IdCache): OperationsOf<'archive
   };
 }
 
-/** Removes the messages that a query finds, and the peers of whom nothing is left; what waits for an account gets its text.
+/** Removes the messages that a query finds, and the peers of whom nothing is left; what waits for an account gets its
+ *  text.
  *  @param which its parameters are one that is its own, and the highest number of messages */
 function removing(database: DatabaseSync, known: IdCache, which: string): (value: number, limit: number) => number {
   const remember = database.prepare(`UPDATE retired SET archive_id = last FROM (${lastNumber})`);
-  const find = database.prepare(`SELECT id, peer, EXISTS (SELECT 1 FROM offline WHERE archived = archive.id) AS waits FROM archive WHERE id IN (${which})`);
-  const move = database.prepare('UPDATE offline SET xml = (SELECT xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ?');
+  const find = database.prepare(
+    'SELECT id, peer, EXISTS (SELECT 1 FROM offline WHERE archived '
+      + `= archive.id) AS waits FROM archive WHERE id IN (${which})`,
+  );
+  const move = database.prepare(
+    'UPDATE offline SET xml = (SELECT xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ?',
+  );
   const remove = database.prepare('DELETE FROM archive WHERE id = ?');
-  const forget = database.prepare('DELETE FROM peer WHERE id = :id AND NOT EXISTS (SELECT 1 FROM archive WHERE peer = :id)');
+  const forget = database.prepare(
+    'DELETE FROM peer WHERE id = :id AND NOT EXISTS (SELECT 1 FROM archive WHERE peer = :id)',
+  );
   return (value, limit) => {
-    const found = find.all(value, limit) as unknown as readonly { readonly id: number; readonly peer: number; readonly waits: number }[];
+    const found = find.all(value, limit) as unknown as readonly {
+      readonly id: number;
+      readonly peer: number;
+      readonly waits: number;
+    }[];
     if (found.length === 0) return 0;
     remember.run();
     known.forget();

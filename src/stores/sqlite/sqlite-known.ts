@@ -25,8 +25,14 @@ export class IdCache {
     const findPeer = database.prepare('SELECT id FROM peer WHERE jid = ?');
     const makePeer = database.prepare('INSERT INTO peer (jid) VALUES (?) RETURNING id');
     const readLast = database.prepare(lastNumber);
-    this.#owners = new Names((jid) => findOwner.get(jid), (jid) => makeOwner.get({ jid }));
-    this.#peers = new Names((jid) => findPeer.get(jid), (jid) => makePeer.get(jid));
+    this.#owners = new Names(
+      (jid) => findOwner.get(jid),
+      (jid) => makeOwner.get({ jid }),
+    );
+    this.#peers = new Names(
+      (jid) => findPeer.get(jid),
+      (jid) => makePeer.get(jid),
+    );
     this.#readLast = () => readLast.get()?.['last'] as number;
   }
 

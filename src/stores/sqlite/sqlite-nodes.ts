@@ -20,9 +20,18 @@ function ofNodes(database: DatabaseSync): OperationsOf<'node'> {
   const remove = database.prepare('DELETE FROM node WHERE owner = ? AND name = ?');
   const trim = trimming(database);
   return {
-    'node.list': ({ owner }) => list.all(owner).map(({ name, record }) => ({ node: name as string, record: JSON.parse(record as string) as NodeRecord })),
+    'node.list': ({ owner }) =>
+      list
+        .all(owner)
+        .map(({ name, record }) => ({ node: name as string, record: JSON.parse(record as string) as NodeRecord })),
     'node.write': ({ owner, node, record, most }) => {
-      const written = write.get({ owner, name: node, record: JSON.stringify(record), people: Number(record.affiliations !== undefined || record.subscriptions !== undefined), isService: Number(!isAccount(owner)) });
+      const written = write.get({
+        owner,
+        name: node,
+        record: JSON.stringify(record),
+        people: Number(record.affiliations !== undefined || record.subscriptions !== undefined),
+        isService: Number(!isAccount(owner)),
+      });
       if (written === undefined) throw noAccount(owner);
       trim(written['id'] as number, most);
       return null;
@@ -45,17 +54,22 @@ function ofItems(database: DatabaseSync): Pick<OperationsOf<'item'>, 'item.write
       trim(written['node'] as number, most);
       return null;
     },
-    'item.remove': ({ owner, node, ids }) => Number((ids === undefined ? removeAll.run(owner, node) : remove.run(owner, node, JSON.stringify(ids))).changes),
+    'item.remove': ({ owner, node, ids }) =>
+      Number((ids === undefined ? removeAll.run(owner, node) : remove.run(owner, node, JSON.stringify(ids))).changes),
   };
 }
 
 /** Removes the oldest items of a node that are too many. */
 function trimming(database: DatabaseSync): (node: number, most: number) => void {
-  const trim = database.prepare('DELETE FROM item WHERE node = :node AND number <= (SELECT number FROM item WHERE node = :node ORDER BY number DESC LIMIT 1 OFFSET :most)');
+  const trim = database.prepare(
+    'DELETE FROM item WHERE node = :node AND number <= (SELECT number FROM '
+      + 'item WHERE node = :node ORDER BY number DESC LIMIT 1 OFFSET :most)',
+  );
   return (node, most) => void trim.run({ node, most: Math.min(most, Number.MAX_SAFE_INTEGER) });
 }
 
-/** Takes the nodes from an address that has lost its account: nobody finds them any more, and what they have is cleared little by little.
+/** Takes the nodes from an address that has lost its account: nobody finds them any more, and what they have is cleared
+ *  little by little.
  *  @param batchSize how many items go at once
  *  @internal */
 export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: BareJid) => void {
@@ -66,7 +80,8 @@ export function nodeRemoval(database: DatabaseSync, batchSize: number): (owner: 
   return (owner) => {
     for (const { id, record: kept } of listKnown.all()) {
       const text = kept as string;
-      if (text.includes(owner)) write.run(JSON.stringify(withoutPerson(JSON.parse(text) as NodeRecord, owner)), id ?? null);
+      if (text.includes(owner))
+        write.run(JSON.stringify(withoutPerson(JSON.parse(text) as NodeRecord, owner)), id ?? null);
     }
     if (leave.run(owner).changes > 0) clear(batchSize);
   };
@@ -109,24 +124,38 @@ function reading(database: DatabaseSync): OperationsOf<'item'>['item.read'] {
       iif(:before IS NULL, ${Number.MAX_SAFE_INTEGER}, (SELECT number FROM item WHERE node = node.id AND id = :before)) AS before
     FROM node WHERE owner = :owner AND name = :name`);
   const pages = (number: string, among = ''): PageStatements => {
-    const page = `SELECT number, id, publisher, at, xml FROM item WHERE node = :node AND ${number} > :after AND ${number} < :before ${among} ORDER BY ${number}`;
+    const page =
+      'SELECT number, id, publisher, at, xml FROM item WHERE node = :node AND '
+      + `${number} > :after AND ${number} < :before ${among} ORDER BY ${number}`;
     return { oldest: database.prepare(`${page} LIMIT :limit`), newest: database.prepare(`${page} DESC LIMIT :limit`) };
   };
   // With a plus SQLite looks up the names, and doesn't read the whole node in the order of its numbers.
   const [all, some] = [pages('number'), pages('+number', 'AND id IN (SELECT value FROM json_each(:ids))')];
   // The second counts from the end that the page was begun at: most of the time that is next to nothing.
   const count = (side: string): StatementSync =>
-    database.prepare(`SELECT (SELECT count(*) FROM item WHERE node = :node) AS count, (SELECT count(*) FROM item WHERE node = :node AND number ${side} :first) AS side`);
+    database.prepare(
+      'SELECT (SELECT count(*) FROM item WHERE node = :node) AS count, '
+        + `(SELECT count(*) FROM item WHERE node = :node AND number ${side} :first) AS side`,
+    );
   const counts: PageStatements = { oldest: count('<'), newest: count('>=') };
   return ({ owner, node: name, ids, after, before, ...bounds }) => {
     const range = find.get({ owner, name, after: after ?? null, before: before ?? null }) as Range | undefined;
     if (range === undefined || range.after === null || range.before === null) return null;
     const end = bounds.isLast ? 'newest' : 'oldest';
     const values = { ...range, limit: Math.min(bounds.limit + 1, Number.MAX_SAFE_INTEGER) };
-    const rows = ids === undefined ? all[end].iterate(values) : some[end].iterate({ ...values, ids: JSON.stringify(ids) });
+    const rows =
+      ids === undefined ? all[end].iterate(values) : some[end].iterate({ ...values, ids: JSON.stringify(ids) });
     const [found, more] = fitting(rows as unknown as Iterable<ItemRecord & { readonly number: number }>, bounds);
-    const { count: total, side } = counts[end].get({ node: range.node, first: found[0]?.number ?? 0 }) as { count: number; side: number };
-    return { items: found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })), more, count: total, index: bounds.isLast ? total - side : side };
+    const { count: total, side } = counts[end].get({ node: range.node, first: found[0]?.number ?? 0 }) as {
+      count: number;
+      side: number;
+    };
+    return {
+      items: found.map(({ id, publisher, at, xml }) => ({ id, publisher, at, xml })),
+      more,
+      count: total,
+      index: bounds.isLast ? total - side : side,
+    };
   };
 }
 
@@ -140,9 +169,23 @@ function latest(database: DatabaseSync): OperationsOf<'item'>['item.last'] {
     // Most nodes have the same options as the one before: these are read once, and travel once to whoever has asked.
     let [text, record]: [string?, NodeRecord?] = [];
     return read.all(JSON.stringify(owners), JSON.stringify(nodes)).map((row) => {
-      const { owner, name, record: kept, id, publisher, at, xml } = row as unknown as ItemRecord & { owner: BareJid; name: string; record: string };
+      const {
+        owner,
+        name,
+        record: kept,
+        id,
+        publisher,
+        at,
+        xml,
+      } = row as unknown as ItemRecord & { owner: BareJid; name: string; record: string };
       if (record === undefined || kept !== text) [text, record] = [kept, JSON.parse(kept) as NodeRecord];
-      return { owner, node: name, record, item: { id, publisher, at, xml }, ...(standingOf && { standing: standingOf.get(owner) ?? unknown }) };
+      return {
+        owner,
+        node: name,
+        record,
+        item: { id, publisher, at, xml },
+        ...(standingOf && { standing: standingOf.get(owner) ?? unknown }),
+      };
     });
   };
 }
@@ -150,12 +193,23 @@ function latest(database: DatabaseSync): OperationsOf<'item'>['item.last'] {
 const unknown: ReaderStanding = { isGuarded: false };
 
 /** Reads the relation of a reader to each of several accounts. */
-function standing(database: DatabaseSync): (owners: readonly BareJid[], reader: BareJid) => ReadonlyMap<BareJid, ReaderStanding> {
+function standing(
+  database: DatabaseSync,
+): (owners: readonly BareJid[], reader: BareJid) => ReadonlyMap<BareJid, ReaderStanding> {
   const read = database.prepare(`
     SELECT account.jid AS owner, guarded, record FROM account LEFT JOIN roster ON roster.account = account.id AND roster.jid = ? WHERE account.jid IN (SELECT value FROM json_each(?))`);
-  return (owners, reader) => new Map(read.all(reader, JSON.stringify(owners)).map((row) => {
-    const { owner, guarded, record } = row as { owner: BareJid; guarded: number; record: string | null };
-    const { subscription, groups } = record === null ? {} : JSON.parse(record) as Partial<RosterRecord>;
-    return [owner, { isGuarded: guarded === 1, ...(subscription !== undefined && groups !== undefined && { contact: { subscription, groups } }) }];
-  }));
+  return (owners, reader) =>
+    new Map(
+      read.all(reader, JSON.stringify(owners)).map((row) => {
+        const { owner, guarded, record } = row as { owner: BareJid; guarded: number; record: string | null };
+        const { subscription, groups } = record === null ? {} : (JSON.parse(record) as Partial<RosterRecord>);
+        return [
+          owner,
+          {
+            isGuarded: guarded === 1,
+            ...(subscription !== undefined && groups !== undefined && { contact: { subscription, groups } }),
+          },
+        ];
+      }),
+    );
 }

@@ -1,5 +1,5 @@
-/** The messages that wait for an account, and those that are set aside, as SQL statements. Not here: what else there is (sqlite-operations.ts), the tables
- *  (schema.ts). @module */
+/** The messages that wait for an account, and those that are set aside, as SQL statements. Not here: what else there is
+ *  (sqlite-operations.ts), the tables (schema.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Aside, OfflineMessage } from '../../core/store/store.ts';
 import { namesOf, notArchived, pageOf } from '../operations.ts';
@@ -7,7 +7,8 @@ import type { Operations, OperationsOf } from '../operations.ts';
 
 type Message = Parameters<Operations['offline.append']>[0];
 
-/** How a message gets into the queue of an account: first a place for it, then the message, which may have been archived in between.
+/** How a message gets into the queue of an account: first a place for it, then the message, which may have been
+ *  archived in between.
  *  @internal */
 export interface OfflineQueue {
   reserve(message: Omit<Message, 'at' | 'xml'>): Place | Exclude<ReturnType<Operations['offline.append']>, 'stored'>;
@@ -23,7 +24,9 @@ interface Place {
  *  @internal */
 export function offlineQueue(database: DatabaseSync): OfflineQueue {
   // Two statements cost less than one with RETURNING, for which SQLite makes a table each time.
-  const find = database.prepare('SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting FROM account WHERE jid = ?');
+  const find = database.prepare(
+    'SELECT id, guarded, offline_sequence + 1 AS sequence, offline_waiting AS waiting FROM account WHERE jid = ?',
+  );
   const count = database.prepare('UPDATE account SET offline_sequence = ?, offline_waiting = ? WHERE id = ?');
   const append = database.prepare('INSERT INTO offline (account, sequence, at, xml, archived) VALUES (?, ?, ?, ?, ?)');
   const setAside = asideOperation(database);
@@ -47,7 +50,9 @@ export function offlineQueue(database: DatabaseSync): OfflineQueue {
  *  @internal */
 export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): OperationsOf<'offline'> {
   const find = database.prepare('SELECT id FROM account WHERE jid = ?');
-  const findArchived = database.prepare('SELECT 1 FROM archive WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)');
+  const findArchived = database.prepare(
+    'SELECT 1 FROM archive WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
+  );
   const read = database.prepare(`
     SELECT sequence, at, coalesce(archive.xml, offline.xml) AS xml, archived FROM offline LEFT JOIN archive ON archive.id = archived
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND NOT EXISTS (SELECT 1 FROM aside WHERE account = offline.account AND sequence = offline.sequence)
@@ -63,13 +68,15 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
   return {
     'offline.append': (message) => {
       const { account, archived } = message;
-      if (archived !== undefined && findArchived.get(archived, account) === undefined) throw notArchived(account, archived);
+      if (archived !== undefined && findArchived.get(archived, account) === undefined)
+        throw notArchived(account, archived);
       const place = queue.reserve(message);
       if (typeof place === 'string') return place;
       queue.fill(place, message);
       return 'stored';
     },
-    'offline.read': ({ account, maxBytes, after }) => pageOf(after === undefined ? rowsOf(read.iterate(account)) : rowsOf(readAll.iterate(account, after)), maxBytes),
+    'offline.read': ({ account, maxBytes, after }) =>
+      pageOf(after === undefined ? rowsOf(read.iterate(account)) : rowsOf(readAll.iterate(account, after)), maxBytes),
     'offline.remove': ({ account, upTo, aside }) => {
       const { id } = (find.get(account) ?? {}) as { id?: number };
       if (id === undefined) return null;
@@ -86,16 +93,23 @@ function asideOperation(database: DatabaseSync): (account: number, from: number,
   const read = database.prepare(`
     SELECT sequence, aside.at, had FROM offline LEFT JOIN aside USING (account, sequence)
     WHERE account = ? AND sequence BETWEEN ? AND ?`);
-  const write = database.prepare('INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had');
+  const write = database.prepare(
+    'INSERT INTO aside (account, sequence, at, had) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET had = excluded.had',
+  );
   const tidy = database.prepare(`
     DELETE FROM offline WHERE account = :account AND sequence IN (
       SELECT sequence FROM aside WHERE account = :account AND at < :since
       UNION SELECT * FROM (SELECT sequence FROM aside WHERE account = :account AND at >= :since ORDER BY sequence DESC LIMIT -1 OFFSET :limit))`);
   return (account, from, upTo, { had, at, since, limit }) => {
-    const rows = read.all(account, from, upTo) as unknown as readonly { readonly sequence: number; readonly at: number | null; readonly had: string | null }[];
+    const rows = read.all(account, from, upTo) as unknown as readonly {
+      readonly sequence: number;
+      readonly at: number | null;
+      readonly had: string | null;
+    }[];
     for (const row of rows) {
       const before = row.had === null ? [] : (JSON.parse(row.had) as string[]);
-      if (row.had === null || had.some((name) => !before.includes(name))) write.run(account, row.sequence, row.at ?? at, JSON.stringify(namesOf(before, had)));
+      if (row.had === null || had.some((name) => !before.includes(name)))
+        write.run(account, row.sequence, row.at ?? at, JSON.stringify(namesOf(before, had)));
     }
     tidy.run({ account, since, limit });
     return rows.filter((row) => row.had === null).length;
@@ -105,6 +119,12 @@ function asideOperation(database: DatabaseSync): (account: number, from: number,
 /** Rows one by one, so that no more is read than is asked for. */
 function* rowsOf(rows: Iterable<Record<string, unknown>>): Generator<OfflineMessage> {
   for (const { sequence, at, xml, since, had, archived } of rows) {
-    yield { sequence, at, xml, ...(archived !== null && { archived }), ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }) } as unknown as OfflineMessage;
+    yield {
+      sequence,
+      at,
+      xml,
+      ...(archived !== null && { archived }),
+      ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }),
+    } as unknown as OfflineMessage;
   }
 }

@@ -38,7 +38,9 @@ export function tablesOf(database: DatabaseSync, unlock = (): void => {}): Table
     clear: async () => tables.toReversed().forEach((table) => database.exec(`DELETE FROM ${table}`)),
     async write(table, rows) {
       const columns = Object.keys(rows[0] ?? {});
-      const insert = database.prepare(`INSERT INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`);
+      const insert = database.prepare(
+        `INSERT INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`,
+      );
       for (const row of rows) insert.run(...Object.values(row));
     },
     commit: async () => database.exec('COMMIT'),

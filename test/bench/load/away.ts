@@ -1,5 +1,5 @@
-/** Everybody loses the network at once, and comes back: what a session costs while its client is away, and what each return does (XEP-0198 §5).
- *  The server must be fresh. @module */
+/** Everybody loses the network at once, and comes back: what a session costs while its client is away, and what each
+ *  return does (XEP-0198 §5). The server must be fresh. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from './client.ts';
 import { localparts } from './job.ts';

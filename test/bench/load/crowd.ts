@@ -1,5 +1,5 @@
-/** People as they are: they come and go, lose the network, write to each other whether the other is there or not, and talk in rooms. Not here: what is
- *  measured meanwhile (../soak.ts). @module */
+/** People as they are: they come and go, lose the network, write to each other whether the other is there or not, and
+ *  talk in rooms. Not here: what is measured meanwhile (../soak.ts). @module */
 import { attributeOf, Client } from './client.ts';
 import type { Place } from './job.ts';
 import { inParallel } from './sessions.ts';
@@ -41,14 +41,33 @@ function random(seed: number): () => number {
 
 /** The contacts of a crowd: each knows those whose names are near. */
 export function neighbours(names: readonly string[]): [string, string][] {
-  return names.flatMap((name, i) => Array.from({ length: NEIGHBOURS }, (_, d): [string, string] => [name, names[(i + d + 1) % names.length] ?? name]));
+  return names.flatMap((name, i) =>
+    Array.from({ length: NEIGHBOURS }, (_, d): [string, string] => [name, names[(i + d + 1) % names.length] ?? name]),
+  );
 }
 
-/** What somebody who is there does, and how often. Nobody waits for an answer: whoever asks may be gone when it comes. */
+/** What somebody who is there does, and how often. Nobody waits for an answer: whoever asks may be gone when it
+ *  comes. */
 const actions: readonly (readonly [share: number, act: (crowd: Crowd, person: Person, client: Client) => void])[] = [
-  [0.45, (crowd, _, client) => client.send(`<message type='chat' to='${crowd.anybody.name}@localhost'><body>${'How are you? '.repeat(6)}</body></message>`)],
-  [0.2, (crowd, _, client) => client.send(`<presence><show>${crowd.random() < 0.5 ? 'away' : 'chat'}</show><status>${crowd.random()}</status></presence>`)],
-  [0.1, (_, person, client) => client.send(`<message type='groupchat' to='${person.room}'><body>${'Hello, all! '.repeat(6)}</body></message>`)],
+  [
+    0.45,
+    (crowd, _, client) =>
+      client.send(
+        `<message type='chat' to='${crowd.anybody.name}@localhost'><body>${'How are you? '.repeat(6)}</body></message>`,
+      ),
+  ],
+  [
+    0.2,
+    (crowd, _, client) =>
+      client.send(
+        `<presence><show>${crowd.random() < 0.5 ? 'away' : 'chat'}</show><status>${crowd.random()}</status></presence>`,
+      ),
+  ],
+  [
+    0.1,
+    (_, person, client) =>
+      client.send(`<message type='groupchat' to='${person.room}'><body>${'Hello, all! '.repeat(6)}</body></message>`),
+  ],
   [0.05, (_, __, client) => client.send("<iq type='get' id='roster'><query xmlns='jabber:iq:roster'/></iq>")],
   [0.1, (crowd, person) => void crowd.leave(person)],
   [0.1, (crowd, person, client) => crowd.lose(person, client)],
@@ -73,7 +92,20 @@ export class Crowd {
     this.#people = names.flatMap((name, i) => {
       const place = places[i % places.length];
       const room = `room${Math.floor(i / ROOM)}@rooms.localhost`;
-      return place === undefined ? [] : [{ name, place, room, acknowledges: i % 4 !== 0, client: undefined, lost: undefined, backAt: 0, isMoving: false }];
+      return place === undefined
+        ? []
+        : [
+            {
+              name,
+              place,
+              room,
+              acknowledges: i % 4 !== 0,
+              client: undefined,
+              lost: undefined,
+              backAt: 0,
+              isMoving: false,
+            },
+          ];
     });
   }
 
@@ -90,7 +122,11 @@ export class Crowd {
   async gather(): Promise<void> {
     clearInterval(this.#timer);
     await Promise.all(this.#moves);
-    await inParallel(CONCURRENT, this.#people.filter(({ client }) => client === undefined), (person) => this.#enter(person));
+    await inParallel(
+      CONCURRENT,
+      this.#people.filter(({ client }) => client === undefined),
+      (person) => this.#enter(person),
+    );
   }
 
   /** Ends every session. */
@@ -122,7 +158,8 @@ export class Crowd {
 
   #tick(): void {
     const now = performance.now();
-    for (const person of this.#people) if (person.client === undefined && !person.isMoving && person.backAt <= now) void this.#enter(person);
+    for (const person of this.#people)
+      if (person.client === undefined && !person.isMoving && person.backAt <= now) void this.#enter(person);
     for (this.#due += (this.#perSecond * TICK_MS) / 1000; this.#due >= 1; this.#due--) this.#act();
   }
 
@@ -172,5 +209,9 @@ function enterRoom({ room, name }: Person, client: Client): void {
 function respond(person: Person, client: Client, xml: string): void {
   if (!xml.startsWith('<presence')) return;
   if (attributeOf(xml, 'type') === 'error') setTimeout(() => client.ended || enterRoom(person, client), RETRY_MS);
-  else if (/\scode=['"]201/.test(xml)) client.send(`<iq type='set' id='open' to='${person.room}'><query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'/></query></iq>`);
+  else if (/\scode=['"]201/.test(xml))
+    client.send(
+      `<iq type='set' id='open' to='${person.room}'><query xmlns='http://jabber.org/protocol/muc#owner'>`
+        + `<x xmlns='jabber:x:data' type='submit'/></query></iq>`,
+    );
 }

@@ -42,7 +42,9 @@ export async function flood(job: Job): Promise<Outcome> {
     arrived.push(arrival(to, MESSAGES));
     from.send(`<message to='${to.jid}' type='chat'><body>${'x '.repeat(40)}</body></message>`.repeat(MESSAGES));
   }
-  const late = sleep(LIMIT_MS, undefined, { ref: false }).then(() => Promise.reject(new Error(`not all has arrived after ${LIMIT_MS / 1000} s`)));
+  const late = sleep(LIMIT_MS, undefined, { ref: false }).then(() =>
+    Promise.reject(new Error(`not all has arrived after ${LIMIT_MS / 1000} s`)),
+  );
   const slowest = await slowestPing(asking, Promise.race([Promise.all(arrived), late]));
   for (const client of clients) client.onBytes = undefined;
   await closeAll([...clients, asking]);

@@ -1,5 +1,5 @@
-/** Everybody writes as much as the server takes, without end; somebody else asks the server for an answer meanwhile (XEP-0199), and its memory is looked at. The
- *  server must be fresh. @module */
+/** Everybody writes as much as the server takes, without end; somebody else asks the server for an answer meanwhile
+ *  (XEP-0199), and its memory is looked at. The server must be fresh. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { chat } from './chat.ts';
 import { PAIRS } from './job.ts';
@@ -33,7 +33,12 @@ export async function overload(job: Job): Promise<Outcome> {
   await asked;
   await asking.close();
   return {
-    overload: { value: latencies.quantile(0.99), ...(measure.perSecond !== undefined && { perSecond: measure.perSecond }), p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) },
+    overload: {
+      value: latencies.quantile(0.99),
+      ...(measure.perSecond !== undefined && { perSecond: measure.perSecond }),
+      p50Ms: latencies.quantile(0.5),
+      p99Ms: latencies.quantile(0.99),
+    },
     'overload, memory': { value: (most - before) / 1024 },
     'overload, afterwards': { value: measure.restMs ?? Infinity },
   };

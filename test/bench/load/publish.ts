@@ -1,4 +1,5 @@
-/** What users publish for their contacts: to tell many of an item, and to tell who logs in what all his contacts have published (XEP-0163 §4.3). @module */
+/** What users publish for their contacts: to tell many of an item, and to tell who logs in what all his contacts have
+ *  published (XEP-0163 §4.3). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from './client.ts';
 import { fanOut } from './fan-out.ts';
@@ -15,7 +16,8 @@ const CONCURRENT = 50;
 const TUNE = NODES.at(-1) ?? '';
 const text = 'word '.repeat(40);
 
-/** Has a server learn from a client without contacts what all of this kind want. Prosody tells the contacts of the first of them twice of everything. */
+/** Has a server learn from a client without contacts what all of this kind want. Prosody tells the contacts of the
+ *  first of them twice of everything. */
 async function introduce(job: Job): Promise<Client> {
   const client = await login(job, 'user0');
   client.send(PRESENCE);
@@ -48,14 +50,21 @@ export async function settle(job: Job): Promise<void> {
   const clients = await online(job, localparts('nod', 0, loginCount(job.seconds)));
   await quiet(clients);
   const places = new Map(clients.map((client, place) => [client.bareJid, place]));
-  const isAhead = (client: Client, jid: string): boolean => ((places.get(jid) ?? 0) - (places.get(client.bareJid) ?? 0) + clients.length) % clients.length <= NEIGHBOURS / 2;
+  const isAhead = (client: Client, jid: string): boolean =>
+    ((places.get(jid) ?? 0) - (places.get(client.bareJid) ?? 0) + clients.length) % clients.length <= NEIGHBOURS / 2;
   for (const client of clients) client.onStanza = (xml) => approve(client, xml, (from) => !isAhead(client, from));
   await inParallel(CONCURRENT / 5, clients, async (client) => {
-    const friends = Array.from({ length: NEIGHBOURS / 2 }, (_, index) => clients[((places.get(client.bareJid) ?? 0) + index + 1) % clients.length]?.bareJid ?? '');
+    const friends = Array.from(
+      { length: NEIGHBOURS / 2 },
+      (_, index) => clients[((places.get(client.bareJid) ?? 0) + index + 1) % clients.length]?.bareJid ?? '',
+    );
     client.send(friends.map((jid) => `<presence to='${jid}' type='subscribe'/>`).join(''));
-    for (let known = await mutual(client); !friends.every((jid) => known.has(jid)); known = await mutual(client)) await sleep(100);
+    for (let known = await mutual(client); !friends.every((jid) => known.has(jid)); known = await mutual(client))
+      await sleep(100);
   });
-  await inParallel(CONCURRENT, clients, (client) => Promise.all(NODES.map((node) => client.iq('set', publication(node, text)))));
+  await inParallel(CONCURRENT, clients, (client) =>
+    Promise.all(NODES.map((node) => client.iq('set', publication(node, text)))),
+  );
   await closeAll(clients);
 }
 

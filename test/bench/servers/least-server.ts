@@ -8,8 +8,12 @@ import { PASSWORD } from '../load/job.ts';
 
 const [port = '', directory = '.'] = process.argv.slice(2);
 const SALT = 'c2FsdA==';
-const HEADER = "<?xml version='1.0'?><stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams' from='localhost' id='s' version='1.0'>";
-const OFFERED = `${HEADER}<stream:features><mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'><mechanism>SCRAM-SHA-1</mechanism><mechanism>PLAIN</mechanism></mechanisms></stream:features>`;
+const HEADER =
+  "<?xml version='1.0'?><stream:stream xmlns='jabber:client' "
+  + "xmlns:stream='http://etherx.jabber.org/streams' from='localhost' id='s' version='1.0'>";
+const OFFERED =
+  `${HEADER}<stream:features><mechanisms xmlns='urn:ietf:params:xml:ns:xmpp-sasl'>`
+  + '<mechanism>SCRAM-SHA-1</mechanism><mechanism>PLAIN</mechanism></mechanisms></stream:features>';
 const BINDING = `${HEADER}<stream:features><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'/></stream:features>`;
 const SASL = 'urn:ietf:params:xml:ns:xmpp-sasl';
 
@@ -19,7 +23,10 @@ const storedKey = createHash('sha1').update(hmac(salted, 'Client Key')).digest()
 const serverKey = hmac(salted, 'Server Key');
 
 const database = new DatabaseSync(join(directory, 'least.db'));
-database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; CREATE TABLE IF NOT EXISTS offline (id INTEGER PRIMARY KEY, account TEXT, at INTEGER, xml TEXT); CREATE INDEX IF NOT EXISTS of_account ON offline (account)');
+database.exec(
+  'PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; CREATE TABLE IF NOT EXISTS offline (id INTEGER '
+    + 'PRIMARY KEY, account TEXT, at INTEGER, xml TEXT); CREATE INDEX IF NOT EXISTS of_account ON offline (account)',
+);
 const insert = database.prepare('INSERT INTO offline (account, at, xml) VALUES (?, ?, ?)');
 const select = database.prepare('SELECT xml FROM offline WHERE account = ? ORDER BY id');
 const forget = database.prepare('DELETE FROM offline WHERE account = ?');
@@ -30,7 +37,8 @@ const attributeOf = (xml: string, name: string): string => {
   const start = xml.indexOf(` ${name}='`) + name.length + 3;
   return xml.slice(start, xml.indexOf("'", start));
 };
-const textOf = (xml: string): string => Buffer.from(xml.slice(xml.indexOf('>') + 1, xml.lastIndexOf('</')), 'base64').toString('latin1');
+const textOf = (xml: string): string =>
+  Buffer.from(xml.slice(xml.indexOf('>') + 1, xml.lastIndexOf('</')), 'base64').toString('latin1');
 
 class Peer {
   readonly #socket: Socket;
@@ -96,7 +104,10 @@ class Peer {
     const clientKey = Buffer.from(proof, 'base64').map((byte, at) => byte ^ (signature[at] ?? 0));
     if (!timingSafeEqual(createHash('sha1').update(clientKey).digest(), storedKey)) return void this.#socket.destroy();
     this.#isIn = true;
-    this.write(`<success xmlns='${SASL}'>${Buffer.from(`v=${hmac(serverKey, all).toString('base64')}`).toString('base64')}</success>`);
+    this.write(
+      `<success xmlns='${SASL}'>`
+        + `${Buffer.from(`v=${hmac(serverKey, all).toString('base64')}`).toString('base64')}</success>`,
+    );
   }
 
   #request(xml: string): void {
@@ -105,7 +116,9 @@ class Peer {
     if (!xml.includes('xmpp-bind')) return this.write(`<iq type='result' id='${id}'/>`);
     const jid = `${this.#user}@localhost/bench`;
     connected.set(jid, this);
-    this.write(`<iq type='result' id='${id}'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><jid>${jid}</jid></bind></iq>`);
+    this.write(
+      `<iq type='result' id='${id}'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><jid>${jid}</jid></bind></iq>`,
+    );
   }
 
   #message(xml: string): void {

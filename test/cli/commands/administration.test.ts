@@ -1,4 +1,5 @@
-/** The command line and an administrator's client do the same things to the same accounts, over a real socket. XEP-0133. @module */
+/** The command line and an administrator's client do the same things to the same accounts, over a real socket.
+ *  XEP-0133. @module */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +20,15 @@ let connections: Connection[];
 
 beforeEach(async () => {
   data = await mkdtemp(join(tmpdir(), 'waystate-administration-'));
-  server = await startServer(settingsOf(['c2sTls'], { data, admins: ['Prince@localhost'], openRegistration: true, inspector: { enabled: false } }), { log: quiet });
+  server = await startServer(
+    settingsOf(['c2sTls'], {
+      data,
+      admins: ['Prince@localhost'],
+      openRegistration: true,
+      inspector: { enabled: false },
+    }),
+    { log: quiet },
+  );
   connections = [];
 });
 afterEach(async () => {
@@ -29,7 +38,9 @@ afterEach(async () => {
 });
 
 const account = async (...args: readonly string[]): Promise<string> => {
-  const { stdout, stderr } = await waystate(['account', ...args, '--data', data], { env: { WAYSTATE_PASSWORD: password } });
+  const { stdout, stderr } = await waystate(['account', ...args, '--data', data], {
+    env: { WAYSTATE_PASSWORD: password },
+  });
   return (stdout + stderr).trim();
 };
 
@@ -42,7 +53,9 @@ async function logIn(name: string): Promise<Client> {
 test('who is made on the command line administers, and the command line sees what he does', async () => {
   expect(await account('add', 'prince@localhost')).toBe('Created the account prince@localhost.');
   const prince = await logIn('prince');
-  expect(await run(prince, 'add-user', { accountjid: 'juliet@localhost', password })).toMatchObject({ status: 'completed' });
+  expect(await run(prince, 'add-user', { accountjid: 'juliet@localhost', password })).toMatchObject({
+    status: 'completed',
+  });
   expect(await account('list')).toBe('juliet@localhost\nprince@localhost');
   const juliet = await logIn('juliet');
   expect(await run(juliet, 'delete-user', { accountjids: 'prince@localhost' })).toMatchObject({ status: 'forbidden' });
@@ -54,5 +67,7 @@ test('who is made on the command line administers, and the command line sees wha
 test('a password that nobody could log in with is refused, not a fault of the server (RFC 7613 §4.2)', async () => {
   await account('add', 'prince@localhost');
   const prince = await logIn('prince');
-  expect(await run(prince, 'add-user', { accountjid: 'juliet@localhost', password: 'tab\tbed' })).toMatchObject({ status: 'not-acceptable' });
+  expect(await run(prince, 'add-user', { accountjid: 'juliet@localhost', password: 'tab\tbed' })).toMatchObject({
+    status: 'not-acceptable',
+  });
 });

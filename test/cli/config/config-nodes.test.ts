@@ -7,8 +7,14 @@ const nodes = { nats: 'nats://me:hush@localhost:4222', name: 'one', secretFile: 
 const inFile = (settings: object) => parseConfig(JSON.stringify(settings), '/etc/waystate/config.json');
 
 test('a node has a list of NATS servers, defaults, and its files beside the configuration', () => {
-  expect(inFile({ store, nodes: { ...nodes, caFile: 'ca.pem' } }).nodes)
-    .toEqual({ nats: [nodes.nats], name: 'one', secretFile: '/etc/waystate/secret', caFile: '/etc/waystate/ca.pem', shards: 12, leaseMs: 10_000 });
+  expect(inFile({ store, nodes: { ...nodes, caFile: 'ca.pem' } }).nodes).toEqual({
+    nats: [nodes.nats],
+    name: 'one',
+    secretFile: '/etc/waystate/secret',
+    caFile: '/etc/waystate/ca.pem',
+    shards: 12,
+    leaseMs: 10_000,
+  });
 });
 
 test.each([
@@ -20,7 +26,10 @@ test.each([
   ['nodes.name is "a.b"; it must be a name', { store, nodes: { ...nodes, name: 'a.b' } }],
   ['nodes.nats[0] is wrong; it must be a URL', { store, nodes: { ...nodes, nats: [`x${nodes.nats}`] } }],
   ['nodes has no secret.', { store, nodes: { ...nodes, secretFile: undefined } }],
-  ['nodes.secret is wrong; it must be a text of at least 32 characters.', { store, nodes: { ...nodes, secret: 'hush' } }],
+  [
+    'nodes.secret is wrong; it must be a text of at least 32 characters.',
+    { store, nodes: { ...nodes, secret: 'hush' } },
+  ],
   ['nodes.secret contradicts nodes.secretFile.', { store, nodes: { ...nodes, secret: 'hush'.repeat(8) } }],
 ])('"%s" is said without a secret', (words, settings) => {
   expect(() => inFile(settings)).toThrow(words);

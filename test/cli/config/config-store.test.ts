@@ -7,7 +7,11 @@ const inFile = (settings: object) => parseConfig(JSON.stringify(settings), '/etc
 
 test('a URL alone is short for store.url, and the file of the password is found beside the configuration', () => {
   expect(inFile({ store: url })).toEqual(inFile({ store: { url } }));
-  expect(inFile({ store: { synchronous: 'normal', passwordFile: 'word' } }).store).toEqual({ synchronous: 'normal', passwordFile: '/etc/waystate/word', patienceMs: 30_000 });
+  expect(inFile({ store: { synchronous: 'normal', passwordFile: 'word' } }).store).toEqual({
+    synchronous: 'normal',
+    passwordFile: '/etc/waystate/word',
+    patienceMs: 30_000,
+  });
 });
 
 test.each([
@@ -16,7 +20,10 @@ test.each([
   ['Did you mean store.passwordFile?', () => inFile({ store: { passwordfile: 'hush' } })],
   ['memory contradicts store.', () => inFile({ store: url, memory: true })],
   ['contradicts store.passwordFile', () => inFile({ store: { url, passwordFile: 'word' } })],
-  ['--store has a password', () => loadConfig({ options: { store: { url } }, flags: new Map([['store.url', '--store']]) })],
+  [
+    '--store has a password',
+    () => loadConfig({ options: { store: { url } }, flags: new Map([['store.url', '--store']]) }),
+  ],
 ])('"%s" is said without the password', (words, read) => {
   expect(read).toThrow(words);
   expect(read).not.toThrow('hush');

@@ -1,4 +1,5 @@
-/** Files that users send each other, with a server as it is started. Spec: XEP-0363. Not here: each refusal (test/runtime/files, test/core/features). @module */
+/** Files that users send each other, with a server as it is started. Spec: XEP-0363. Not here: each refusal
+ *  (test/runtime/files, test/core/features). @module */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +18,13 @@ const directory = mkdtempSync(join(tmpdir(), 'waystate-upload-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const settings = (data: string, others: object = {}): ReturnType<typeof settingsOf> =>
-  settingsOf(['c2sTls', 'http', 'https'], { data: join(directory, data), openRegistration: true, drainTimeoutMs: 100, limits: { closeTimeoutMs: 50 }, ...others });
+  settingsOf(['c2sTls', 'http', 'https'], {
+    data: join(directory, data),
+    openRegistration: true,
+    drainTimeoutMs: 100,
+    limits: { closeTimeoutMs: 50 },
+    ...others,
+  });
 
 interface Uploaded {
   readonly client: Connection;
@@ -27,13 +34,19 @@ interface Uploaded {
 }
 
 /** Makes an account, and has it upload a file. */
-async function upload(addresses: { readonly c2sTls?: string; readonly http?: string }, name: string): Promise<Uploaded> {
+async function upload(
+  addresses: { readonly c2sTls?: string; readonly http?: string },
+  name: string,
+): Promise<Uploaded> {
   const stranger = await Connection.open(addresses.c2sTls, 'tls');
   await stranger.register(name, 'secret');
   stranger.drop();
   const client = await Connection.open(addresses.c2sTls, 'tls');
   await client.logIn(name, 'secret', 'balcony');
-  const slot = await client.ask('<iq id="u" type="get" to="upload.localhost"><request xmlns="urn:xmpp:http:upload:0" filename="love letter.txt" size="6"/></iq>');
+  const slot = await client.ask(
+    '<iq id="u" type="get" to="upload.localhost">'
+      + '<request xmlns="urn:xmpp:http:upload:0" filename="love letter.txt" size="6"/></iq>',
+  );
   const put = slot.getChild('slot')?.getChild('put');
   const { protocol, pathname } = new URL(put?.attrs.url ?? '');
   expect(protocol).toBe('https:');
@@ -43,7 +56,10 @@ async function upload(addresses: { readonly c2sTls?: string; readonly http?: str
   return { client, url, token };
 }
 const statusOf = (url: string): Promise<number> => fetch(url).then(({ status }) => status);
-const filesIn = (data: string): readonly string[] => readdirSync(join(directory, data, 'files'), { recursive: true, encoding: 'utf8' }).filter((name) => /[\da-z]{36}$/.test(name));
+const filesIn = (data: string): readonly string[] =>
+  readdirSync(join(directory, data, 'files'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /[\da-z]{36}$/.test(name),
+  );
 
 describe('files: a server as it is started', () => {
   test('keeps them when it starts again, and an account that leaves takes its own along', async () => {
@@ -65,7 +81,10 @@ describe('files: a server as it is started', () => {
   });
 
   test('keeps nothing on the disk with --memory', async () => {
-    const server = await startServer(settingsOf(['c2sTls', 'http', 'https'], { memory: true, openRegistration: true }), { log: quiet });
+    const server = await startServer(
+      settingsOf(['c2sTls', 'http', 'https'], { memory: true, openRegistration: true }),
+      { log: quiet },
+    );
     const { client, url } = await upload(server.addresses, 'juliet');
     expect(await statusOf(url)).toBe(200);
     client.drop();
@@ -91,19 +110,51 @@ describe('files: a server as it is started', () => {
 });
 
 describe('files: the address that clients get', () => {
-  const listening = [{ kind: 'http', host: '127.0.0.1', port: 5280 }, { kind: 'https', host: '127.0.0.1', port: 5443 }] as const;
+  const listening = [
+    { kind: 'http', host: '127.0.0.1', port: 5280 },
+    { kind: 'https', host: '127.0.0.1', port: 5443 },
+  ] as const;
 
   test.each<[string, object, string | undefined, string | undefined]>([
     ['by default, for localhost', {}, 'https://localhost:5443/files', 'http://localhost:5280/files'],
     ['of a domain', { domain: 'example.org' }, 'https://example.org:5443/files', 'https://example.org:5443/files'],
-    ['of a domain that is not ASCII', { domain: 'münchen.example' }, 'https://xn--mnchen-3ya.example:5443/files', 'https://xn--mnchen-3ya.example:5443/files'],
-    ['of a domain that only this machine can reach', { domain: 'verona.test', host: '127.0.0.1', ports: { https: false } }, 'http://127.0.0.1:5280/files', 'http://127.0.0.1:5280/files'],
-    ['behind a proxy', { domain: 'example.org', ports: { https: false }, files: { url: 'https://example.org/files/' } }, 'https://example.org/files', 'https://example.org/files'],
-    ['nowhere: only this machine reaches HTTP', { domain: 'example.org', httpHost: '::1', ports: { https: false } },
-      undefined, undefined],
+    [
+      'of a domain that is not ASCII',
+      { domain: 'münchen.example' },
+      'https://xn--mnchen-3ya.example:5443/files',
+      'https://xn--mnchen-3ya.example:5443/files',
+    ],
+    [
+      'of a domain that only this machine can reach',
+      { domain: 'verona.test', host: '127.0.0.1', ports: { https: false } },
+      'http://127.0.0.1:5280/files',
+      'http://127.0.0.1:5280/files',
+    ],
+    [
+      'behind a proxy',
+      { domain: 'example.org', ports: { https: false }, files: { url: 'https://example.org/files/' } },
+      'https://example.org/files',
+      'https://example.org/files',
+    ],
+    [
+      'nowhere: only this machine reaches HTTP',
+      { domain: 'example.org', httpHost: '::1', ports: { https: false } },
+      undefined,
+      undefined,
+    ],
     ['nowhere: there is no port for it', { domain: 'example.org', ports: { https: false } }, undefined, undefined],
-    ['nowhere: the proxy has an address that nobody has told', { host: '127.0.0.1', ports: { https: false }, webSocket: { behindProxy: true } }, undefined, undefined],
-    ['nowhere: a component is the upload service', { domain: 'example.org', ports: { component: 0 }, components: [{ domain: 'upload.example.org', secret: 'a' }] }, undefined, undefined],
+    [
+      'nowhere: the proxy has an address that nobody has told',
+      { host: '127.0.0.1', ports: { https: false }, webSocket: { behindProxy: true } },
+      undefined,
+      undefined,
+    ],
+    [
+      'nowhere: a component is the upload service',
+      { domain: 'example.org', ports: { component: 0 }, components: [{ domain: 'upload.example.org', secret: 'a' }] },
+      undefined,
+      undefined,
+    ],
     ['nowhere: there is nothing below an address', { domain: '127.0.0.1' }, undefined, undefined],
     ['nowhere: it is switched off', { files: { enabled: false } }, undefined, undefined],
   ])('%s', (_, given, secure, plain) => {
@@ -115,14 +166,19 @@ describe('files: the address that clients get', () => {
   });
 
   test.each([
-    ['below the accounts\'', {}, 'upload.localhost'],
+    ["below the accounts'", {}, 'upload.localhost'],
     ['that is named, however it is written', { files: { domain: 'Files.Example.org' } }, 'files.example.org'],
   ])('the service has the domain %s', (_, given, domain) => {
     expect(Files.of(parseConfig(JSON.stringify(given), 'test.json'), quiet)?.core.domain).toBe(domain);
   });
 
   test('files are kept as long as the archive keeps messages, unless told otherwise', () => {
-    const daysOf = (given: object): number => (Files.of(parseConfig(JSON.stringify(given), 'test.json'), quiet)?.core.time ?? 0) / 86_400_000;
-    expect([daysOf({}), daysOf({ archive: { days: 7 } }), daysOf({ archive: { days: 7 }, files: { days: 90 } })]).toEqual([30, 7, 90]);
+    const daysOf = (given: object): number =>
+      (Files.of(parseConfig(JSON.stringify(given), 'test.json'), quiet)?.core.time ?? 0) / 86_400_000;
+    expect([
+      daysOf({}),
+      daysOf({ archive: { days: 7 } }),
+      daysOf({ archive: { days: 7 }, files: { days: 90 } }),
+    ]).toEqual([30, 7, 90]);
   });
 });

@@ -1,5 +1,5 @@
-/** A server whose disk is full while it runs: a limit on the size of its files stands in for that. Spec: RFC 6120 §10.1, DESIGN D7. Not here: one that can't
- *  start (serve.test.ts). @module */
+/** A server whose disk is full while it runs: a limit on the size of its files stands in for that. Spec:
+ *  RFC 6120 §10.1, DESIGN D7. Not here: one that can't start (serve.test.ts). @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,24 +22,49 @@ let port = 0;
 
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'waystate-full-'));
-  const options = ['--data', directory, '--host', '127.0.0.1', '--c2s-port', '0', '--c2s-tls-port', 'off', '--http-port', 'off', '--https-port', 'off', '--inspector-port', '0', '--open-registration', '--insecure-plain'];
+  const options = [
+    '--data',
+    directory,
+    '--host',
+    '127.0.0.1',
+    '--c2s-port',
+    '0',
+    '--c2s-tls-port',
+    'off',
+    '--http-port',
+    'off',
+    '--https-port',
+    'off',
+    '--inspector-port',
+    '0',
+    '--open-registration',
+    '--insecure-plain',
+  ];
   // Writes beyond the limit fail, as on a full disk, and do not end the process.
-  server = spawn('bash', ['-c', `trap '' XFSZ; ulimit -f ${most}; exec "$@"`, 'bash', process.execPath, main, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+  server = spawn(
+    'bash',
+    ['-c', `trap '' XFSZ; ulimit -f ${most}; exec "$@"`, 'bash', process.execPath, main, 'serve', ...options],
+    { stdio: ['ignore', 'ignore', 'pipe'] },
+  );
   const { c2s } = await serving(createInterface(server.stderr as NodeJS.ReadableStream), []);
   port = Number(c2s?.split(':').at(-1));
-  for (const name of ['juliet', 'romeo', 'nurse']) await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
+  for (const name of ['juliet', 'romeo', 'nurse'])
+    await (await Connection.open(`127.0.0.1:${port}`, 'plain')).register(name, 'secret');
 });
 afterAll(async () => {
   server.kill('SIGKILL');
   await rm(directory, { recursive: true });
 });
 
-test('what can\'t be stored is answered with an error, live messages go on, and the server ends when it is told to (DESIGN D7)', async () => {
+test("what can't be stored is answered with an error, live messages go on, and the server ends when it is told to (DESIGN D7)", async () => {
   const romeo = await bound(await connectTcp(port), 'romeo', 'orchard');
   const nurse = await bound(await connectTcp(port), 'nurse', 'hall');
   let answer = '';
   for (let sent = 0; !answer.includes('type="error"'); sent += 1) {
-    answer = await answersTo(romeo, `<message to='juliet@localhost' type='chat' id='${sent}'><body>${'x'.repeat(200_000)}</body></message>`);
+    answer = await answersTo(
+      romeo,
+      `<message to='juliet@localhost' type='chat' id='${sent}'><body>${'x'.repeat(200_000)}</body></message>`,
+    );
     expect(sent).toBeLessThan(100);
   }
   expect(answer).toMatch(/<internal-server-error/);

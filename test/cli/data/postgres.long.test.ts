@@ -15,7 +15,18 @@ import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { tables } from '../../../src/stores/tables.ts';
 import { readScenario, runScenario } from '../../scenarios/scenario.ts';
-import { contentOf, credentials, fill, jid, juliet, listing, romeo, roomRecord, temporaryDirectory, verona } from '../../stores/fixtures.ts';
+import {
+  contentOf,
+  credentials,
+  fill,
+  jid,
+  juliet,
+  listing,
+  romeo,
+  roomRecord,
+  temporaryDirectory,
+  verona,
+} from '../../stores/fixtures.ts';
 import { password } from '../../stores/postgres/cluster.ts';
 import { withPostgres } from '../../stores/postgres/suite.ts';
 import { quiet, settingsOf, Sockets } from '../../world/sockets.ts';
@@ -28,16 +39,36 @@ async function fillAll(store: FullStore): Promise<void> {
   const tybalt = jid('tybalt@capulet.example');
   for (const account of [tybalt, juliet, romeo]) await fill((request) => store.perform(request), account);
   await store.perform({ op: 'account.remove', account: tybalt });
-  await store.perform({ op: 'offline.remove', account: romeo, upTo: 1, aside: { had: ['orchard'], at: 5, since: 0, limit: 9 } });
+  await store.perform({
+    op: 'offline.remove',
+    account: romeo,
+    upTo: 1,
+    aside: { had: ['orchard'], at: 5, since: 0, limit: 9 },
+  });
   await store.perform({ op: 'privacy.write', account: romeo, xml: '<lists/>' });
   await store.perform({ op: 'room.write', record: roomRecord(verona, 'Mantua'), listing: listing(verona, 'Verona') });
-  await store.perform({ op: 'archive.append', entries: Array.from({ length: 600 }, () => ({ owner: verona, peer: `${verona}/J`, sender: juliet, at: 1_800_000_000_000, xml: '<a>\\ \' 🎉</a>' })) });
+  await store.perform({
+    op: 'archive.append',
+    entries: Array.from({ length: 600 }, () => ({
+      owner: verona,
+      peer: `${verona}/J`,
+      sender: juliet,
+      at: 1_800_000_000_000,
+      xml: "<a>\\ ' 🎉</a>",
+    })),
+  });
   await store.close();
 }
 
 function rowsIn(directory: string): readonly (readonly string[])[] {
   using database = openDatabase({ directory });
-  return tables.map((table) => database.prepare(`SELECT * FROM ${table}`).all().map((row) => JSON.stringify(row)).sort());
+  return tables.map((table) =>
+    database
+      .prepare(`SELECT * FROM ${table}`)
+      .all()
+      .map((row) => JSON.stringify(row))
+      .sort(),
+  );
 }
 
 withPostgres('a server with PostgreSQL', (cluster, open) => {
@@ -51,35 +82,63 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
   const overTcp = `postgres://waystate@${cluster.host}:${cluster.port}/waystate`;
 
   // Those about what is stored. Not roster.txt: it names versions, which only the store in memory counts from 1.
-  test.each(readdirSync(scenarios).filter((name) => /^(offline|documents|blocking-offline|privacy-lists|roster-|subscription|rooms-(affiliations|owners|messages)|sessions-not)/.test(name)))('plays the scenario %s', async (file) => {
+  test.each(
+    readdirSync(scenarios).filter((name) =>
+      /^(offline|documents|blocking-offline|privacy-lists|roster-|subscription|rooms-(affiliations|owners|messages)|sessions-not)/.test(
+        name,
+      ),
+    ),
+  )('plays the scenario %s', async (file) => {
     const world = await Sockets.start({ memory: false, data, store: cluster.url(), auth: { iterations: 4096 } });
-    await runScenario(readScenario(readFileSync(join(scenarios, file), 'utf8')).lines, world).finally(() => world.dispose());
+    await runScenario(readScenario(readFileSync(join(scenarios, file), 'utf8')).lines, world).finally(() =>
+      world.dispose(),
+    );
   });
 
   test('holds the theorems of waystate verify', async () => {
     const server = await startServer(configOf(), { log: quiet });
     const printed: string[] = [];
     const context = { print: (text: string) => void printed.push(text), signals: new EventEmitter() };
-    const { exitCode } = await verifyServer(server.addresses.c2s ?? '', { register: true, domain: 'localhost', profile: 'strict', runs: 4, seed: 4 }, context).finally(() => server.stop());
+    const { exitCode } = await verifyServer(
+      server.addresses.c2s ?? '',
+      { register: true, domain: 'localhost', profile: 'strict', runs: 4, seed: 4 },
+      context,
+    ).finally(() => server.stop());
     expect(exitCode, printed.join('\n')).toBe(0);
   });
 
   test('has its accounts changed while it runs, and while it does not', async () => {
     const [config, account] = [configOf(), jid('juliet@localhost')];
     const server = await startServer(config, { log: quiet });
-    expect(await withAccounts(config, quiet, (accounts) => accounts.add(account, credentials())).finally(() => server.stop())).toBe(true);
-    expect(await waystate(['account', 'remove', account, '--yes', '--data', data, '--store', overTcp, '--store-password-file', cluster.file('word', `${password}\n`)]))
-      .toEqual({ code: 0, stdout: `Removed the account ${account}.\n`, stderr: '' });
+    expect(
+      await withAccounts(config, quiet, (accounts) => accounts.add(account, credentials())).finally(() =>
+        server.stop(),
+      ),
+    ).toBe(true);
+    expect(
+      await waystate([
+        'account',
+        'remove',
+        account,
+        '--yes',
+        '--data',
+        data,
+        '--store',
+        overTcp,
+        '--store-password-file',
+        cluster.file('word', `${password}\n`),
+      ]),
+    ).toEqual({ code: 0, stdout: `Removed the account ${account}.\n`, stderr: '' });
     expect(readdirSync(data)).not.toContain('waystate.db');
   });
 
   test.each<[string, () => unknown]>([
     ['refuses the user or the password', () => overTcp.replace('@', ':hush@')],
     ['asks for a password', () => overTcp],
-    ['which can\'t be read (ENOENT)', () => ({ url: overTcp, passwordFile: join(data, 'none') })],
+    ["which can't be read (ENOENT)", () => ({ url: overTcp, passwordFile: join(data, 'none') })],
     ['does not exist', () => cluster.url('none')],
     ['has the encoding LATIN1', () => cluster.database('latin', 'ENCODING LATIN1 TEMPLATE template0')],
-    ['can\'t be reached (ENOENT)', () => `postgres://waystate:hush@localhost/waystate?host=${data}`],
+    ["can't be reached (ENOENT)", () => `postgres://waystate:hush@localhost/waystate?host=${data}`],
   ])('says "%s" in one sentence that names the key', async (words, store) => {
     vi.stubEnv('PGPASSWORD', '');
     const { complaint } = await listAccounts({ config: configOf(await store()) } as AccountContext);
@@ -91,14 +150,22 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
   test('is copied there and back with every row as it was, and goes on counting', async () => {
     await fillAll(await sqliteStore({ directory: data }));
     const { stdout } = await waystate(['store', 'copy', data, overTcp], { env: { PGPASSWORD: password } });
-    expect(stdout).toContain('Copied 2 accounts, 2 roster entries, 4 offline messages, 604 archived messages, 2 documents, 1 room, 2 nodes and 2 items from');
+    expect(stdout).toContain(
+      'Copied 2 accounts, 2 roster entries, 4 offline messages, '
+        + '604 archived messages, 2 documents, 1 room, 2 nodes and 2 items from',
+    );
     expect(stdout).toContain(`they stay in ${data}.`);
     expect(await copyStore(cluster.url(), join(data, 'back'))).toMatchObject({ exitCode: 0 });
     expect(rowsIn(join(data, 'back'))).toEqual(rowsIn(data));
     expect(rowsIn(data)).not.toContainEqual([]);
     const goOn = async (store: FullStore): Promise<unknown> => {
-      for (const account of [jid('a@d.example'), jid('b@d.example'), juliet]) await fill((request) => store.perform(request), account);
-      return Promise.all([contentOf((request) => store.perform(request)), store.perform({ op: 'offline.read', account: juliet, maxBytes: 999 }), store.close()]);
+      for (const account of [jid('a@d.example'), jid('b@d.example'), juliet])
+        await fill((request) => store.perform(request), account);
+      return Promise.all([
+        contentOf((request) => store.perform(request)),
+        store.perform({ op: 'offline.read', account: juliet, maxBytes: 999 }),
+        store.close(),
+      ]);
     };
     expect(await goOn(await open())).toEqual(await goOn(await sqliteStore({ directory: data })));
   });
@@ -125,9 +192,16 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
 
   test('moves to another domain, but not in a dry run', async () => {
     await fillAll(await open());
-    for (const [isTrial, domain] of [[true, 'capulet.example'], [false, 'new.example']] as const) {
-      expect((await moveAccounts(configOf(), ['capulet.example', 'new.example'], isTrial)).output).toContain(' 1 account, ');
-      expect(await cluster.sql('SELECT jid, count(*)::integer FROM account JOIN archive ON sender = jid GROUP BY jid')).toEqual([{ jid: `juliet@${domain}`, count: 600 }]);
+    for (const [isTrial, domain] of [
+      [true, 'capulet.example'],
+      [false, 'new.example'],
+    ] as const) {
+      expect((await moveAccounts(configOf(), ['capulet.example', 'new.example'], isTrial)).output).toContain(
+        ' 1 account, ',
+      );
+      expect(
+        await cluster.sql('SELECT jid, count(*)::integer FROM account JOIN archive ON sender = jid GROUP BY jid'),
+      ).toEqual([{ jid: `juliet@${domain}`, count: 600 }]);
     }
   });
 });

@@ -1,4 +1,5 @@
-/** Groups of the configuration file, and of a file of their own that changes while the server runs, over a real socket. @module */
+/** Groups of the configuration file, and of a file of their own that changes while the server runs, over a real socket.
+ *  @module */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +27,9 @@ afterEach(async () => {
 
 test('colleagues are pushed when the file has changed, and a new one when it registers', async () => {
   await writeFile(file, '{}');
-  server = await startServer(settingsOf(['c2sTls'], { memory: true, openRegistration: true, groups: file }), { log: quiet });
+  server = await startServer(settingsOf(['c2sTls'], { memory: true, openRegistration: true, groups: file }), {
+    log: quiet,
+  });
   const open = (): Promise<Connection> => Connection.open(server?.addresses.c2sTls, 'tls');
   const register = async (name: string): Promise<void> => {
     const connection = await open();
@@ -37,18 +40,24 @@ test('colleagues are pushed when the file has changed, and a new one when it reg
   await register('nurse');
   const juliet = await open();
   await juliet.logIn('juliet', 'secret', 'balcony');
-  expect(String(await juliet.ask('<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>'))).not.toContain('<item');
+  expect(String(await juliet.ask('<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>'))).not.toContain(
+    '<item',
+  );
   await writeFile(file, '{ "Capulets": ["@all"] } // all of them');
   await server.readGroups?.();
-  expect(String(await juliet.element())).toContain('<item jid="nurse@localhost" subscription="both"><group>Capulets</group></item>');
+  expect(String(await juliet.element())).toContain(
+    '<item jid="nurse@localhost" subscription="both"><group>Capulets</group></item>',
+  );
   await register('tybalt');
   expect(String(await juliet.element())).toContain('<item jid="tybalt@localhost" subscription="both">');
   juliet.drop();
 });
 
-test('a server does not start with groups that it can\'t read', async () => {
+test("a server does not start with groups that it can't read", async () => {
   await writeFile(file, '{ "Capulets": ["juliet"] }');
-  await expect(startServer(settingsOf(['c2sTls'], { memory: true, groups: file }), { log: quiet })).rejects.toThrow('Capulets[0] is not allowed; it must be an account such as juliet@example.org or @all.');
+  await expect(startServer(settingsOf(['c2sTls'], { memory: true, groups: file }), { log: quiet })).rejects.toThrow(
+    'Capulets[0] is not allowed; it must be an account such as juliet@example.org or @all.',
+  );
   expect(() => groupsIn('{ "Capulets": "@all" }', 'groups.json')).toThrow('groups.json:1: Capulets is not allowed');
 });
 
@@ -64,5 +73,9 @@ test('a file that goes bad leaves the groups as they are, and is told of once', 
   await keeper.look();
   await keeper.look();
   expect(seen).toEqual([{ Capulets: ['juliet@localhost', 'romeo@mantua.test'] }]);
-  expect(log.lines.filter(({ level }) => level !== 'info').map(({ sentence }) => sentence)).toEqual([expect.stringContaining('not romeo@mantua.test'), expect.stringContaining('is not valid JSON'), expect.stringContaining('ENOENT')]);
+  expect(log.lines.filter(({ level }) => level !== 'info').map(({ sentence }) => sentence)).toEqual([
+    expect.stringContaining('not romeo@mantua.test'),
+    expect.stringContaining('is not valid JSON'),
+    expect.stringContaining('ENOENT'),
+  ]);
 });

@@ -12,8 +12,18 @@ test('a node starts although its store refuses to name the domains, as it does b
   onTestFinished(() => rmSync(data, { recursive: true }));
   const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
   const nodes = { name: 'verona', nats: 'nats://nats.invalid', secret: 'x'.repeat(32) };
-  const config = parseConfig(JSON.stringify({ data, nodes, store: 'postgres://db.invalid/waystate', ports: { c2s: 0, c2sTls: false, http: false, https: false } }), 'config.json');
-  const store = Object.assign(await openStore(parseConfig('{ "memory": true }', 'config.json'), log), { domains: vi.fn().mockRejectedValue(new Error('no lease')) });
+  const config = parseConfig(
+    JSON.stringify({
+      data,
+      nodes,
+      store: 'postgres://db.invalid/waystate',
+      ports: { c2s: 0, c2sTls: false, http: false, https: false },
+    }),
+    'config.json',
+  );
+  const store = Object.assign(await openStore(parseConfig('{ "memory": true }', 'config.json'), log), {
+    domains: vi.fn().mockRejectedValue(new Error('no lease')),
+  });
   await (await startServer(config, { log, store: Promise.resolve(store) })).stop();
   expect(store.domains).toHaveBeenCalled();
 });

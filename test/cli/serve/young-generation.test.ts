@@ -14,31 +14,47 @@ let program: string;
 beforeAll(() => {
   directory = mkdtempSync(join(tmpdir(), 'waystate-heap-'));
   program = join(directory, 'program.mjs');
-  writeFileSync(program, `
+  writeFileSync(
+    program,
+    `
     import { text } from 'node:stream/consumers';
     import { boundYoungGeneration } from ${JSON.stringify(begun)};
     boundYoungGeneration(() => process.argv[1]);
     const told = { pid: process.pid, flags: process.execArgv, args: process.argv.slice(2), heard: await text(process.stdin) };
     if (process.send === undefined) console.log(JSON.stringify(told));
     else process.send(told);
-  `);
+  `,
+  );
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const given = '--max-semi-space-size=16';
 test.skipIf(process.platform === 'win32').each([
-  ['without a size it gets one, and keeps its other flags', ['--no-deprecation'], {}, ['--no-deprecation', '--max-semi-space-size=8', '--expose-gc']],
+  [
+    'without a size it gets one, and keeps its other flags',
+    ['--no-deprecation'],
+    {},
+    ['--no-deprecation', '--max-semi-space-size=8', '--expose-gc'],
+  ],
   ['with a size on the command line it keeps that', [given], {}, [given]],
   ['with a size in NODE_OPTIONS it keeps that', [], { NODE_OPTIONS: given }, []],
 ])('heap: %s', async (_, flags, env, expected) => {
-  const child = spawn(process.execPath, [...flags, program, 'serve', '--data', 'a b'], { env: { ...process.env, ...env }, stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [...flags, program, 'serve', '--data', 'a b'], {
+    env: { ...process.env, ...env },
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   child.stdin.end('wherefore');
-  expect(JSON.parse(await text(child.stdout))).toEqual({ pid: child.pid, flags: expected, args: ['serve', '--data', 'a b'], heard: 'wherefore' });
+  expect(JSON.parse(await text(child.stdout))).toEqual({
+    pid: child.pid,
+    flags: expected,
+    args: ['serve', '--data', 'a b'],
+    heard: 'wherefore',
+  });
 });
 
 test('heap: whoever has a channel to its parent keeps it', async () => {
   const child = fork(program, { execArgv: [], stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
-  const [told] = await once(child, 'message') as [object];
+  const [told] = (await once(child, 'message')) as [object];
   expect(told).toEqual({ pid: child.pid, flags: [], args: [], heard: '' });
   child.disconnect();
 });

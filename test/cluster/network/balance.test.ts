@@ -17,22 +17,40 @@ test.each([
   ['a node too many gets none', 'bc', 'abc', 'bc'],
   ['without takers nobody gets any', 'a-', '', '--'],
 ])('balance: %s', (_, owners, takers, wanted) => {
-  expect(balance([...owners].map((owner) => (owner === '-' ? null : owner)), [...takers]).map((owner) => owner ?? '-').join('')).toBe(wanted);
+  expect(
+    balance(
+      [...owners].map((owner) => (owner === '-' ? null : owner)),
+      [...takers],
+    )
+      .map((owner) => owner ?? '-')
+      .join(''),
+  ).toBe(wanted);
 });
 
 test('balance: every shard has a taker, and shares differ by one at most', () => {
-  fc.assert(fc.property(anyOwners, anyTakers, (owners, takers) => {
-    const shares = takers.map((taker) => balance(owners, takers).filter((owner) => owner === taker).length);
-    return shares.reduce((sum, share) => sum + share) === owners.length && Math.max(...shares) - Math.min(...shares) <= 1;
-  }), runs);
+  fc.assert(
+    fc.property(anyOwners, anyTakers, (owners, takers) => {
+      const shares = takers.map((taker) => balance(owners, takers).filter((owner) => owner === taker).length);
+      return (
+        shares.reduce((sum, share) => sum + share) === owners.length && Math.max(...shares) - Math.min(...shares) <= 1
+      );
+    }),
+    runs,
+  );
 });
 
 test('balance: no step towards it changes it, so no shard moves twice', () => {
-  fc.assert(fc.property(anyOwners, anyTakers, fc.array(fc.nat(), { maxLength: 60, size: 'max' }), (owners, takers, steps) => {
-    const [wanted, present] = [balance(owners, takers), [...owners]];
-    return steps.map((step) => step % owners.length).every((shard) => {
-      if (present[shard] !== wanted[shard]) present[shard] = present[shard] === null ? wanted[shard] ?? null : null;
-      return balance(present, takers).join() === wanted.join();
-    });
-  }), runs);
+  fc.assert(
+    fc.property(anyOwners, anyTakers, fc.array(fc.nat(), { maxLength: 60, size: 'max' }), (owners, takers, steps) => {
+      const [wanted, present] = [balance(owners, takers), [...owners]];
+      return steps
+        .map((step) => step % owners.length)
+        .every((shard) => {
+          if (present[shard] !== wanted[shard])
+            present[shard] = present[shard] === null ? (wanted[shard] ?? null) : null;
+          return balance(present, takers).join() === wanted.join();
+        });
+    }),
+    runs,
+  );
 });

@@ -39,7 +39,10 @@ export class FakeMember implements Member {
   }
 
   join(name: string): void {
-    this.#demand(this.cluster.hasLease() && this.shards.size === 0 && !this.incarnations.includes(name), 'joins without a new lease');
+    this.#demand(
+      this.cluster.hasLease() && this.shards.size === 0 && !this.incarnations.includes(name),
+      'joins without a new lease',
+    );
     this.incarnations.push(name);
   }
 
@@ -57,7 +60,10 @@ export class FakeMember implements Member {
 
   take(shard: number, epoch: number): void {
     const { members, epochs, steps } = this.#witness;
-    this.#demand(!members.some(({ shards, cluster }) => shards.has(shard) && cluster.hasLease()), `is a second home of ${shard}`);
+    this.#demand(
+      !members.some(({ shards, cluster }) => shards.has(shard) && cluster.hasLease()),
+      `is a second home of ${shard}`,
+    );
     this.#demand(epoch > (epochs.get(shard) ?? 0), `has an old epoch of ${shard}`);
     epochs.set(shard, epoch);
     this.shards.add(shard);

@@ -1,4 +1,5 @@
-/** Nodes join, leave, are cut off, come back and are refused. Not here: what they store (store.long.test.ts), NATS alone (nats-transport.long.test.ts). @module */
+/** Nodes join, leave, are cut off, come back and are refused. Not here: what they store (store.long.test.ts), NATS
+ *  alone (nats-transport.long.test.ts). @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { postgresStore } from '../../../src/stores/postgres.ts';
 import { postgresTables } from '../../../src/stores/postgres/tables.ts';
@@ -11,10 +12,11 @@ import { eventually, sharesOf, withNodes } from './suite.ts';
 /** The lease of a node that is to lose it. No test minds if a loaded machine has it do so once more. */
 const leaseMs = 1_500;
 
-const talk = (from: FakeMember, to: FakeMember, frame: string): Promise<void> => eventually(() => {
-  from.cluster.send(to.incarnation, frame);
-  return to.frames;
-}).toContain(frame);
+const talk = (from: FakeMember, to: FakeMember, frame: string): Promise<void> =>
+  eventually(() => {
+    from.cluster.send(to.incarnation, frame);
+    return to.frames;
+  }).toContain(frame);
 
 withNodes('membership', (nodes) => {
   const { database, nats } = nodes;
@@ -26,13 +28,23 @@ withNodes('membership', (nodes) => {
     await sharesOf(a, b, c).toEqual([2, 2, 2]);
     await b.stop();
     await sharesOf(a, b, c).toEqual([3, 0, 3]);
-    expect(nodes.witness.steps.filter((step) => step !== 'take' && step !== 'close')).toEqual(['move', 'move', 'move', 'move']);
-    await eventually(() => [a.met, c.met]).toEqual([[a.incarnation, c.incarnation], [a.incarnation, c.incarnation]]);
+    expect(nodes.witness.steps.filter((step) => step !== 'take' && step !== 'close')).toEqual([
+      'move',
+      'move',
+      'move',
+      'move',
+    ]);
+    await eventually(() => [a.met, c.met]).toEqual([
+      [a.incarnation, c.incarnation],
+      [a.incarnation, c.incarnation],
+    ]);
   });
 
   test('nodes that start together on an empty database make one cluster', async () => {
     const url = await database.database('fresh');
-    await sharesOf(...await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, { database: { url } })))).toEqual([2, 2, 2]);
+    await sharesOf(
+      ...(await Promise.all(['a', 'b', 'c'].map((name) => nodes.start(name, { database: { url } })))),
+    ).toEqual([2, 2, 2]);
   });
 
   test('the very first frame of a new member is heard, also the longest', async () => {
@@ -44,7 +56,10 @@ withNodes('membership', (nodes) => {
   test('the next home reads all that the last one has asked to write', async () => {
     const [a, b] = await nodes.pair();
     const read: number[] = [];
-    b.onClose = (shard) => Array.from({ length: 600 }, (_, key) => b.store.perform({ op: 'note.write', shard, owner: juliet, key: String(key), text: '1' }));
+    b.onClose = (shard) =>
+      Array.from({ length: 600 }, (_, key) =>
+        b.store.perform({ op: 'note.write', shard, owner: juliet, key: String(key), text: '1' }),
+      );
     a.onTake = async (shard) => read.push((await a.store.perform({ op: 'note.list', shard })).length);
     await b.stop();
     await eventually(() => read).toEqual([600, 600, 600]);
@@ -52,7 +67,8 @@ withNodes('membership', (nodes) => {
 
   test('when all stop, no home closes while another drains, and nothing is left of them', async () => {
     const [a, b] = await nodes.pair();
-    const states = () => eventually(async () => (await database.sql('SELECT state FROM life ORDER BY node')).map(({ state }) => state));
+    const states = () =>
+      eventually(async () => (await database.sql('SELECT state FROM life ORDER BY node')).map(({ state }) => state));
     const slow = Promise.withResolvers<void>();
     b.onDrain = () => slow.promise;
     const stops = [b.stop()];
@@ -120,19 +136,27 @@ withNodes('membership', (nodes) => {
     expect(a.logged.join()).toContain('has lost writes that it had confirmed');
   });
 
-  test.each(['no NATS', 'a NATS of its own'])('a node that has %s gives way, and takes nothing until it is back', async (has) => {
-    const [line, apart] = [await Line.to(nats), new Nats()];
-    onTestFinished(() => apart.stop());
-    await apart.start();
-    const [a, b] = await nodes.pair({ leaseMs, nats: [`nats://${new URL(line.url).host}`, ...(has === 'no NATS' ? [] : [apart.url])] });
-    line.down();
-    await sharesOf(a, b).toEqual([6, 0]);
-    await eventually(() => database.sql("SELECT state FROM life WHERE node = 'b' AND renewed > born + 300")).toEqual([{ state: 'starting' }]);
-    line.up();
-    await apart.stop();
-    await sharesOf(a, b).toEqual([3, 3]);
-    expect(a.incarnations).toHaveLength(1);
-  });
+  test.each(['no NATS', 'a NATS of its own'])(
+    'a node that has %s gives way, and takes nothing until it is back',
+    async (has) => {
+      const [line, apart] = [await Line.to(nats), new Nats()];
+      onTestFinished(() => apart.stop());
+      await apart.start();
+      const [a, b] = await nodes.pair({
+        leaseMs,
+        nats: [`nats://${new URL(line.url).host}`, ...(has === 'no NATS' ? [] : [apart.url])],
+      });
+      line.down();
+      await sharesOf(a, b).toEqual([6, 0]);
+      await eventually(() => database.sql("SELECT state FROM life WHERE node = 'b' AND renewed > born + 300")).toEqual([
+        { state: 'starting' },
+      ]);
+      line.up();
+      await apart.stop();
+      await sharesOf(a, b).toEqual([3, 3]);
+      expect(a.incarnations).toHaveLength(1);
+    },
+  );
 
   test('a node gets in under the name of a dead one, which is refused if it does come back', async () => {
     const line = await Line.to(database);
@@ -156,9 +180,13 @@ withNodes('membership', (nodes) => {
   test('a name that is taken, another secret, domain, number of shards or release is refused in one sentence', async () => {
     const a = await nodes.start('a');
     await Promise.all([
-      expect(nodes.open('a')).rejects.toThrow(/^The name a is taken by a running node \(process .*\): give each node its own nodes.name\.$/),
+      expect(nodes.open('a')).rejects.toThrow(
+        /^The name a is taken by a running node \(process .*\): give each node its own nodes.name\.$/,
+      ),
       expect(nodes.open('b', { secret: 'other' })).rejects.toThrow('has another secret: nodes.secretFile'),
-      expect(nodes.open('c', { domain: 'montague.example' })).rejects.toThrow('serves capulet.example, not montague.example'),
+      expect(nodes.open('c', { domain: 'montague.example' })).rejects.toThrow(
+        'serves capulet.example, not montague.example',
+      ),
       expect(nodes.open('d', { shards: 7 })).rejects.toThrow('has 6 shards, not 7: nodes.shards'),
     ]);
     await database.sql('UPDATE life SET terms = terms || \'{"frames": {"written": 99, "oldestRead": 98}}\'');
@@ -166,7 +194,10 @@ withNodes('membership', (nodes) => {
     expect(await database.sql('SELECT id FROM life')).toEqual([{ id: a.incarnations[0] }]);
   });
 
-  test.each([[3_600_000, 'ahead of'], [-3_600_000, 'behind']])('a clock that is off by %i ms is refused', async (offMs, word) => {
+  test.each([
+    [3_600_000, 'ahead of'],
+    [-3_600_000, 'behind'],
+  ])('a clock that is off by %i ms is refused', async (offMs, word) => {
     const { now } = Date;
     const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offMs);
     onTestFinished(() => clock.mockRestore());
@@ -176,7 +207,9 @@ withNodes('membership', (nodes) => {
   test('a single server, a copy and a cluster keep each other out', async () => {
     const options = { url: database.url(), busyTimeoutMs: 50_000 };
     const single = await postgresStore(options);
-    await expect(nodes.open('a', { database: { ...options, busyTimeoutMs: 1 } })).rejects.toThrow('is in use by process');
+    await expect(nodes.open('a', { database: { ...options, busyTimeoutMs: 1 } })).rejects.toThrow(
+      'is in use by process',
+    );
     await single.close();
     const a = await nodes.start('a');
     await expect(postgresStore(options)).rejects.toThrow('is in use by a cluster with the node a');
@@ -191,6 +224,8 @@ withNodes('membership', (nodes) => {
     line.down();
     await nodes.start('a');
     line.up();
-    await expect(create((request) => single.perform(request))).rejects.toThrow('was taken over by the nodes of a cluster');
+    await expect(create((request) => single.perform(request))).rejects.toThrow(
+      'was taken over by the nodes of a cluster',
+    );
   });
 });

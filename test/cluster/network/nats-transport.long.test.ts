@@ -17,7 +17,10 @@ async function natsWith(...options: readonly string[]): Promise<number> {
   return nats.port;
 }
 
-async function carrierTo(nats: readonly string[], { logged = [], ...more }: { logged?: string[]; caFile?: string } = {}): Promise<NatsTransport> {
+async function carrierTo(
+  nats: readonly string[],
+  { logged = [], ...more }: { logged?: string[]; caFile?: string } = {},
+): Promise<NatsTransport> {
   const transport = await NatsTransport.open({ nats, name: 'test', leaseMs: 120_000, log: logInto(logged), ...more });
   onTestFinished(() => transport.close());
   return transport;
@@ -28,8 +31,16 @@ withNodes('NATS transport', (nodes) => {
 
   test('what is damaged, sealed with another secret or for another incarnation, or sent by no member is dropped, with one line in the log', async () => {
     const [[a, b], transport] = [await nodes.pair(), await carrierTo([nodes.nats.url])];
-    const sealed = (key: string, from: string, to: string, frame = 'bad'): Buffer => new FrameCipher(key, from).encrypt(to, `f${frame}`);
-    for (const bytes of [Buffer.of(), Buffer.alloc(400, 255), sealed('other', b.incarnation, a.incarnation), sealed(secret, b.incarnation, b.incarnation), sealed(secret, 'dead-1', a.incarnation)]) transport.send(a.incarnation, bytes);
+    const sealed = (key: string, from: string, to: string, frame = 'bad'): Buffer =>
+      new FrameCipher(key, from).encrypt(to, `f${frame}`);
+    for (const bytes of [
+      Buffer.of(),
+      Buffer.alloc(400, 255),
+      sealed('other', b.incarnation, a.incarnation),
+      sealed(secret, b.incarnation, b.incarnation),
+      sealed(secret, 'dead-1', a.incarnation),
+    ])
+      transport.send(a.incarnation, bytes);
     transport.send(a.incarnation, sealed(secret, b.incarnation, a.incarnation, 'good'));
     await eventually(() => a.frames).toEqual(['good']);
     expect(a.logged.filter((line) => line.includes('forged'))).toHaveLength(1);
@@ -37,21 +48,29 @@ withNodes('NATS transport', (nodes) => {
 
   test('a password is taken from each URL, and never shown', async () => {
     const host = `127.0.0.1:${await natsWith('--user', 'nurse', '--pass', 'a@b/c')}`;
-    await expect(carrierTo([`nats://nurse:wrong@${host}`])).rejects.toThrow(new Error(`The NATS server at ${host} refuses the user, the password or the token: check that server and the key nodes.nats.`));
+    await expect(carrierTo([`nats://nurse:wrong@${host}`])).rejects.toThrow(
+      new Error(
+        `The NATS server at ${host} refuses the user, the password or the token: `
+          + 'check that server and the key nodes.nats.',
+      ),
+    );
     await carrierTo([`nats://nurse:wrong@${host}`, `nats://nurse:a%40b%2Fc@${host}`]);
   });
 
   test('tls:// needs TLS, and a certificate that nodes.caFile vouches for', async () => {
     const { key, cert } = await signCertificate('localhost');
     const caFile = database.file('cert.pem', cert);
-    const url = `tls://localhost:${await natsWith('--tls', '--tlscert', caFile, '--tlskey', database.file('key.pem', key))}`;
+    const url =
+      'tls://localhost:' + `${await natsWith('--tls', '--tlscert', caFile, '--tlskey', database.file('key.pem', key))}`;
     await carrierTo([url], { caFile });
     await expect(carrierTo([url])).rejects.toThrow('no trusted authority (nodes.caFile)');
     await expect(carrierTo([nodes.nats.url.replace('nats:', 'tls:')])).rejects.toThrow('offers no TLS');
   });
 
-  test('a server that can\'t carry the longest frame is refused', async () => {
-    await expect(carrierTo([`nats://127.0.0.1:${await natsWith('--config', database.file('nats.conf', 'max_payload: 65536'))}`])).rejects.toThrow('needs a max_payload');
+  test("a server that can't carry the longest frame is refused", async () => {
+    await expect(
+      carrierTo([`nats://127.0.0.1:${await natsWith('--config', database.file('nats.conf', 'max_payload: 65536'))}`]),
+    ).rejects.toThrow('needs a max_payload');
   });
 
   test('what NATS has not confirmed is bounded, and sending goes on when it has', async () => {
@@ -64,10 +83,21 @@ withNodes('NATS transport', (nodes) => {
     await eventually(() => isHeard || transport.send('self', Buffer.of(1))).toBe(true);
   });
 
-  const start = (name: string, keys: object, logged: string[] = []) => startNode(parseConfig(JSON.stringify({
-    data: name, store: database.url(), ports: { c2s: 0, c2sTls: false, http: 0, https: false }, inspector: { port: false }, files: { url: 'https://capulet.example/files' },
-    nodes: { nats: nodes.nats.url, name, shards: 2, leaseMs: 120_000, ...keys },
-  }), join(database.directory, 'config.json')), { log: logInto(logged) });
+  const start = (name: string, keys: object, logged: string[] = []) =>
+    startNode(
+      parseConfig(
+        JSON.stringify({
+          data: name,
+          store: database.url(),
+          ports: { c2s: 0, c2sTls: false, http: 0, https: false },
+          inspector: { port: false },
+          files: { url: 'https://capulet.example/files' },
+          nodes: { nats: nodes.nats.url, name, shards: 2, leaseMs: 120_000, ...keys },
+        }),
+        join(database.directory, 'config.json'),
+      ),
+      { log: logInto(logged) },
+    );
 
   test('servers with one address for files must share them, and one that had another secret is told what that costs', async () => {
     const [a, logged] = [await start('a', { secret }), [] as string[]];
@@ -81,8 +111,10 @@ withNodes('NATS transport', (nodes) => {
   });
 
   test('a file that is missing or too short is named with its key', async () => {
-    await expect(start('d', { secretFile: 'none' })).rejects.toThrow('(nodes.secretFile) can\'t be read (ENOENT).');
-    await expect(start('d', { secretFile: database.file('short', 'x') })).rejects.toThrow('(nodes.secretFile) is shorter than 32 characters.');
-    await expect(start('d', { secret, caFile: 'none' })).rejects.toThrow('(nodes.caFile) can\'t be read');
+    await expect(start('d', { secretFile: 'none' })).rejects.toThrow("(nodes.secretFile) can't be read (ENOENT).");
+    await expect(start('d', { secretFile: database.file('short', 'x') })).rejects.toThrow(
+      '(nodes.secretFile) is shorter than 32 characters.',
+    );
+    await expect(start('d', { secret, caFile: 'none' })).rejects.toThrow("(nodes.caFile) can't be read");
   });
 });

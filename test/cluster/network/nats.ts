@@ -6,7 +6,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-const program = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin'].map((folder) => join(folder, 'nats-server')).find((path) => existsSync(path));
+const program = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']
+  .map((folder) => join(folder, 'nats-server'))
+  .find((path) => existsSync(path));
 export const isInstalled = program !== undefined;
 
 export class Nats {
@@ -27,12 +29,16 @@ export class Nats {
 
   async start(...options: readonly string[]): Promise<void> {
     if (program === undefined) throw new Error('NATS is not installed: apt-get install nats-server');
-    const child = spawn(program, ['--addr', this.host, '--port', String(this.port), ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(program, ['--addr', this.host, '--port', String(this.port), ...options], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     this.#process = child;
     process.on('exit', this.#abort);
     let log = '';
     await new Promise<void>((resolve, reject) => {
-      child.stderr.setEncoding('utf8').on('data', (text: string) => (log = log.slice(-2000) + text).includes('Server is ready') && resolve());
+      child.stderr
+        .setEncoding('utf8')
+        .on('data', (text: string) => (log = log.slice(-2000) + text).includes('Server is ready') && resolve());
       child.on('error', reject).on('close', () => reject(new Error(`NATS has not started: ${log}`)));
     });
     this.port = Number(/client connections on \S+:(\d+)/.exec(log)?.[1]);

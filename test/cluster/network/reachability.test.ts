@@ -8,14 +8,23 @@ const names = ['a', 'b', 'c'];
 /** @param parts who can talk with whom, from the time 0 on */
 function givingWay(parts: readonly string[], dead: string, forMs: number): string {
   const partOf = (name: string): string => parts.find((part) => part.includes(name)) ?? '';
-  return names.filter((self) => !dead.includes(self)).filter((self) => {
-    const reach = new Reachability(self, lease);
-    return Array.from({ length: forMs / 100 + 1 }, (_, beat) => 100 * beat).some((now) => {
-      for (const other of names) reach.noteEcho(other, partOf(self).includes(other) ? now : 0);
-      const incarnations = names.map((id) => ({ id, state: 'serving' as const, born: 0, lease, ...(dead.includes(id) ? { reach: 3, renewed: 0 } : { reach: partOf(id).length, renewed: now }) }));
-      return reach.mustYield({ now, incarnations, homes: [] }, now);
-    });
-  }).join('');
+  return names
+    .filter((self) => !dead.includes(self))
+    .filter((self) => {
+      const reach = new Reachability(self, lease);
+      return Array.from({ length: forMs / 100 + 1 }, (_, beat) => 100 * beat).some((now) => {
+        for (const other of names) reach.noteEcho(other, partOf(self).includes(other) ? now : 0);
+        const incarnations = names.map((id) => ({
+          id,
+          state: 'serving' as const,
+          born: 0,
+          lease,
+          ...(dead.includes(id) ? { reach: 3, renewed: 0 } : { reach: partOf(id).length, renewed: now }),
+        }));
+        return reach.mustYield({ now, incarnations, homes: [] }, now);
+      });
+    })
+    .join('');
 }
 
 test.each([

@@ -12,9 +12,12 @@ import { Line } from '../../stores/postgres/line.ts';
 import type { FakeMember } from './member.ts';
 import { eventually, sharesOf, withNodes } from './suite.ts';
 
-const appending = (owner: BareJid, peer: string, at = 1) => ({ op: 'archive.append', entries: [{ owner, peer, at, xml: '<a/>' }] }) as const;
-const append = async ({ store }: FakeMember, ...entry: Parameters<typeof appending>): Promise<number> => ((await store.perform(appending(...entry)))[0] as { id: number }).id;
-const archiveOf = async ({ store }: FakeMember, owner: BareJid) => (await store.perform({ op: 'archive.read', owner, isLast: false, limit: 9999, maxLength: Infinity }))?.messages;
+const appending = (owner: BareJid, peer: string, at = 1) =>
+  ({ op: 'archive.append', entries: [{ owner, peer, at, xml: '<a/>' }] }) as const;
+const append = async ({ store }: FakeMember, ...entry: Parameters<typeof appending>): Promise<number> =>
+  ((await store.perform(appending(...entry)))[0] as { id: number }).id;
+const archiveOf = async ({ store }: FakeMember, owner: BareJid) =>
+  (await store.perform({ op: 'archive.read', owner, isLast: false, limit: 9999, maxLength: Infinity }))?.messages;
 
 withNodes('store', (nodes) => {
   const { database } = nodes;
@@ -23,7 +26,8 @@ withNodes('store', (nodes) => {
   describe('contract', () => {
     let member: FakeMember;
     beforeEach(async () => void (member = await nodes.open('a')));
-    for (const contract of [archiveContract, waitingContract, retentionContract]) contract((request) => member.store.perform(request));
+    for (const contract of [archiveContract, waitingContract, retentionContract])
+      contract((request) => member.store.perform(request));
   });
 
   async function two(): Promise<readonly [FakeMember, FakeMember]> {
@@ -39,12 +43,16 @@ withNodes('store', (nodes) => {
     await connection.rows(`SELECT ${fencedFunction}(id, true, $1) FROM life WHERE node = 'b'`, `[${request}]`);
     return { commit: () => connection.run('COMMIT').finally(() => connection.close()) };
   }
-  const somebodyWaits = (): Promise<void> => eventually(() => database.sql('SELECT FROM pg_locks WHERE NOT granted')).not.toEqual([]);
+  const somebodyWaits = (): Promise<void> =>
+    eventually(() => database.sql('SELECT FROM pg_locks WHERE NOT granted')).not.toEqual([]);
 
   test('numbers of one millisecond are unique and grow for each owner, also where two nodes meet the same new peers in opposite orders', async () => {
     const [a, b] = await two();
     const peers = Array.from({ length: 250 }, (_, index) => `p${index}@d.example`);
-    const ids = await Promise.all([Promise.all(peers.map((peer) => append(a, juliet, peer))), Promise.all(peers.toReversed().map((peer) => append(b, romeo, peer)))]);
+    const ids = await Promise.all([
+      Promise.all(peers.map((peer) => append(a, juliet, peer))),
+      Promise.all(peers.toReversed().map((peer) => append(b, romeo, peer))),
+    ]);
     expect(new Set(ids.flat()).size).toBe(500);
     expect(await archiveOf(b, juliet)).toMatchObject(peers.map((peer, index) => ({ peer, id: ids[0][index] })));
     expect((await archiveOf(a, romeo))?.map(({ id }) => id)).toEqual(ids[1]);
@@ -64,7 +72,9 @@ withNodes('store', (nodes) => {
     const appended = append(a, juliet, 'nurse@d.example');
     await somebodyWaits();
     const since = Date.now();
-    await eventually(() => database.sql(`SELECT FROM life WHERE node = 'a' AND renewed > ${since + 300}`)).toHaveLength(1);
+    await eventually(() => database.sql(`SELECT FROM life WHERE node = 'a' AND renewed > ${since + 300}`)).toHaveLength(
+      1,
+    );
     await open.commit();
     expect(await archiveOf(a, juliet)).toMatchObject([{ id: await appended, peer: 'nurse@d.example' }]);
   });
@@ -80,11 +90,22 @@ withNodes('store', (nodes) => {
 
   test('an expiry leaves the text of a message that another node is putting into the offline store', async () => {
     const [a] = await two();
-    const open = await transaction(textOf({ op: 'offline.append', account: romeo, at: 1, xml: '', limit: 9, archived: await append(a, romeo, juliet) }));
+    const open = await transaction(
+      textOf({
+        op: 'offline.append',
+        account: romeo,
+        at: 1,
+        xml: '',
+        limit: 9,
+        archived: await append(a, romeo, juliet),
+      }),
+    );
     const expired = a.store.perform({ op: 'archive.expire', before: 5, limit: 9 });
     await somebodyWaits();
     await Promise.all([open.commit(), expired]);
-    expect((await a.store.perform({ op: 'offline.read', account: romeo, maxBytes: 99 })).messages).toMatchObject([{ xml: '<a/>' }]);
+    expect((await a.store.perform({ op: 'offline.read', account: romeo, maxBytes: 99 })).messages).toMatchObject([
+      { xml: '<a/>' },
+    ]);
   });
 
   test('an account that is made while another node removes it repeats no version of its roster', async () => {
@@ -101,15 +122,27 @@ withNodes('store', (nodes) => {
     const line = await Line.to(database);
     const a = await nodes.open('a', { database: { url: line.url } });
     await create(a.store.perform);
-    const [id] = await Promise.all([append(a, juliet, romeo), line.lose(lost, 'COMMIT').then((socket) => socket.destroy())]);
+    const [id] = await Promise.all([
+      append(a, juliet, romeo),
+      line.lose(lost, 'COMMIT').then((socket) => socket.destroy()),
+    ]);
     expect(await archiveOf(a, juliet)).toMatchObject([{ id }]);
   });
 
   test('no change under the lock of an account is lost', async () => {
     const [a, b] = await two();
     const place = { account: juliet, space: 's', key: '' };
-    await Promise.all([a, b, a, b, a, b].map(({ store }) => store.withLock(juliet, async () =>
-      store.perform({ op: 'document.write', ...place, xml: `${await store.perform({ op: 'document.read', ...place }) ?? ''}x` }))));
+    await Promise.all(
+      [a, b, a, b, a, b].map(({ store }) =>
+        store.withLock(juliet, async () =>
+          store.perform({
+            op: 'document.write',
+            ...place,
+            xml: `${(await store.perform({ op: 'document.read', ...place })) ?? ''}x`,
+          }),
+        ),
+      ),
+    );
     expect(await a.store.perform({ op: 'document.read', ...place })).toBe('xxxxxx');
   });
 
@@ -124,28 +157,47 @@ withNodes('store', (nodes) => {
 
   test('notes are replaced and removed, and follow their owners when the number of shards changes', async () => {
     const a = await nodes.start('a');
-    const notes = Array.from({ length: 20 }, (_, index) => ({ owner: jid(`ü${index}@d.example`), key: 'k', text: '{"b":1,"a":2}' }));
-    await Promise.all(notes.map((note) => ({ ...note, shard: shardOf(note.owner, 6) })).flatMap((note) => [
-      ...[{ text: 'old' }, {}, { key: 'gone' }].map((change) => a.store.perform({ op: 'note.write', ...note, ...change })),
-      a.store.perform({ op: 'note.remove', ...note, key: 'gone' }),
-    ]));
+    const notes = Array.from({ length: 20 }, (_, index) => ({
+      owner: jid(`ü${index}@d.example`),
+      key: 'k',
+      text: '{"b":1,"a":2}',
+    }));
+    await Promise.all(
+      notes
+        .map((note) => ({ ...note, shard: shardOf(note.owner, 6) }))
+        .flatMap((note) => [
+          ...[{ text: 'old' }, {}, { key: 'gone' }].map((change) =>
+            a.store.perform({ op: 'note.write', ...note, ...change }),
+          ),
+          a.store.perform({ op: 'note.remove', ...note, key: 'gone' }),
+        ]),
+    );
     await a.stop();
     const b = await nodes.start('b', { shards: 5 });
     await sharesOf(b).toEqual([5]);
-    for (const shard of b.shards) expect(new Set(await b.store.perform({ op: 'note.list', shard }))).toEqual(new Set(notes.filter(({ owner }) => shardOf(owner, 5) === shard)));
+    for (const shard of b.shards)
+      expect(new Set(await b.store.perform({ op: 'note.list', shard }))).toEqual(
+        new Set(notes.filter(({ owner }) => shardOf(owner, 5) === shard)),
+      );
   });
 
   test('a node takes over what a single server has stored in the first schema, and numbers on above it', async () => {
     const url = await database.database('former');
-    await database.sql(`SET ROLE waystate; CREATE SCHEMA waystate; ${migrations[0]}; UPDATE waystate_version SET migrations = 1; UPDATE retired SET archive_id = 7000;
-      INSERT INTO account (jid, roster_version, offline_sequence) VALUES ('${juliet}', 0, 0)`, 'former');
+    await database.sql(
+      `SET ROLE waystate; CREATE SCHEMA waystate; ${migrations[0]}; UPDATE waystate_version SET migrations = 1; UPDATE retired SET archive_id = 7000;
+      INSERT INTO account (jid, roster_version, offline_sequence) VALUES ('${juliet}', 0, 0)`,
+      'former',
+    );
     expect(await append(await nodes.open('a', { database: { url } }), juliet, romeo)).toBe(7001);
   });
 
   test('the functions of another release stay as long as one of its nodes lives', async () => {
     const old = await nodes.open('a');
     const theirs = "SELECT FROM pg_proc WHERE proname = 'fenced_0123456789ab'";
-    await database.sql("SET ROLE waystate; CREATE FUNCTION fenced_0123456789ab() RETURNS integer LANGUAGE sql AS 'SELECT 1'; UPDATE life SET functions = '0123456789ab'");
+    await database.sql(
+      "SET ROLE waystate; CREATE FUNCTION fenced_0123456789ab() RETURNS integer LANGUAGE sql AS 'SELECT 1'; "
+        + "UPDATE life SET functions = '0123456789ab'",
+    );
     await nodes.open('b');
     expect(await database.sql(theirs)).toHaveLength(1);
     await old.stop();

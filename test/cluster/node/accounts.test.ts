@@ -1,4 +1,5 @@
-/** Accounts come and go, are administered and are asked, at other homes than the one that does it. Spec: XEP-0077, XEP-0133, XEP-0357. @module */
+/** Accounts come and go, are administered and are asked, at other homes than the one that does it. Spec: XEP-0077,
+ *  XEP-0133, XEP-0357. @module */
 import { Element } from 'ltx';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -16,8 +17,13 @@ import type { Client } from '../../world/world.ts';
 import { apart, blocking, bodiesIn, founding, hall, presenceIn, say, subscribe } from './people.ts';
 
 const admins = ['nurse@localhost'];
-const endOf = async (client: Client): Promise<unknown> => (await all(client)).find(({ name }) => name === 'stream:error')?.getChildElements()[0]?.name;
-const rosterOf = async (client: Client): Promise<unknown> => (await ask(client, 'get', `<query xmlns="${NS.roster}"/>`)).answer.getChild('query')?.getChildElements().map(({ attrs }) => attrs);
+const endOf = async (client: Client): Promise<unknown> =>
+  (await all(client)).find(({ name }) => name === 'stream:error')?.getChildElements()[0]?.name;
+const rosterOf = async (client: Client): Promise<unknown> =>
+  (await ask(client, 'get', `<query xmlns="${NS.roster}"/>`)).answer
+    .getChild('query')
+    ?.getChildElements()
+    .map(({ attrs }) => attrs);
 
 function stranger(world: Clustered, stream = world.open()): Client {
   const client = world.client(stream, '');
@@ -26,48 +32,86 @@ function stranger(world: Clustered, stream = world.open()): Client {
 }
 
 describe('accounts', () => {
-  test.each(['operator', 'administrator'])('who takes the name of one that an %s has removed is a stranger at every home, and each node hears of it once (XEP-0077 §3.2)', async (who) => {
-    const { world, juliet, romeo, nurse } = await apart({ config: { admins, pubsub: { domain: 'pubsub.localhost' } } });
-    const outcomes: string[] = [];
-    for (const [name, node] of world.nodes) node.observe({ onRemoval: ({ outcome }) => outcomes.push(`${name} ${outcome}`) });
-    await subscribe(romeo, juliet);
-    await say(juliet, blocking('romeo@localhost'));
-    await say(nurse, '<presence to="romeo@localhost" type="subscribed"/><presence to="romeo@localhost"/>');
-    await ask(nurse, 'set', pubsub(`<create node="diary"/><configure>${options({ access_model: 'whitelist' }, 'node_config')}</configure>`));
-    await ask(nurse, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="diary"><affiliation jid="romeo@localhost" affiliation="member"/></affiliations></pubsub>`);
-    await ask(romeo, 'set', publishing('verses', 'i', 'soft'), 'pubsub.localhost');
-    await say(romeo, founding());
-    const rights = async (client: Client): Promise<unknown[]> => [
-      await ask(client, 'get', reading('diary'), 'nurse@localhost'), await ask(client, 'get', reading('verses'), 'pubsub.localhost'), await ask(client, 'get', `<query xmlns="${NS.mucOwner}"/>`, hall),
-    ].map(({ answer }) => answer.attrs.type);
-    expect(await rights(romeo)).toEqual(['result', 'result', 'result']);
+  test.each(['operator', 'administrator'])(
+    'who takes the name of one that an %s has removed is a stranger at every home, and each node hears of it once (XEP-0077 §3.2)',
+    async (who) => {
+      const { world, juliet, romeo, nurse } = await apart({
+        config: { admins, pubsub: { domain: 'pubsub.localhost' } },
+      });
+      const outcomes: string[] = [];
+      for (const [name, node] of world.nodes)
+        node.observe({ onRemoval: ({ outcome }) => outcomes.push(`${name} ${outcome}`) });
+      await subscribe(romeo, juliet);
+      await say(juliet, blocking('romeo@localhost'));
+      await say(nurse, '<presence to="romeo@localhost" type="subscribed"/><presence to="romeo@localhost"/>');
+      await ask(
+        nurse,
+        'set',
+        pubsub(`<create node="diary"/><configure>${options({ access_model: 'whitelist' }, 'node_config')}</configure>`),
+      );
+      await ask(
+        nurse,
+        'set',
+        `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="diary">`
+          + '<affiliation jid="romeo@localhost" affiliation="member"/></affiliations></pubsub>',
+      );
+      await ask(romeo, 'set', publishing('verses', 'i', 'soft'), 'pubsub.localhost');
+      await say(romeo, founding());
+      const rights = async (client: Client): Promise<unknown[]> =>
+        [
+          await ask(client, 'get', reading('diary'), 'nurse@localhost'),
+          await ask(client, 'get', reading('verses'), 'pubsub.localhost'),
+          await ask(client, 'get', `<query xmlns="${NS.mucOwner}"/>`, hall),
+        ].map(({ answer }) => answer.attrs.type);
+      expect(await rights(romeo)).toEqual(['result', 'result', 'result']);
 
-    if (who === 'operator') world.feed({ type: 'account.removing', account: 'romeo@localhost' as BareJid });
-    else await run(nurse, 'delete-user', { accountjids: 'romeo@localhost' });
-    expect(await endOf(romeo)).toBe('not-authorized');
-    expect(outcomes.sort()).toEqual(['n0 removed', 'n1 removed', 'n2 removed']);
-    for (const client of [juliet, nurse]) expect(await rosterOf(client)).toEqual([{ jid: 'romeo@localhost', subscription: 'none' }]);
-    await world.account('romeo');
-    const next = await world.connect('romeo', 'orchard');
-    expect(await rights(next)).toEqual(['error', 'error', 'error']);
-    expect((await ask(next, 'get', `<ping xmlns="${NS.ping}"/>`, nurse.jid)).errors).toEqual(['service-unavailable']);
-  });
+      if (who === 'operator') world.feed({ type: 'account.removing', account: 'romeo@localhost' as BareJid });
+      else await run(nurse, 'delete-user', { accountjids: 'romeo@localhost' });
+      expect(await endOf(romeo)).toBe('not-authorized');
+      expect(outcomes.sort()).toEqual(['n0 removed', 'n1 removed', 'n2 removed']);
+      for (const client of [juliet, nurse])
+        expect(await rosterOf(client)).toEqual([{ jid: 'romeo@localhost', subscription: 'none' }]);
+      await world.account('romeo');
+      const next = await world.connect('romeo', 'orchard');
+      expect(await rights(next)).toEqual(['error', 'error', 'error']);
+      expect((await ask(next, 'get', `<ping xmlns="${NS.ping}"/>`, nurse.jid)).errors).toEqual(['service-unavailable']);
+    },
+  );
 
   test('one that is registered before authentication is in the groups of every home, and all nodes share the limit (XEP-0077 §3.1)', async () => {
     const { world, juliet } = await apart({ features: [...standardFeatures, register({ accounts: 1, perMs: 1_000 })] });
     world.feed({ type: 'groups.changed', groups: { Capulets: ['juliet@localhost', 'tybalt@localhost'] } });
-    const registering = async (name: string): Promise<string[]> => (await ask(stranger(world), 'set', `<query xmlns="${NS.register}"><username>${name}</username><password>a long secret</password></query>`)).errors;
+    const registering = async (name: string): Promise<string[]> =>
+      (
+        await ask(
+          stranger(world),
+          'set',
+          `<query xmlns="${NS.register}"><username>${name}</username><password>a long secret</password></query>`,
+        )
+      ).errors;
     expect([await registering('tybalt'), await registering('paris')]).toEqual([[], ['resource-constraint']]);
     expect(await rosterOf(juliet)).toMatchObject([{ jid: 'tybalt@localhost' }]);
   });
 
   test('a log-in by SASL2 gets its token from the pre-authentication core and its session from the home, in one answer (XEP-0388, XEP-0386, XEP-0484)', async () => {
     const { world } = await apart();
-    const stream = world.open({ secure: true, startTls: false, tlsRequired: true, mechanisms: ['PLAIN'], channelBindings: [], tokenMechanisms: ['HT-SHA-256-NONE'] });
+    const stream = world.open({
+      secure: true,
+      startTls: false,
+      tlsRequired: true,
+      mechanisms: ['PLAIN'],
+      channelBindings: [],
+      tokenMechanisms: ['HT-SHA-256-NONE'],
+    });
     const client = stranger(world, stream);
     world.isHashingHeld = true;
     await say(client, `<authenticate xmlns="${NS.sasl2}" mechanism="PLAIN"><bind xmlns="${NS.bind2}"/></authenticate>`);
-    world.feed({ type: 'sasl.succeeded', stream, account: 'juliet@localhost' as BareJid, token: { token: 'next time', expiry: world.now } });
+    world.feed({
+      type: 'sasl.succeeded',
+      stream,
+      account: 'juliet@localhost' as BareJid,
+      token: { token: 'next time', expiry: world.now },
+    });
     const [success] = await all(client);
     expect([success?.getChild('token')?.attrs.token, success?.getChild('bound')?.name]).toEqual(['next time', 'bound']);
   });
@@ -78,7 +122,8 @@ describe('accounts', () => {
     await say(juliet, `<message type="chat" to="${guest.jid}"><body>Who is there?</body></message>`);
     expect(bodiesIn(await say(guest, `<presence to="${juliet.jid}"/>`))).toEqual(['Who is there?']);
     expect(presenceIn(await all(juliet))).toEqual([`${guest.jid} available`]);
-    const slot = async (client: Client): Promise<string[]> => (await ask(client, 'get', `<request xmlns="${NS.upload}" filename="a" size="1"/>`, 'upload.localhost')).errors;
+    const slot = async (client: Client): Promise<string[]> =>
+      (await ask(client, 'get', `<request xmlns="${NS.upload}" filename="a" size="1"/>`, 'upload.localhost')).errors;
     expect([await slot(juliet), await slot(guest)]).toEqual([[], ['forbidden']]);
   });
 });
@@ -87,9 +132,18 @@ describe('an administrator (XEP-0133)', () => {
   test('sees the users of all homes, ends their sessions and changes their passwords', async () => {
     const { juliet, romeo, nurse } = await apart({ config: { admins } });
     await subscribe(romeo, juliet);
-    expect((await run(nurse, 'get-online-users-list')).fields.onlineuserjids).toEqual(['juliet@localhost', 'nurse@localhost', 'romeo@localhost']);
-    expect((await run(nurse, 'user-stats', { accountjid: 'juliet@localhost' })).fields).toMatchObject({ rostersize: ['1'], onlineresources: ['balcony'] });
-    expect((await run(nurse, 'get-user-lastlogin', { accountjids: 'romeo@localhost' })).fields.lastlogin).toHaveLength(1);
+    expect((await run(nurse, 'get-online-users-list')).fields.onlineuserjids).toEqual([
+      'juliet@localhost',
+      'nurse@localhost',
+      'romeo@localhost',
+    ]);
+    expect((await run(nurse, 'user-stats', { accountjid: 'juliet@localhost' })).fields).toMatchObject({
+      rostersize: ['1'],
+      onlineresources: ['balcony'],
+    });
+    expect((await run(nurse, 'get-user-lastlogin', { accountjids: 'romeo@localhost' })).fields.lastlogin).toHaveLength(
+      1,
+    );
     await run(nurse, 'end-user-session', { accountjids: romeo.jid });
     await run(nurse, 'change-user-password', { accountjid: 'juliet@localhost', password: 'a long secret' });
     expect([await endOf(romeo), await endOf(juliet)]).toEqual(['undefined-condition', 'reset']);
@@ -107,9 +161,11 @@ describe('an administrator (XEP-0133)', () => {
   });
 });
 
-describe('the server\'s own questions (RFC 6120 §8.2.3)', () => {
+describe("the server's own questions (RFC 6120 §8.2.3)", () => {
   test('the answers of an app server find each home that has asked it (XEP-0357 §7)', async () => {
-    const { world, juliet, romeo, nurse } = await apart({ config: { push: true, components: [{ domain: 'push.localhost', secret: 'secret' }] } });
+    const { world, juliet, romeo, nurse } = await apart({
+      config: { push: true, components: [{ domain: 'push.localhost', secret: 'secret' }] },
+    });
     const service = new Component(world, 'push.localhost', 'secret');
     for (const client of [juliet, romeo]) {
       await ask(client, 'set', `<enable xmlns="${NS.push}" jid="push.localhost" node="n"/>`);
@@ -118,7 +174,8 @@ describe('the server\'s own questions (RFC 6120 §8.2.3)', () => {
     }
     const open = (): number => [...world.timers.keys()].filter((timer) => timer.includes('question')).length;
     expect(open()).toBe(2);
-    for (const { attrs } of service.heard) service.say(`<iq type="result" id="${attrs.id}" from="push.localhost" to="${attrs.from}"/>`);
+    for (const { attrs } of service.heard)
+      service.say(`<iq type="result" id="${attrs.id}" from="push.localhost" to="${attrs.from}"/>`);
     await world.settle();
     expect(open()).toBe(0);
   });
@@ -128,13 +185,25 @@ describe('the server\'s own questions (RFC 6120 §8.2.3)', () => {
     const asking: Feature = {
       name: 'asking',
       passed(host) {
-        for (const resource of ['nowhere', 'orchard']) host.request?.({ to: parseJid(`romeo@localhost/${resource}`)!, type: 'get', payload: new Element('where', { xmlns: 'urn:example' }) }, (result) => answers.push(result?.name));
+        for (const resource of ['nowhere', 'orchard'])
+          host.request?.(
+            {
+              to: parseJid(`romeo@localhost/${resource}`)!,
+              type: 'get',
+              payload: new Element('where', { xmlns: 'urn:example' }),
+            },
+            (result) => answers.push(result?.name),
+          );
       },
     };
     const { juliet, romeo } = await apart({ features: [asking] });
     await say(juliet, '<presence/>');
     const [question] = await all(romeo);
-    await say(romeo, `<iq type="result" id="server-1-1@99"/><iq type="result" id="${question?.attrs.id}"><here xmlns="urn:example"/></iq>`);
+    await say(
+      romeo,
+      '<iq type="result" id="server-1-1@99"/>'
+        + `<iq type="result" id="${question?.attrs.id}"><here xmlns="urn:example"/></iq>`,
+    );
     expect(answers).toEqual([undefined, 'here']);
   });
 });

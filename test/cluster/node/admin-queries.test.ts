@@ -7,7 +7,10 @@ test('a node that is dead, fails at a question or is too old to know it is silen
   onTestFinished(() => void vi.useRealTimers());
   const members = new Map<string, AdminQueries>();
   const join = (name: string): AdminQueries => {
-    const queries = new AdminQueries({ snapshot: () => ({ name, others: ['dead-1', 'failing-1', 'old-1', 'node-a-1'] }), send: (to, query) => members.get(to)?.receive(name, query) });
+    const queries = new AdminQueries({
+      snapshot: () => ({ name, others: ['dead-1', 'failing-1', 'old-1', 'node-a-1'] }),
+      send: (to, query) => members.get(to)?.receive(name, query),
+    });
     members.set(name, queries);
     return queries;
   };

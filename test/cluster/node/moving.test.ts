@@ -1,4 +1,5 @@
-/** Sessions and rooms go with their shard to another node: what people notice of that, also when it goes wrong. @module */
+/** Sessions and rooms go with their shard to another node: what people notice of that, also when it goes wrong.
+ *  @module */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Element } from 'ltx';
@@ -13,22 +14,49 @@ import { heard } from '../../world/heard.ts';
 import { Resuming } from './resuming.ts';
 
 const SHARDS = [0, 1, 2, 3];
-const nameAt = (shard: number, domain = 'localhost'): string => [...'abcdefghijklmnopqrstuvwxyz'].find((name) => shardOf(`${name}@${domain}`, SHARDS.length) === shard) ?? '';
+const nameAt = (shard: number, domain = 'localhost'): string =>
+  [...'abcdefghijklmnopqrstuvwxyz'].find((name) => shardOf(`${name}@${domain}`, SHARDS.length) === shard) ?? '';
 /** Juliet has the shard 1, Romeo 2, their room 3; at first each is at the node of its number. */
-const [nurse, juliet, romeo, room] = [nameAt(0), nameAt(1), nameAt(2), `${nameAt(3, 'rooms.localhost')}@rooms.localhost`];
+const [nurse, juliet, romeo, room] = [
+  nameAt(0),
+  nameAt(1),
+  nameAt(2),
+  `${nameAt(3, 'rooms.localhost')}@rooms.localhost`,
+];
 const muc = 'http://jabber.org/protocol/muc';
 
-const chat = (to: string, id: string, type = 'chat'): string => `<message type="${type}" id="${id}" to="${to.includes('@') ? to : `${to}@localhost`}"><body>Hello</body></message>`;
-const enter = (nick: string, where = room): string => `<presence to="${where}/${nick}"><x xmlns="${muc}"/><status>here</status></presence>`;
-const set = (payload: string, to?: string): string => `<iq type="set" id="set"${to === undefined ? '' : ` to="${to}"`}>${payload}</iq>`;
-const configure = (name: string, value: string): string => set(`<query xmlns="${muc}#owner"><x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${muc}#roomconfig</value></field><field var="muc#roomconfig_${name}"><value>${value}</value></field></x></query>`, room);
-const publish = (id: string): string => set(`<pubsub xmlns="http://jabber.org/protocol/pubsub"><publish node="mood"><item id="${id}"><mood xmlns="mood"/></item></publish></pubsub>`);
+const chat = (to: string, id: string, type = 'chat'): string =>
+  `<message type="${type}" id="${id}" to="${to.includes('@') ? to : `${to}@localhost`}"><body>Hello</body></message>`;
+const enter = (nick: string, where = room): string =>
+  `<presence to="${where}/${nick}"><x xmlns="${muc}"/><status>here</status></presence>`;
+const set = (payload: string, to?: string): string =>
+  `<iq type="set" id="set"${to === undefined ? '' : ` to="${to}"`}>${payload}</iq>`;
+const configure = (name: string, value: string): string =>
+  set(
+    `<query xmlns="${muc}#owner"><x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${muc}`
+      + `#roomconfig</value></field><field var="muc#roomconfig_${name}"><value>${value}</value></field></x></query>`,
+    room,
+  );
+const publish = (id: string): string =>
+  set(
+    '<pubsub xmlns="http://jabber.org/protocol/pubsub"><publish node="mood">'
+      + `<item id="${id}"><mood xmlns="mood"/></item></publish></pubsub>`,
+  );
 const carbons = set('<enable xmlns="urn:xmpp:carbons:2"/>');
 const wanting = '<presence><c xmlns="http://jabber.org/protocol/caps" node="client" ver="1"/></presence>';
 const ids = (count: number, prefix = ''): string[] => Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 
-const messages = ({ stanzas }: Resuming): unknown[] => stanzas.splice(0).filter(({ name }) => name === 'message').map(({ attrs }) => attrs.id);
-const goodbyes = ({ stanzas }: Resuming): unknown[] => stanzas.splice(0).filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from).sort();
+const messages = ({ stanzas }: Resuming): unknown[] =>
+  stanzas
+    .splice(0)
+    .filter(({ name }) => name === 'message')
+    .map(({ attrs }) => attrs.id);
+const goodbyes = ({ stanzas }: Resuming): unknown[] =>
+  stanzas
+    .splice(0)
+    .filter(({ attrs }) => attrs.type === 'unavailable')
+    .map(({ attrs }) => attrs.from)
+    .sort();
 
 class Town extends Clustered {
   readonly clients: Resuming[] = [];
@@ -94,8 +122,22 @@ async function verona(config: Partial<CoreConfig> = {}): Promise<{ town: Town; s
   town.edge = 'n4';
   for (const name of [nurse, juliet, romeo]) await town.account(name);
   const first = ['<iq type="get" id="roster"><query xmlns="jabber:iq:roster"/></iq>', '<presence/>'];
-  const she = await town.come(juliet, 'balcony', ...first, enter('she'), configure('roomname', 'Orchard'), `<presence type="subscribe" to="${romeo}@localhost"/>`);
-  const he = await town.come(romeo, 'garden', ...first, enter('he'), `<presence type="subscribed" to="${juliet}@localhost"/>`, `<presence type="subscribe" to="${juliet}@localhost"/>`);
+  const she = await town.come(
+    juliet,
+    'balcony',
+    ...first,
+    enter('she'),
+    configure('roomname', 'Orchard'),
+    `<presence type="subscribe" to="${romeo}@localhost"/>`,
+  );
+  const he = await town.come(
+    romeo,
+    'garden',
+    ...first,
+    enter('he'),
+    `<presence type="subscribed" to="${juliet}@localhost"/>`,
+    `<presence type="subscribe" to="${juliet}@localhost"/>`,
+  );
   await town.does(she, `<presence type="subscribed" to="${romeo}@localhost"/>`);
   expect([...she.stanzas, ...he.stanzas].filter(({ attrs }) => attrs.type === 'error').map(String)).toEqual([]);
   await town.forget();
@@ -107,7 +149,10 @@ const herAddresses = [`${juliet}@localhost/balcony`, `${room}/she`].sort();
 /** Answers a client's service discovery requests. */
 function wantMoods(client: Resuming): void {
   const query = '<query xmlns="http://jabber.org/protocol/disco#info"><feature var="mood+notify"/></query>';
-  for (const { attrs: { type, id, from } } of client.stanzas.splice(0)) if (type === 'get') client.send(`<iq type="result" id="${id}" to="${from}">${query}</iq>`);
+  for (const {
+    attrs: { type, id, from },
+  } of client.stanzas.splice(0))
+    if (type === 'get') client.send(`<iq type="result" id="${id}" to="${from}">${query}</iq>`);
 }
 
 describe('a session that can be resumed (XEP-0198 §5)', () => {
@@ -127,7 +172,11 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     she.isDeaf = true;
     await town.does(he, chat(juliet, 'same'));
     town.isStoreHeld = true;
-    she.send(chat(romeo, 'begun'), set('<query xmlns="jabber:iq:private"><a xmlns="a"/></query>'), chat(romeo, 'not begun'));
+    she.send(
+      chat(romeo, 'begun'),
+      set('<query xmlns="jabber:iq:private"><a xmlns="a"/></query>'),
+      chat(romeo, 'not begun'),
+    );
     he.send(chat(juliet, 'same'));
     town.leave(1);
     await town.releaseStore();
@@ -135,20 +184,26 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     expect(town.stateOf(1)).toBe('closed');
     town.give(1, 'n0');
     await town.does(she);
-    expect([messages(she), messages(he)]).toEqual([['same', 'same', 'same'], ['begun', 'not begun']]);
+    expect([messages(she), messages(he)]).toEqual([
+      ['same', 'same', 'same'],
+      ['begun', 'not begun'],
+    ]);
   });
 
-  test.each([0, 86_400_000])('has stored messages once, and before those that were held back (THEOREMS T4); set aside for %i ms', async (asideTime) => {
-    const { town, he } = await verona({ pageLength: 300, asideTime });
-    await town.does(he, ...ids(7).map((id) => chat(nurse, id)));
-    const her = await town.come(nurse, 'hall', '<presence/>');
-    expect(her.stanzas.length).toBeLessThan(7);
-    await town.does(he, chat(nurse, '7'), `<presence to="${her.jid}"/>`);
-    for (let page = 0; page < 8; page += 1) await town.moveOn(0, 0);
-    expect(her.stanzas.at(-1)?.name).toBe('presence');
-    expect(messages(her)).toEqual(ids(8));
-    expect(messages(await town.come(nurse, 'kitchen', '<presence/>'))).toEqual([]);
-  });
+  test.each([0, 86_400_000])(
+    'has stored messages once, and before those that were held back (THEOREMS T4); set aside for %i ms',
+    async (asideTime) => {
+      const { town, he } = await verona({ pageLength: 300, asideTime });
+      await town.does(he, ...ids(7).map((id) => chat(nurse, id)));
+      const her = await town.come(nurse, 'hall', '<presence/>');
+      expect(her.stanzas.length).toBeLessThan(7);
+      await town.does(he, chat(nurse, '7'), `<presence to="${her.jid}"/>`);
+      for (let page = 0; page < 8; page += 1) await town.moveOn(0, 0);
+      expect(her.stanzas.at(-1)?.name).toBe('presence');
+      expect(messages(her)).toEqual(ids(8));
+      expect(messages(await town.come(nurse, 'kitchen', '<presence/>'))).toEqual([]);
+    },
+  );
 
   test.each(['before', 'after'])('hears of the nodes that it has named %s the move (XEP-0163 §4.3)', async (when) => {
     const { town, she, he } = await verona();
@@ -158,22 +213,43 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     if (when === 'after') wantMoods(she);
     await town.forget();
     for (const client of [she, he]) await town.does(client, publish('glad'));
-    expect(she.stanzas.filter((stanza) => stanza.getChild('event')).map(({ attrs }) => attrs.from)).toEqual([`${juliet}@localhost`, `${romeo}@localhost`]);
+    expect(she.stanzas.filter((stanza) => stanza.getChild('event')).map(({ attrs }) => attrs.from)).toEqual([
+      `${juliet}@localhost`,
+      `${romeo}@localhost`,
+    ]);
   });
 
   test('keeps its carbons, its active list and its interest in the roster', async () => {
     const { town, she, he } = await verona();
     const privacy = (what: string): string => set(`<query xmlns="jabber:iq:privacy">${what}</query>`);
-    await town.does(she, carbons, privacy(`<list name="l"><item type="jid" value="${romeo}@localhost" action="deny" order="1"><message/></item></list>`), privacy('<active name="l"/>'));
+    await town.does(
+      she,
+      carbons,
+      privacy(
+        `<list name="l"><item type="jid" value="${romeo}@localhost" action="deny" order="1"><message/></item></list>`,
+      ),
+      privacy('<active name="l"/>'),
+    );
     await town.forget();
     await town.moveOn(1);
     await town.does(he, chat(she.jid, 'denied'));
-    await town.come(juliet, 'chamber', chat(nurse, 'copied'), set(`<query xmlns="jabber:iq:roster"><item jid="${nurse}@localhost"/></query>`));
-    expect(she.stanzas.map((stanza) => stanza.getChildElements()[0]?.attrs.xmlns)).toEqual(['urn:xmpp:carbons:2', 'jabber:iq:roster']);
+    await town.come(
+      juliet,
+      'chamber',
+      chat(nurse, 'copied'),
+      set(`<query xmlns="jabber:iq:roster"><item jid="${nurse}@localhost"/></query>`),
+    );
+    expect(she.stanzas.map((stanza) => stanza.getChildElements()[0]?.attrs.xmlns)).toEqual([
+      'urn:xmpp:carbons:2',
+      'jabber:iq:roster',
+    ]);
   });
 
   test('is woken while it is away (XEP-0357 §7)', async () => {
-    const { town, she, he } = await verona({ push: true, components: [{ domain: 'push.localhost', secret: 'secret' }] });
+    const { town, she, he } = await verona({
+      push: true,
+      components: [{ domain: 'push.localhost', secret: 'secret' }],
+    });
     const service = new Component(town, 'push.localhost', 'secret');
     await town.does(she, set('<enable xmlns="urn:xmpp:push:0" jid="push.localhost" node="hers"/>'));
     she.drop();
@@ -213,27 +289,36 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     await town.does(he, chat(juliet, '1'));
     town.leave(1);
     await town.settle();
-    const seen = [town.effects.filter(({ type }) => type === 'store'), { type: 'store.replied', reply: town.notesOf(1) }];
+    const seen = [
+      town.effects.filter(({ type }) => type === 'store'),
+      { type: 'store.replied', reply: town.notesOf(1) },
+    ];
     expect(JSON.stringify(seen)).toContain(she.previd);
     expect(JSON.stringify(redacted(seen, { keepBodies: false }))).not.toMatch(/secret of the session|Hello/);
   });
 });
 
 describe('a move', () => {
-  test.each([true, false])('ends a session that can\'t be resumed with goodbyes, and waits for no closing tag; a room that says nothing: %s', async (isSilent) => {
-    const { town, he } = await verona({ components: [{ domain: 'silent.localhost', secret: 'secret' }] });
-    new Component(town, 'silent.localhost', 'secret');
-    const plain = await town.connect(juliet, 'plain');
-    plain.send(`<presence/>${enter('plain')}${isSilent ? enter('plain', 'room@silent.localhost') : ''}`);
-    await town.forget();
-    await town.move(1, 'n0', () => town.pass('hurry', Number(isSilent)));
-    await town.rest();
-    expect(goodbyes(he)).toEqual([plain.jid, `${room}/plain`].sort());
-    const last: Element[] = [];
-    for (let next = await plain.next(); next !== 'closed'; next = await plain.next()) last.push(next);
-    expect(last.at(-2)?.attrs).toMatchObject({ type: 'unavailable', from: isSilent ? 'room@silent.localhost/plain' : `${room}/plain` });
-    expect(last.at(-1)?.getChild('system-shutdown')).toBeDefined();
-  });
+  test.each([true, false])(
+    "ends a session that can't be resumed with goodbyes, and waits for no closing tag; a room that says nothing: %s",
+    async (isSilent) => {
+      const { town, he } = await verona({ components: [{ domain: 'silent.localhost', secret: 'secret' }] });
+      new Component(town, 'silent.localhost', 'secret');
+      const plain = await town.connect(juliet, 'plain');
+      plain.send(`<presence/>${enter('plain')}${isSilent ? enter('plain', 'room@silent.localhost') : ''}`);
+      await town.forget();
+      await town.move(1, 'n0', () => town.pass('hurry', Number(isSilent)));
+      await town.rest();
+      expect(goodbyes(he)).toEqual([plain.jid, `${room}/plain`].sort());
+      const last: Element[] = [];
+      for (let next = await plain.next(); next !== 'closed'; next = await plain.next()) last.push(next);
+      expect(last.at(-2)?.attrs).toMatchObject({
+        type: 'unavailable',
+        from: isSilent ? 'room@silent.localhost/plain' : `${room}/plain`,
+      });
+      expect(last.at(-1)?.getChild('system-shutdown')).toBeDefined();
+    },
+  );
 
   test('gives up on a client that does not read its stored messages, and on a component that does not close', async () => {
     const { town, he } = await verona({ components: [{ domain: 'silent.localhost', secret: 'secret' }] });
@@ -249,18 +334,26 @@ describe('a move', () => {
     expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(['1']);
   });
 
-  test.each([['bot', ['late']], ['other', []]])('takes what a component has sent before it heard the goodbye, in its own name only: from %s (RFC 6120 §4.4)', async (name, arrived) => {
-    const { town } = await verona({ components: [{ domain: 'bot.localhost', secret: 'secret' }] });
-    const bot = new Component(town, 'bot.localhost', 'secret');
-    await town.settle();
-    town.leave(0);
-    await town.settle();
-    expect(bot.said.join()).toContain('system-shutdown');
-    bot.say(`<message from="${name}.localhost" to="${nurse}@localhost" type="chat" id="late"><body>late</body></message>`);
-    await town.pass('hurry', 4);
-    town.give(0, 'n1');
-    expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(arrived);
-  });
+  test.each([
+    ['bot', ['late']],
+    ['other', []],
+  ])(
+    'takes what a component has sent before it heard the goodbye, in its own name only: from %s (RFC 6120 §4.4)',
+    async (name, arrived) => {
+      const { town } = await verona({ components: [{ domain: 'bot.localhost', secret: 'secret' }] });
+      const bot = new Component(town, 'bot.localhost', 'secret');
+      await town.settle();
+      town.leave(0);
+      await town.settle();
+      expect(bot.said.join()).toContain('system-shutdown');
+      bot.say(
+        `<message from="${name}.localhost" to="${nurse}@localhost" type="chat" id="late"><body>late</body></message>`,
+      );
+      await town.pass('hurry', 4);
+      town.give(0, 'n1');
+      expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(arrived);
+    },
+  );
 
   test('ends while others go on writing to the shard', async () => {
     const { town, she, he } = await verona();
@@ -363,18 +456,25 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
   });
 
   test.each([
-    ['is of a later release', '"version":1', '"version":2'], ['is no JSON', '"resumption":{', '"resumption":'],
-    ['has an unknown state', '"available"', '"novel"'], ['lacks a field', '"waiting":', '"other":'], ['has counts that are wrong', '"sent":', '"sent":9'],
+    ['is of a later release', '"version":1', '"version":2'],
+    ['is no JSON', '"resumption":{', '"resumption":'],
+    ['has an unknown state', '"available"', '"novel"'],
+    ['lacks a field', '"waiting":', '"other":'],
+    ['has counts that are wrong', '"sent":', '"sent":9'],
   ])('the handoff state %s', async (_, right, wrong) => {
     const people = await unread();
     const { town } = people;
     town.leave(1);
     await town.settle();
-    for (const note of town.notesOf(1)) if (note.owner.includes('@')) town.notes.perform({ op: 'note.write', shard: 1, ...note, text: note.text.replace(right, wrong) });
+    for (const note of town.notesOf(1))
+      if (note.owner.includes('@'))
+        town.notes.perform({ op: 'note.write', shard: 1, ...note, text: note.text.replace(right, wrong) });
     town.tolerant = true;
     town.give(1, 'n0');
     expect(await isResumed(people)).toBe(false);
-    expect(town.effects.flatMap((effect) => (effect.type === 'report' ? String(effect.error) : []))).toEqual([expect.stringContaining(`${juliet}@localhost`)]);
+    expect(town.effects.flatMap((effect) => (effect.type === 'report' ? String(effect.error) : []))).toEqual([
+      expect.stringContaining(`${juliet}@localhost`),
+    ]);
   });
 
   test('the next home comes hours later', async () => {
@@ -395,14 +495,22 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
 });
 
 test('handoff state of version 1 is read: the file is never written anew', async () => {
-  const golden = JSON.parse(readFileSync(join(import.meta.dirname, 'handoff-state-1.json'), 'utf8')) as readonly { shard: number; owner: Note['owner']; luggage: { at: number } }[];
+  const golden = JSON.parse(readFileSync(join(import.meta.dirname, 'handoff-state-1.json'), 'utf8')) as readonly {
+    shard: number;
+    owner: Note['owner'];
+    luggage: { at: number };
+  }[];
   const town = new Town({});
   for (const name of [nurse, juliet, romeo]) await town.account(name);
-  for (const { shard, owner, luggage: state } of golden) town.notes.perform({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify(state) });
+  for (const { shard, owner, luggage: state } of golden)
+    town.notes.perform({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify(state) });
   town.now = golden[0]?.luggage.at ?? 0;
   for (const shard of [1, 3]) town.give(shard, 'n0');
   const she = await town.logIn(juliet);
-  she.send(`<resume xmlns="urn:xmpp:sm:3" previd="entropy-of-s1---the secret of the session" h="15"/>${chat(room, 'present', 'groupchat')}`);
+  she.send(
+    '<resume xmlns="urn:xmpp:sm:3" previd="entropy-of-s1---the secret of the session" h="15"/>'
+      + `${chat(room, 'present', 'groupchat')}`,
+  );
   expect(await heard(she)).toEqual(['unread', 'present']);
   expect(messages(await town.come(nurse, 'hall', enter('nurse'))).slice(0, 2)).toEqual(['past', 'present']);
 });
@@ -421,19 +529,43 @@ describe('moves at arbitrary points', () => {
   function deed(pick: Pick, id: string, other: string): string {
     const [bare, nick] = [other.replace(/\/.*/, ''), pick(['she', 'he', 'nurse', 'page'])];
     return pick([
-      chat(bare, id), chat(other, id), chat(other, id, 'headline'), chat(room, id, 'groupchat'), chat(`${room}/${nick}`, id), carbons, publish(id), set('<question xmlns="theirs"/>', other),
-      `<presence><priority>${pick([-1, 0, 1])}</priority><status>${id}</status></presence>`, `<presence to="${other}"/>`, `<presence type="unavailable"${pick(['', ` to="${bare}"`, ` to="${room}/${nick}"`])}/>`,
-      enter(nick), enter(nick), `<message type="groupchat" to="${room}"><subject>${id}</subject></message>`, configure(pick(['moderatedroom', 'persistentroom', 'changesubject']), pick(['0', '1'])),
-      set(`<query xmlns="${muc}#admin"><item nick="${nick}" role="${pick(['visitor', 'moderator', 'none'])}"/></query>`, room),
-      `<iq type="get" id="${id}" to="${room}"><query xmlns="${muc}#owner"/></iq>`, set(`<query xmlns="jabber:iq:roster"><item jid="${bare}" name="${id}"/></query>`),
-      set(`<query xmlns="jabber:iq:privacy"><active${pick(['', ' name="quiet"'])}/></query>`), `<iq type="get" id="${id}" to="${bare}"><query xmlns="jabber:iq:last"/></iq>`,
+      chat(bare, id),
+      chat(other, id),
+      chat(other, id, 'headline'),
+      chat(room, id, 'groupchat'),
+      chat(`${room}/${nick}`, id),
+      carbons,
+      publish(id),
+      set('<question xmlns="theirs"/>', other),
+      `<presence><priority>${pick([-1, 0, 1])}</priority><status>${id}</status></presence>`,
+      `<presence to="${other}"/>`,
+      `<presence type="unavailable"${pick(['', ` to="${bare}"`, ` to="${room}/${nick}"`])}/>`,
+      enter(nick),
+      enter(nick),
+      `<message type="groupchat" to="${room}"><subject>${id}</subject></message>`,
+      configure(pick(['moderatedroom', 'persistentroom', 'changesubject']), pick(['0', '1'])),
+      set(
+        `<query xmlns="${muc}#admin"><item nick="${nick}" role="${pick(['visitor', 'moderator', 'none'])}"/></query>`,
+        room,
+      ),
+      `<iq type="get" id="${id}" to="${room}"><query xmlns="${muc}#owner"/></iq>`,
+      set(`<query xmlns="jabber:iq:roster"><item jid="${bare}" name="${id}"/></query>`),
+      set(`<query xmlns="jabber:iq:privacy"><active${pick(['', ' name="quiet"'])}/></query>`),
+      `<iq type="get" id="${id}" to="${bare}"><query xmlns="jabber:iq:last"/></iq>`,
     ]);
   }
 
   async function crowd(config: Partial<CoreConfig> = {}): Promise<Town> {
     const { town, she } = await verona(config);
     town.edge = undefined;
-    await town.does(she, wanting, set('<query xmlns="jabber:iq:privacy"><list name="quiet"><item action="deny" order="1"><message/></item></list></query>'));
+    await town.does(
+      she,
+      wanting,
+      set(
+        '<query xmlns="jabber:iq:privacy"><list name="quiet">'
+          + '<item action="deny" order="1"><message/></item></list></query>',
+      ),
+    );
     wantMoods(she);
     await town.come(juliet, 'chamber', enter('she'));
     await town.come(nurse, 'hall', '<presence/>', enter('nurse'));
@@ -441,7 +573,8 @@ describe('moves at arbitrary points', () => {
     return town;
   }
 
-  /** For a few replies of the store, shards begin to leave, those that have closed are taken, and clients read. No timer fires. */
+  /** For a few replies of the store, shards begin to leave, those that have closed are taken, and clients read. No
+   *  timer fires. */
   async function stir(town: Town, pick: Pick, mayLeave: boolean): Promise<void> {
     for (let turns = pick([1, 2, 4, 12]); turns > 0; turns -= 1) {
       if (mayLeave && pick([true, false, false])) town.leave(pick(SHARDS));
@@ -455,7 +588,8 @@ describe('moves at arbitrary points', () => {
   async function calm(town: Town, pick: Pick): Promise<void> {
     await town.rest();
     for (let round = 0; SHARDS.some((shard) => town.stateOf(shard) !== 'serving'); round += 1) {
-      if (round === 100) throw new Error(`the homes wait for each other: ${SHARDS.map((shard) => town.stateOf(shard)).join()}`);
+      if (round === 100)
+        throw new Error(`the homes wait for each other: ${SHARDS.map((shard) => town.stateOf(shard)).join()}`);
       await stir(town, pick, false);
       await town.rest();
     }
@@ -473,7 +607,14 @@ describe('moves at arbitrary points', () => {
       if (/^<message [^>]*@localhost"/.test(stanza)) await town.rest();
       if (isMoving) await stir(town, fate, true);
       await calm(town, fate);
-      all.push([client.jid, stanza, ...town.clients.map(({ stanzas, failure }) => failure ?? stanzas.sort((a, b) => senderOf(a).localeCompare(senderOf(b))).map(String))]);
+      all.push([
+        client.jid,
+        stanza,
+        ...town.clients.map(
+          ({ stanzas, failure }) =>
+            failure ?? stanzas.sort((a, b) => senderOf(a).localeCompare(senderOf(b))).map(String),
+        ),
+      ]);
       await town.forget();
     }
     return all;
@@ -486,7 +627,10 @@ describe('moves at arbitrary points', () => {
   });
 
   test.each(seeds)('lose, double and reorder nothing while everybody talks (seed %i)', async (seed) => {
-    const [town, pick] = [await crowd(seed % 2 === 0 ? { archive: { accounts: false, rooms: false } } : {}), picker(seed)];
+    const [town, pick] = [
+      await crowd(seed % 2 === 0 ? { archive: { accounts: false, rooms: false } } : {}),
+      picker(seed),
+    ];
     const owed: string[] = [];
     for (const number of ids(150)) {
       const [from, to] = [pick(town.clients), pick([room, ...town.clients.map(({ jid }) => jid)])];
@@ -496,7 +640,10 @@ describe('moves at arbitrary points', () => {
       await stir(town, pick, pick([true, false, false, false]));
     }
     await calm(town, pick);
-    const byWay = (all: string[]): string[] => all.sort((a, b) => a.replace(/#.*/, '').localeCompare(b.replace(/#.*/, '')));
-    expect(byWay(town.clients.flatMap(({ jid, stanzas }) => stanzas.map(({ attrs }) => `${jid} ${attrs.id}`)))).toEqual(byWay(owed));
+    const byWay = (all: string[]): string[] =>
+      all.sort((a, b) => a.replace(/#.*/, '').localeCompare(b.replace(/#.*/, '')));
+    expect(byWay(town.clients.flatMap(({ jid, stanzas }) => stanzas.map(({ attrs }) => `${jid} ${attrs.id}`)))).toEqual(
+      byWay(owed),
+    );
   });
 });

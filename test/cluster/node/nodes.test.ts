@@ -13,12 +13,15 @@ import { worldConfig } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
 /** A name whose home is this one of four shards, and so the node of that number. */
-const nameAt = (shard: number, domain = 'localhost'): string => [...'abcdefghijklmnopqrstuvwxyz'].find((name) => shardOf(`${name}@${domain}`, 4) === shard) ?? '';
+const nameAt = (shard: number, domain = 'localhost'): string =>
+  [...'abcdefghijklmnopqrstuvwxyz'].find((name) => shardOf(`${name}@${domain}`, 4) === shard) ?? '';
 const [sender, recipient, room] = [nameAt(0), nameAt(1), `${nameAt(2, 'rooms.localhost')}@rooms.localhost`];
 const sm = 'xmlns="urn:xmpp:sm:3"';
-const chat = (id: string, body = 'Hello'): string => `<message type="chat" id="${id}" to="${recipient}@localhost"><body>${body}</body></message>`;
+const chat = (id: string, body = 'Hello'): string =>
+  `<message type="chat" id="${id}" to="${recipient}@localhost"><body>${body}</body></message>`;
 
-const goodbyes = async (client: Client): Promise<unknown[]> => (await all(client)).filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from);
+const goodbyes = async (client: Client): Promise<unknown[]> =>
+  (await all(client)).filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from);
 
 /** Two people with homes apart, whose sockets are at a node that is neither's. */
 async function twoPeople(): Promise<{ world: Clustered; a: Client; b: Client; previd: string }> {
@@ -34,12 +37,23 @@ async function twoPeople(): Promise<{ world: Clustered; a: Client; b: Client; pr
 /** A client whose session is gone asks for it, and begins another. */
 async function comeBack(world: Clustered, name: string): Promise<Client> {
   const client = await world.logIn(name);
-  client.send(`<resume ${sm} previd="gone" h="0"/><iq type="set" id="b"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq><presence/>`);
+  client.send(
+    `<resume ${sm} previd="gone" h="0"/><iq type="set" id="b">`
+      + '<bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq><presence/>',
+  );
   return client;
 }
 
 const archived = async ({ store }: Clustered, name: string): Promise<number> =>
-  ((await store.perform({ op: 'archive.read', owner: `${name}@localhost`, isLast: false, limit: 100, maxLength: 1e6 } as never)) as { messages: readonly unknown[] }).messages.length;
+  (
+    (await store.perform({
+      op: 'archive.read',
+      owner: `${name}@localhost`,
+      isLast: false,
+      limit: 100,
+      maxLength: 1e6,
+    } as never)) as { messages: readonly unknown[] }
+  ).messages.length;
 
 describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
   test('what was written to a dead node is kept for a client that acknowledges nothing', async () => {
@@ -53,7 +67,11 @@ describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
     await world.settle();
     await world.kill('n2');
     world.edge = 'n3';
-    expect((await all(await comeBack(world, recipient))).filter(({ name }) => name === 'message').map(({ attrs }) => attrs.id)).toEqual(['short', 'long']);
+    expect(
+      (await all(await comeBack(world, recipient)))
+        .filter(({ name }) => name === 'message')
+        .map(({ attrs }) => attrs.id),
+    ).toEqual(['short', 'long']);
   });
 
   test('none is acknowledged before the home of its recipient has it', async () => {
@@ -123,8 +141,17 @@ describe('goodbyes (THEOREMS T11, RFC 6121 §4.5.2)', () => {
   test.each([
     { who: 'a subscriber', asks: true, says: `<presence type="subscribed" to="${recipient}@localhost"/>`, told: 1 },
     { who: 'who has had directed presence', says: `<presence to="${recipient}@localhost"/>`, told: 1 },
-    { who: 'who is both', asks: true, says: `<presence type="subscribed" to="${recipient}@localhost"/><presence to="${recipient}@localhost"/>`, told: 1 },
-    { who: 'who has been told already', says: `<presence to="${recipient}@localhost"/><presence type="unavailable"/>`, told: 0 },
+    {
+      who: 'who is both',
+      asks: true,
+      says: `<presence type="subscribed" to="${recipient}@localhost"/><presence to="${recipient}@localhost"/>`,
+      told: 1,
+    },
+    {
+      who: 'who has been told already',
+      says: `<presence to="${recipient}@localhost"/><presence type="unavailable"/>`,
+      told: 0,
+    },
     { who: 'a stranger', says: '', told: 0 },
   ])('$who hears $told for a session whose home dies', async ({ asks, says, told }) => {
     const { world, a, b } = await twoPeople();
@@ -137,10 +164,17 @@ describe('goodbyes (THEOREMS T11, RFC 6121 §4.5.2)', () => {
     expect(world.notes.perform({ op: 'note.list', shard: 0 })).toEqual([]);
   });
 
-  test.each([{ dead: 'n0', whose: 'another occupant', nick: 'a' }, { dead: 'n2', whose: 'the room', nick: 'b' }])('an occupant is told when the home of $whose dies (XEP-0045 §7.14)', async ({ dead, nick }) => {
+  test.each([
+    { dead: 'n0', whose: 'another occupant', nick: 'a' },
+    { dead: 'n2', whose: 'the room', nick: 'b' },
+  ])('an occupant is told when the home of $whose dies (XEP-0045 §7.14)', async ({ dead, nick }) => {
     const { world, a, b } = await twoPeople();
-    const enter = (as: string): string => `<presence to="${room}/${as}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
-    a.send(`${enter('a')}<iq type="set" id="c" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
+    const enter = (as: string): string =>
+      `<presence to="${room}/${as}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
+    a.send(
+      `${enter('a')}<iq type="set" id="c" to="${room}"><query xmlns="http://jabber.org/protocol/muc#owner">`
+        + '<x xmlns="jabber:x:data" type="submit"/></query></iq>',
+    );
     await world.settle();
     b.send(enter('b'));
     await all(b);
@@ -173,7 +207,11 @@ describe('the node with the socket', () => {
   });
 
   test('carries a component to the first shard (XEP-0114 §3)', async () => {
-    const world = new Clustered({ nodes: 4, shards: 4, config: { components: [{ domain: 'bot.localhost', secret: 'secret' }] } });
+    const world = new Clustered({
+      nodes: 4,
+      shards: 4,
+      config: { components: [{ domain: 'bot.localhost', secret: 'secret' }] },
+    });
     world.edge = 'n3';
     await world.account(recipient);
     const [bot, b] = [new Component(world, 'bot.localhost', 'secret'), await world.connect(recipient, 'b')];
@@ -183,12 +221,19 @@ describe('the node with the socket', () => {
   });
 
   test('a component is not held up by a home that says nothing', async () => {
-    const world = new Clustered({ nodes: 4, shards: 4, config: { components: [{ domain: 'bot.localhost', secret: 'secret' }] } });
+    const world = new Clustered({
+      nodes: 4,
+      shards: 4,
+      config: { components: [{ domain: 'bot.localhost', secret: 'secret' }] },
+    });
     world.edge = 'n3';
     await world.account(recipient);
     const [bot, b] = [new Component(world, 'bot.localhost', 'secret'), await world.connect(recipient, 'b')];
     world.isLost = (_, to) => to === 'n2';
-    bot.say(`<presence from="bot.localhost" to="${nameAt(2)}@localhost"/><message id="next" from="bot.localhost" to="${b.jid}"/>`);
+    bot.say(
+      `<presence from="bot.localhost" to="${nameAt(2)}@localhost"/>`
+        + `<message id="next" from="bot.localhost" to="${b.jid}"/>`,
+    );
     expect(await heard(b)).toEqual(['next']);
   });
 
@@ -196,8 +241,16 @@ describe('the node with the socket', () => {
     const world = new Clustered({ config: { federation: defaultFederation } });
     world.edge = 'n1';
     world.isLost = () => true;
-    const stream = world.join({ write: () => {}, startTls: () => {}, disconnect: () => {} }, { secure: false, startTls: true, tlsRequired: true, mechanisms: [], channelBindings: [] }, 'server');
-    world.hear(stream, '<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0"><starttls xmlns="urn:ietf:params:xml:ns:xmpp-tls"/>');
+    const stream = world.join(
+      { write: () => {}, startTls: () => {}, disconnect: () => {} },
+      { secure: false, startTls: true, tlsRequired: true, mechanisms: [], channelBindings: [] },
+      'server',
+    );
+    world.hear(
+      stream,
+      '<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" '
+        + 'to="localhost" version="1.0"><starttls xmlns="urn:ietf:params:xml:ns:xmpp-tls"/>',
+    );
     expect(world.effects).not.toContainEqual({ type: 'disconnect', stream });
     world.hear(stream, '<bidi xmlns="urn:xmpp:bidi"/>');
     expect(world.effects).toContainEqual({ type: 'disconnect', stream });
@@ -206,19 +259,42 @@ describe('the node with the socket', () => {
 
 describe('releases', () => {
   test('agree on the shard of an address', () => {
-    expect(['juliet@capulet.lit', 'romeo@montague.lit', 'jürgen@münchen.example'].map((bare) => shardOf(bare, 256))).toEqual([107, 232, 156]);
+    expect(
+      ['juliet@capulet.lit', 'romeo@montague.lit', 'jürgen@münchen.example'].map((bare) => shardOf(bare, 256)),
+    ).toEqual([107, 232, 156]);
   });
 
   test('a node skips the envelopes and fields of a later one, fails its requests, and does the rest', () => {
     const node = new Node({ shards: 1, coreOf: (home) => createCore({ ...worldConfig, home }, []) });
     node.step({ type: 'node.joined', name: 'old' }, 0);
     node.step({ type: 'nodes.met', names: ['old', 'new'] }, 0);
-    for (const effect of node.step({ type: 'shard.taken', shard: 0, epoch: 1 }, 0)) if (effect.type === 'store') node.step({ type: 'store.replied', request: effect.request, reply: [] }, 0);
+    for (const effect of node.step({ type: 'shard.taken', shard: 0, epoch: 1 }, 0))
+      if (effect.type === 'store') node.step({ type: 'store.replied', request: effect.request, reply: [] }, 0);
     node.frames();
-    const request = (id: number, what: object): unknown => ['home', 0, 1, { type: 'errand', id, from: [-1, 0], errand: what }];
-    const envelopes = [['novelty'], ['home', 0, 1, { type: 'novelty' }], request(1, { type: 'novelty' }), request(2, { type: 'stanza.route', novelty: true, to: 'a@localhost', stanza: ['presence', { from: 'b@localhost/b' }, []] })];
+    const request = (id: number, what: object): unknown => [
+      'home',
+      0,
+      1,
+      { type: 'errand', id, from: [-1, 0], errand: what },
+    ];
+    const envelopes = [
+      ['novelty'],
+      ['home', 0, 1, { type: 'novelty' }],
+      request(1, { type: 'novelty' }),
+      request(2, {
+        type: 'stanza.route',
+        novelty: true,
+        to: 'a@localhost',
+        stanza: ['presence', { from: 'b@localhost/b' }, []],
+      }),
+    ];
     const effects = node.step({ type: 'frame.received', from: 'new', frame: `2 1 1 .${JSON.stringify(envelopes)}` }, 0);
     expect(effects.filter(({ type }) => type === 'report')).toEqual([]);
-    expect(node.frames()).toEqual([{ to: 'new', frame: '1 2 1 .[["home",-1,0,{"type":"answer","id":1}],["home",-1,0,{"type":"answer","id":2,"reply":null}]]' }]);
+    expect(node.frames()).toEqual([
+      {
+        to: 'new',
+        frame: '1 2 1 .[["home",-1,0,{"type":"answer","id":1}],["home",-1,0,{"type":"answer","id":2,"reply":null}]]',
+      },
+    ]);
   });
 });

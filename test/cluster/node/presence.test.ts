@@ -13,7 +13,9 @@ describe('presence', () => {
     for (const client of [romeo, juliet]) await say(client, '<presence/>');
     const desk = await world.connect('juliet', 'desk');
     const [sent, before] = [watchRequests(), world.effects.length];
-    expect(presenceIn(await say(desk, '<presence/>'))).toEqual([desk, juliet, romeo].map(({ jid }) => `${jid} available`));
+    expect(presenceIn(await say(desk, '<presence/>'))).toEqual(
+      [desk, juliet, romeo].map(({ jid }) => `${jid} available`),
+    );
     expect(presenceIn(await all(juliet))).toEqual([`${desk.jid} available`]);
     for (const shards of [sent('presence.probe'), sent('presence.copy')]) expect(shards).toEqual([...new Set(shards)]);
     expect(JSON.stringify(world.effects.slice(before))).not.toContain('away');
@@ -29,23 +31,31 @@ describe('presence', () => {
     const heard = await say(romeo, blocking('juliet@localhost', 'unblock'));
     world.isLost = () => false;
     await world.pass('links', 30);
-    expect(presenceIn([...heard, ...await all(romeo)])).toEqual([]);
+    expect(presenceIn([...heard, ...(await all(romeo))])).toEqual([]);
   });
 
-  test.each(['<presence type="unavailable"/>', '<presence to="romeo@localhost" type="unsubscribed"/>'])('a subscriber who was told at his full JID hears once of %s, and may ask no more (RFC 6121 §4.6.3)', async (end) => {
-    const { juliet, romeo } = await apart();
-    await subscribe(romeo, juliet);
-    await say(juliet, `<presence/><presence to="${romeo.jid}"/>`);
-    await say(romeo, '<presence/>');
-    await say(juliet, `${end}<presence to="romeo@localhost" type="unsubscribed"/>`);
-    const { errors, others } = await ask(romeo, 'get', `<ping xmlns="${NS.ping}"/>`, juliet.jid);
-    juliet.close();
-    expect([errors, presenceIn([...others, ...await all(romeo)])]).toEqual([['service-unavailable'], [`${juliet.jid} unavailable`]]);
-  });
+  test.each(['<presence type="unavailable"/>', '<presence to="romeo@localhost" type="unsubscribed"/>'])(
+    'a subscriber who was told at his full JID hears once of %s, and may ask no more (RFC 6121 §4.6.3)',
+    async (end) => {
+      const { juliet, romeo } = await apart();
+      await subscribe(romeo, juliet);
+      await say(juliet, `<presence/><presence to="${romeo.jid}"/>`);
+      await say(romeo, '<presence/>');
+      await say(juliet, `${end}<presence to="romeo@localhost" type="unsubscribed"/>`);
+      const { errors, others } = await ask(romeo, 'get', `<ping xmlns="${NS.ping}"/>`, juliet.jid);
+      juliet.close();
+      expect([errors, presenceIn([...others, ...(await all(romeo))])]).toEqual([
+        ['service-unavailable'],
+        [`${juliet.jid} unavailable`],
+      ]);
+    },
+  );
 
   test('who has gone gives up his place among those who were told (RFC 6121 §4.6.1)', async () => {
     const { juliet, romeo, nurse } = await apart({ config: { directedLimit: 1 } });
-    expect(presenceIn(await say(juliet, `<presence to="${romeo.jid}"/><presence to="${nurse.jid}"/>`))).toEqual([`${nurse.jid} error`]);
+    expect(presenceIn(await say(juliet, `<presence to="${romeo.jid}"/><presence to="${nurse.jid}"/>`))).toEqual([
+      `${nurse.jid} error`,
+    ]);
     romeo.close();
     await say(juliet, `<presence to="${nurse.jid}"/>`);
     expect(presenceIn(await all(nurse))).toEqual([`${juliet.jid} available`]);
@@ -56,7 +66,10 @@ describe('presence', () => {
     await subscribe(romeo, juliet);
     await say(juliet, '<presence/></stream:stream>');
     world.now += 5_000;
-    expect((await ask(romeo, 'get', `<query xmlns="${NS.last}"/>`, 'juliet@localhost')).answer.getChild('query')?.attrs.seconds).toBe('5');
+    expect(
+      (await ask(romeo, 'get', `<query xmlns="${NS.last}"/>`, 'juliet@localhost')).answer.getChild('query')?.attrs
+        .seconds,
+    ).toBe('5');
   });
 });
 
@@ -82,7 +95,10 @@ describe('nodes', () => {
     for (const client of [juliet, romeo]) await ask(client, 'set', publishing('mood', 'i', 'sad'));
     for (const client of [juliet, romeo]) await show(client, 'mood');
     world.feed({ type: 'groups.changed', groups: { Verona: ['@all'] } });
-    expect([eventsIn(await all(romeo)), eventsIn(await all(juliet))]).toEqual([event('sad'), ['romeo@localhost mood i:sad']]);
+    expect([eventsIn(await all(romeo)), eventsIn(await all(juliet))]).toEqual([
+      event('sad'),
+      ['romeo@localhost mood i:sad'],
+    ]);
   });
 
   test('nobody hears of a closed node, and a resource that is blocked of none (XEP-0163 §4.3.3)', async () => {
@@ -96,15 +112,18 @@ describe('nodes', () => {
     expect([eventsIn(await all(romeo)), eventsIn(await all(tomb))]).toEqual([event('sad'), []]);
   });
 
-  test.each(['juliet@localhost', 'pubsub.localhost'])('a stranger reads keys at %s, and hears of new ones when he has subscribed (XEP-0384 §5.2)', async (owner) => {
-    const { juliet, romeo, nurse } = await apart({ config });
-    const node = 'urn:xmpp:omemo:2:devices';
-    await ask(juliet, 'set', publishing(node, 'i', 'one'), owner);
-    expect(itemsIn((await ask(romeo, 'get', reading(node), owner)).answer)).toEqual(['i:one']);
-    await show(romeo);
-    await ask(romeo, 'set', pubsub(`<subscribe node="${node}" jid="romeo@localhost"/>`), owner);
-    await ask(nurse, 'set', pubsub(`<subscribe node="${node}" jid="${nurse.jid}"/>`), owner);
-    await ask(juliet, 'set', publishing(node, 'i', 'two'), owner);
-    for (const client of [romeo, nurse]) expect(eventsIn(await all(client))).toEqual([`${owner} ${node} i:two`]);
-  });
+  test.each(['juliet@localhost', 'pubsub.localhost'])(
+    'a stranger reads keys at %s, and hears of new ones when he has subscribed (XEP-0384 §5.2)',
+    async (owner) => {
+      const { juliet, romeo, nurse } = await apart({ config });
+      const node = 'urn:xmpp:omemo:2:devices';
+      await ask(juliet, 'set', publishing(node, 'i', 'one'), owner);
+      expect(itemsIn((await ask(romeo, 'get', reading(node), owner)).answer)).toEqual(['i:one']);
+      await show(romeo);
+      await ask(romeo, 'set', pubsub(`<subscribe node="${node}" jid="romeo@localhost"/>`), owner);
+      await ask(nurse, 'set', pubsub(`<subscribe node="${node}" jid="${nurse.jid}"/>`), owner);
+      await ask(juliet, 'set', publishing(node, 'i', 'two'), owner);
+      for (const client of [romeo, nurse]) expect(eventsIn(await all(client))).toEqual([`${owner} ${node} i:two`]);
+    },
+  );
 });

@@ -1,11 +1,13 @@
-/** A client that counts as XEP-0198 says, comes back when it is disconnected, and sends again what was not handled. @module */
+/** A client that counts as XEP-0198 says, comes back when it is disconnected, and sends again what was not handled.
+ *  @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { StreamId } from '../../../src/core/input.ts';
 import type { Clustered } from '../../world/clustered.ts';
 
 const sm = 'xmlns="urn:xmpp:sm:3"';
-const header = '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">';
+const header =
+  '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">';
 
 export class Resuming {
   readonly jid: string;
@@ -54,7 +56,9 @@ export class Resuming {
   /** @returns whether there was anything to do */
   poll(): boolean {
     if (this.isDeaf) return false;
-    const effects = this.#world.effects.slice(this.#read).filter((effect) => 'stream' in effect && effect.stream === this.#stream);
+    const effects = this.#world.effects
+      .slice(this.#read)
+      .filter((effect) => 'stream' in effect && effect.stream === this.#stream);
     this.#read = this.#world.effects.length;
     if (this.#stream !== undefined && !effects.some(({ type }) => type === 'disconnect')) {
       for (const effect of effects) if (effect.type === 'send') this.#take(parse(effect.xml));
@@ -62,24 +66,37 @@ export class Resuming {
     }
     this.#isReady = false;
     this.#stream = this.#world.open();
-    this.say(`${header}<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa(`\0${this.#name}\0secret`)}</auth>`);
+    this.say(
+      `${header}<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">`
+        + `${btoa(`\0${this.#name}\0secret`)}</auth>`,
+    );
     return true;
   }
 
   #take(element: Element): void {
-    const bind = `<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>${this.#resource}</resource></bind></iq><enable ${sm} resume="true"/>`;
+    const bind =
+      '<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">'
+      + `<resource>${this.#resource}</resource></bind></iq><enable ${sm} resume="true"/>`;
     switch (element.name) {
-      case 'success': return this.say(header + (this.previd === undefined ? bind : `<resume ${sm} previd="${this.previd}" h="${this.#handled}"/>`));
+      case 'success':
+        return this.say(
+          header + (this.previd === undefined ? bind : `<resume ${sm} previd="${this.previd}" h="${this.#handled}"/>`),
+        );
       case 'failed':
         [this.failure, this.#handled, this.#sent] = [element, 0, []];
         return this.say(bind);
-      case 'enabled': case 'resumed':
+      case 'enabled':
+      case 'resumed':
         this.previd = element.attrs.id ?? this.previd;
         this.#isReady = true;
         return this.say(this.#sent.slice(Number(element.attrs.h ?? 0)).join(''));
-      case 'r': return this.acknowledge();
-      case 'stream:error': throw new Error(`${this.jid} is told ${element.toString()}`);
-      case 'message': case 'presence': case 'iq':
+      case 'r':
+        return this.acknowledge();
+      case 'stream:error':
+        throw new Error(`${this.jid} is told ${element.toString()}`);
+      case 'message':
+      case 'presence':
+      case 'iq':
         if (!this.#isReady) return;
         this.#handled += 1;
         this.stanzas.push(element);

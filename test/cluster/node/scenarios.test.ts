@@ -7,7 +7,13 @@ import { Clustered } from '../../world/clustered.ts';
 
 const folder = join(import.meta.dirname, '../../scenarios');
 
-describe.each([[1, 'off'], [2, 'off'], [12, 'off'], [2, 'on'], [12, 'on']])('scenarios, on three nodes with %i shards and the archive %s', (shards, archive) => {
+describe.each([
+  [1, 'off'],
+  [2, 'off'],
+  [12, 'off'],
+  [2, 'on'],
+  [12, 'on'],
+])('scenarios, on three nodes with %i shards and the archive %s', (shards, archive) => {
   for (const file of readdirSync(folder).filter((name) => name.endsWith('.txt'))) {
     const { title, lines } = readScenario(readFileSync(join(folder, file), 'utf8'));
     test(`${file}: ${title}`, async () => {

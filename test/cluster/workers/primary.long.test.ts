@@ -11,7 +11,8 @@ let project: Project;
 beforeAll(() => void (project = new Project()), 360_000);
 afterAll(() => project.remove());
 
-const installed = (settings: object): Served => new Served({ memory: true, ...settings }, join(project.folder, 'node_modules/waystate/dist/src/cli/main.js'));
+const installed = (settings: object): Served =>
+  new Served({ memory: true, ...settings }, join(project.folder, 'node_modules/waystate/dist/src/cli/main.js'));
 
 test('a port that is in use is said once, as one process says it', { timeout: 120_000 }, async () => {
   const other = createServer();
@@ -20,7 +21,10 @@ test('a port that is in use is said once, as one process says it', { timeout: 12
   const server = installed({ ports: { c2s: 0, c2sTls: port, http: false, https: false } });
   onTestFinished(() => server.remove().finally(() => other.close()));
   expect([await server.ended, server.output, server.directories]).toEqual([1, '', []]);
-  expect(server.complaints).toEqual([`waystate: 127.0.0.1 port ${port} is in use by another program. Choose another port with --c2s-tls-port or the key ports.c2sTls.`]);
+  expect(server.complaints).toEqual([
+    `waystate: 127.0.0.1 port ${port} is in use by another program. `
+      + 'Choose another port with --c2s-tls-port or the key ports.c2sTls.',
+  ]);
 });
 
 describe('workers with a store in memory', { timeout: 120_000 }, () => {
@@ -37,7 +41,16 @@ describe('workers with a store in memory', { timeout: 120_000 }, () => {
   test('all read the groups again when the primary gets SIGHUP', async () => {
     writeFileSync(groups, '{ "Verona": ["@all"] }');
     process.kill(server.pid, 'SIGHUP');
-    await expect.poll(() => server.log.filter((facts) => Number(facts['groups']) === 1).map(({ worker }) => worker).sort(), patience).toEqual([0, 1]);
+    await expect
+      .poll(
+        () =>
+          server.log
+            .filter((facts) => Number(facts['groups']) === 1)
+            .map(({ worker }) => worker)
+            .sort(),
+        patience,
+      )
+      .toEqual([0, 1]);
   });
 
   test('a connection that was on its way to one that dies is closed, and the accounts stay', async () => {
@@ -48,7 +61,9 @@ describe('workers with a store in memory', { timeout: 120_000 }, () => {
     for (const { socket } of clients) socket.once('data', () => (answers += 1));
     await expect.poll(() => answers, patience).toBeGreaterThanOrEqual(2);
     await server.replace(1, 'SIGKILL');
-    await expect.poll(() => clients.filter(({ socket }) => socket.bytesRead === 0 && !socket.destroyed).length, patience).toBe(0);
+    await expect
+      .poll(() => clients.filter(({ socket }) => socket.bytesRead === 0 && !socket.destroyed).length, patience)
+      .toBe(0);
     for (const client of [...clients, await server.online('juliet')]) client.drop();
   });
 

@@ -40,12 +40,28 @@ export class Served {
 
   constructor(settings: object = {}, program = main) {
     const ports = { c2s: 0, c2sTls: 0, http: 0, https: false };
-    writeFileSync(this.config, JSON.stringify({ host: '127.0.0.1', ports, openRegistration: true, insecurePlain: true, drainTimeoutMs: 1_000, limits: { closeTimeoutMs: 500, stanzasPerSecond: 10_000 }, ...settings }));
+    writeFileSync(
+      this.config,
+      JSON.stringify({
+        host: '127.0.0.1',
+        ports,
+        openRegistration: true,
+        insecurePlain: true,
+        drainTimeoutMs: 1_000,
+        limits: { closeTimeoutMs: 500, stanzasPerSecond: 10_000 },
+        ...settings,
+      }),
+    );
     // The server runs in a process group of its own.
-    const child = spawn(process.execPath, [program, 'serve', '--config', this.config, '--workers', '2'], { detached: true, env: { ...process.env, TMPDIR: this.folder } });
+    const child = spawn(process.execPath, [program, 'serve', '--config', this.config, '--workers', '2'], {
+      detached: true,
+      env: { ...process.env, TMPDIR: this.folder },
+    });
     if (child.pid === undefined) throw new Error('the server has no process');
     this.pid = child.pid;
-    this.ended = once(child, 'close').then(([code]: unknown[]) => code).finally(() => (this.#isOver = true));
+    this.ended = once(child, 'close')
+      .then(([code]: unknown[]) => code)
+      .finally(() => (this.#isOver = true));
     child.stdout.setEncoding('utf8').on('data', (text: string) => (this.output += text));
     this.addresses = serving(createInterface(child.stderr), this.log);
     this.addresses.catch(() => {});
@@ -53,7 +69,9 @@ export class Served {
 
   /** The directories that the server has made for sockets. */
   get directories(): readonly string[] {
-    return readdirSync(this.folder).filter((name) => /^waystate-\w{6}$/.test(name)).map((name) => join(this.folder, name));
+    return readdirSync(this.folder)
+      .filter((name) => /^waystate-\w{6}$/.test(name))
+      .map((name) => join(this.folder, name));
   }
 
   get complaints(): readonly unknown[] {
@@ -62,7 +80,11 @@ export class Served {
 
   /** The process that has served a shard last. */
   pidOf(shard: number): number {
-    return Number(this.log.findLast(({ worker, pid, level }) => Number(worker) === shard && pid !== undefined && level === 'info')?.['pid']);
+    return Number(
+      this.log.findLast(
+        ({ worker, pid, level }) => Number(worker) === shard && pid !== undefined && level === 'info',
+      )?.['pid'],
+    );
   }
 
   /** Sends a worker a signal, and waits for its replacement. */

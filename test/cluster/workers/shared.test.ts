@@ -7,14 +7,22 @@ import type { Store } from '../../../src/core/store/store.ts';
 import { memoryFiles } from '../../../src/runtime/files/memory.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { Channel, type Port } from '../../../src/cluster/workers/channel.ts';
-import { remoteFiles, SharedFiles, type FileCalls, type UploadCalls } from '../../../src/cluster/workers/shared-files.ts';
+import {
+  remoteFiles,
+  SharedFiles,
+  type FileCalls,
+  type UploadCalls,
+} from '../../../src/cluster/workers/shared-files.ts';
 import { RemoteStore, SharedStore, type StoreCalls } from '../../../src/cluster/workers/shared-store.ts';
 
 const account = parseBare('juliet@localhost')!;
 
 function ports(): readonly [Port, Port] {
   const line = new EventEmitter();
-  const end = (here: string, there: string): Port => ({ send: (message) => Promise.resolve(structuredClone(message)).then((copy) => line.emit(there, copy)), on: (_, hear) => line.on(here, hear) });
+  const end = (here: string, there: string): Port => ({
+    send: (message) => Promise.resolve(structuredClone(message)).then((copy) => line.emit(there, copy)),
+    on: (_, hear) => line.on(here, hear),
+  });
   return [end('a', 'b'), end('b', 'a')];
 }
 
@@ -27,7 +35,10 @@ function workerOf(shared: SharedStore) {
 
 test('a note is answered behind what was asked before it, even if that fails, and outlives its worker', async () => {
   const slow = Promise.withResolvers<never>();
-  const shared = new SharedStore({ perform: () => slow.promise, close: async () => {} } satisfies Store, async () => []);
+  const shared = new SharedStore(
+    { perform: () => slow.promise, close: async () => {} } satisfies Store,
+    async () => [],
+  );
   const { store, release } = workerOf(shared);
   const note = { owner: account, key: 'k', text: '{}' };
   const heard: string[] = [];
@@ -60,8 +71,13 @@ test('a worker has an account to itself until it is done, or dead', async () => 
 
 test('an upload fails with the reason of the storage or of its content, and leaves nothing', async () => {
   const [near, far] = ports();
-  const files: ReturnType<typeof remoteFiles> = remoteFiles(new Channel<UploadCalls, FileCalls>(near, { nextPiece: (upload) => files.nextPiece(upload) }).call);
-  const primary: Channel<FileCalls, UploadCalls> = new Channel(far, new SharedFiles(memoryFiles(10)).serve((name, ...args) => primary.call(name, ...args)));
+  const files: ReturnType<typeof remoteFiles> = remoteFiles(
+    new Channel<UploadCalls, FileCalls>(near, { nextPiece: (upload) => files.nextPiece(upload) }).call,
+  );
+  const primary: Channel<FileCalls, UploadCalls> = new Channel(
+    far,
+    new SharedFiles(memoryFiles(10)).serve((name, ...args) => primary.call(name, ...args)),
+  );
   const broken = new RangeError('too short');
   async function* content(): AsyncGenerator<Uint8Array> {
     yield Buffer.from('rose');

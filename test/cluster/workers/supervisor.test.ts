@@ -7,7 +7,18 @@ function workerOf(slot: WorkerSlot, calls: MemberCalls) {
   const { promise: ended, resolve: end } = Promise.withResolvers<string>();
   const started = Promise.resolve().then(() => (canStart ? calls.join() : Promise.reject(new Error('No port.'))));
   const answering = () => vi.fn<(told?: unknown) => Promise<void>>(async () => {});
-  return { slot, calls, pid: 0, started, ended, kill: () => end('SIGKILL'), release: answering(), setMembers: answering(), ping: answering(), stop: answering() };
+  return {
+    slot,
+    calls,
+    pid: 0,
+    started,
+    ended,
+    kill: () => end('SIGKILL'),
+    release: answering(),
+    setMembers: answering(),
+    ping: answering(),
+    stop: answering(),
+  };
 }
 
 let canStart: boolean;
@@ -19,7 +30,12 @@ beforeEach(async () => {
   vi.useFakeTimers();
   [canStart, workers] = [true, []];
   const log = { debug() {}, info() {}, warn() {}, error() {} };
-  supervisor = new Supervisor({ shards: 2, directory: '', log, start: (slot, calls) => (workers[workers.length] = workerOf(slot, calls)) });
+  supervisor = new Supervisor({
+    shards: 2,
+    directory: '',
+    log,
+    start: (slot, calls) => (workers[workers.length] = workerOf(slot, calls)),
+  });
   await supervisor.start();
 });
 afterEach(() => void vi.useRealTimers());
@@ -46,7 +62,7 @@ test('a worker that has not answered for twenty seconds is killed, and no other'
   expect(supervisor.workers).toEqual([workers[1], workers[2]]);
 });
 
-test('a replacement that can\'t start is tried ever more slowly, until it can', async () => {
+test("a replacement that can't start is tried ever more slowly, until it can", async () => {
   canStart = false;
   workers[0]!.kill();
   await pass(60_000);

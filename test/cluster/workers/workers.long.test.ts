@@ -1,4 +1,5 @@
-/** One server with two workers and SQLite, from its start to its stop: real processes, which take connections in turn. @module */
+/** One server with two workers and SQLite, from its start to its stop: real processes, which take connections in turn.
+ *  @module */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -27,7 +28,11 @@ async function pair(name: string): Promise<readonly [string, string]> {
 }
 
 /** The first comes to see the presence of the second. */
-async function subscribe([watcher, watched]: readonly [string, string], watching: Connection, seen: Connection): Promise<void> {
+async function subscribe(
+  [watcher, watched]: readonly [string, string],
+  watching: Connection,
+  seen: Connection,
+): Promise<void> {
   watching.send(`<presence to='${watched}@localhost' type='subscribe'/>`);
   await until(seen, 'type="subscribe"');
   seen.send(`<presence to='${watcher}@localhost' type='subscribed'/>`);
@@ -45,8 +50,13 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     for (let n = 0; n < 4; n += 1) {
       const client = await Connection.open((await server.addresses)['c2sTls'], 'tls');
       await client.openStream();
-      const challenge = await client.ask(`<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-1'>${btoa('n,,n=nobody,r=fyko+d2lbbFgONRv9qkxdawL')}</auth>`);
-      shown.add(`${(client.socket as TLSSocket).getPeerCertificate().fingerprint} ${atob(challenge.getText()).split(',')[1]}`);
+      const challenge = await client.ask(
+        `<auth xmlns='urn:ietf:params:xml:ns:xmpp-sasl' mechanism='SCRAM-SHA-1'>`
+          + `${btoa('n,,n=nobody,r=fyko+d2lbbFgONRv9qkxdawL')}</auth>`,
+      );
+      shown.add(
+        `${(client.socket as TLSSocket).getPeerCertificate().fingerprint} ${atob(challenge.getText()).split(',')[1]}`,
+      );
       client.drop();
     }
     expect([...shown]).toEqual([expect.stringContaining(' s=')]);
@@ -61,11 +71,16 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     juliet.send(`<message to='${names[1]}@localhost' type='chat'><body>${letter}</body></message>`);
     expect((await until(romeo, '<body')).at(-1)?.getChildText('body')).toBe(letter);
     const room = `${nameAt(1, 'hall', 'rooms.localhost')}@rooms.localhost`;
-    const enter = (nick: string): string => `<presence to='${room}/${nick}'><x xmlns='http://jabber.org/protocol/muc'/></presence>`;
-    juliet.send(`${enter('j')}<iq id='open' to='${room}' type='set'><query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'/></query></iq>`);
+    const enter = (nick: string): string =>
+      `<presence to='${room}/${nick}'><x xmlns='http://jabber.org/protocol/muc'/></presence>`;
+    juliet.send(
+      `${enter('j')}<iq id='open' to='${room}' type='set'><query xmlns='http://jabber.org/protocol/muc#owner'>`
+        + `<x xmlns='jabber:x:data' type='submit'/></query></iq>`,
+    );
     await until(juliet, 'id="open"');
     romeo.send(`${enter('r')}<message to='${room}' type='groupchat'><body>But soft</body></message>`);
-    for (const client of [juliet, romeo]) expect((await until(client, 'But soft')).at(-1)?.attrs).toMatchObject({ from: `${room}/r`, type: 'groupchat' });
+    for (const client of [juliet, romeo])
+      expect((await until(client, 'But soft')).at(-1)?.attrs).toMatchObject({ from: `${room}/r`, type: 'groupchat' });
     for (const client of [juliet, romeo]) client.drop();
   });
 
@@ -74,15 +89,23 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     const nurse = await server.online('nurse');
     const slots = [];
     for (let n = 0; n < 6; n += 1) {
-      nurse.send(`<iq id='u' type='get' to='upload.localhost'><request xmlns='urn:xmpp:http:upload:0' filename='f' size='${fileBytes}'/></iq>`);
+      nurse.send(
+        `<iq id='u' type='get' to='upload.localhost'>`
+          + `<request xmlns='urn:xmpp:http:upload:0' filename='f' size='${fileBytes}'/></iq>`,
+      );
       const put = (await until(nurse, 'id="u"')).at(-1)?.getChild('slot')?.getChild('put');
-      slots.push({ url: String(put?.attrs['url']).replace('localhost', '127.0.0.1'), headers: { Authorization: put?.getChildText('header') ?? '' } });
+      slots.push({
+        url: String(put?.attrs['url']).replace('localhost', '127.0.0.1'),
+        headers: { Authorization: put?.getChildText('header') ?? '' },
+      });
     }
     const body = randomBytes(fileBytes);
     const answers = await Promise.all(slots.map(({ url, headers }) => fetch(url, { method: 'PUT', body, headers })));
     expect(answers.map(({ status }) => status).sort()).toEqual([201, 201, 507, 507, 507, 507]);
     const url = answers.find(({ ok }) => ok)?.url ?? '';
-    expect(await Promise.all(slots.map(async () => body.equals(await (await fetch(url)).bytes())))).not.toContain(false);
+    expect(await Promise.all(slots.map(async () => body.equals(await (await fetch(url)).bytes())))).not.toContain(
+      false,
+    );
     nurse.drop();
   });
 
@@ -100,7 +123,8 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     const said = Array.from({ length: 200 }, (_, n) => String(n));
     let replaced;
     for (const body of said) {
-      for (const [n, client] of clients.entries()) client.send(`<message id='m${body}' to='${names[1 - n]}@localhost' type='chat'><body>${body}</body></message>`);
+      for (const [n, client] of clients.entries())
+        client.send(`<message id='m${body}' to='${names[1 - n]}@localhost' type='chat'><body>${body}</body></message>`);
       await (body === '80' ? Promise.all(clients.map((client) => client.hears(40))) : setImmediate());
       if (body === '100') replaced = server.replace(0, 'SIGKILL');
     }
@@ -110,28 +134,41 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
   });
 
   test('is reached by the commands, and shows the new address of the inspector, when the first worker has been replaced', async () => {
-    expect((await promisify(execFile)(process.execPath, [main, 'account', 'list', '--config', server.config])).stdout).toContain('nurse@localhost');
+    expect(
+      (await promisify(execFile)(process.execPath, [main, 'account', 'list', '--config', server.config])).stdout,
+    ).toContain('nurse@localhost');
     expect(server.output.match(/Inspector/g)).toHaveLength(2);
   });
 
   test('tells a contact once that the sessions of a killed worker are gone', async () => {
     const names = await pair('cousin');
     // One of these clients at least has its connection in the worker that stays.
-    const devices = [await server.online(names[0], 'a'), await server.online(names[0], 'b'), await server.online(names[0], 'c')] as const;
+    const devices = [
+      await server.online(names[0], 'a'),
+      await server.online(names[0], 'b'),
+      await server.online(names[0], 'c'),
+    ] as const;
     await subscribe(names, devices[0], await server.online(names[1]));
     await server.replace(1, 'SIGKILL');
     const back = await server.online(names[1], 'back');
     back.send('<presence><status>again</status></presence>');
     const heard = await until(devices.find(({ socket }) => !socket.destroyed) ?? devices[0], 'again');
-    expect(heard.filter(({ attrs }) => attrs['type'] === 'unavailable' && attrs['from'] === `${names[1]}@localhost/here`)).toHaveLength(1);
+    expect(
+      heard.filter(({ attrs }) => attrs['type'] === 'unavailable' && attrs['from'] === `${names[1]}@localhost/here`),
+    ).toHaveLength(1);
     for (const client of [...devices, back]) client.drop();
   });
 
   test('says goodbye to everybody after SIGTERM to all its processes, and leaves nothing behind', async () => {
     const clients = [];
-    for (const name of await pair('guest')) clients.push(await server.online(name, 'a'), await server.online(name, 'b'));
+    for (const name of await pair('guest'))
+      clients.push(await server.online(name, 'a'), await server.online(name, 'b'));
     process.kill(-server.pid, 'SIGTERM');
     for (const client of clients) await until(client, 'system-shutdown');
-    expect([await server.ended, server.directories, server.complaints]).toEqual([0, [], ['a worker has died', 'a worker has died']]);
+    expect([await server.ended, server.directories, server.complaints]).toEqual([
+      0,
+      [],
+      ['a worker has died', 'a worker has died'],
+    ]);
   });
 });

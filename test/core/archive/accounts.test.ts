@@ -1,5 +1,6 @@
-/** What is archived for accounts, and how clients read it. Spec: XEP-0313, XEP-0359, XEP-0059. Not here: copies for other clients (carbons.test.ts), what is worth
- *  keeping (test/core/messages/content.test.ts), the store (test/stores). @module */
+/** What is archived for accounts, and how clients read it. Spec: XEP-0313, XEP-0359, XEP-0059. Not here: copies for
+ *  other clients (carbons.test.ts), what is worth keeping (test/core/messages/content.test.ts), the store
+ *  (test/stores). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -20,7 +21,8 @@ beforeEach(async () => {
 });
 afterEach(() => world.dispose());
 
-const say = (to: string, ...ids: string[]): void => ids.forEach((id) => romeo.send(`<message id="${id}" to="${to}" type="chat"><body>${id}</body></message>`));
+const say = (to: string, ...ids: string[]): void =>
+  ids.forEach((id) => romeo.send(`<message id="${id}" to="${to}" type="chat"><body>${id}</body></message>`));
 
 interface Page {
   readonly ids: string[];
@@ -31,27 +33,47 @@ interface Page {
 
 /** Asks a client's own archive.
  *  @param set what is in `<set/>`; no such element when undefined */
-async function read(client: Client, fields: Readonly<Record<string, string | readonly string[]>> = {}, set?: string): Promise<Page> {
-  const form = Object.entries({ FORM_TYPE: NS.archive, ...fields }).map(([name, values]) => `<field var="${name}">${[values].flat().map((value) => `<value>${value}</value>`).join('')}</field>`).join('');
-  client.send(`<iq id="q" type="set"><query xmlns="${NS.archive}" queryid="x"><x xmlns="jabber:x:data" type="submit">${form}</x>${set === undefined ? '' : `<set xmlns="${NS.resultSets}">${set}</set>`}</query></iq>`);
+async function read(
+  client: Client,
+  fields: Readonly<Record<string, string | readonly string[]>> = {},
+  set?: string,
+): Promise<Page> {
+  const form = Object.entries({ FORM_TYPE: NS.archive, ...fields })
+    .map(
+      ([name, values]) =>
+        `<field var="${name}">${[values]
+          .flat()
+          .map((value) => `<value>${value}</value>`)
+          .join('')}</field>`,
+    )
+    .join('');
+  client.send(
+    `<iq id="q" type="set"><query xmlns="${NS.archive}" queryid="x"><x xmlns="jabber:x:data" type="submit">`
+      + `${form}</x>${set === undefined ? '' : `<set xmlns="${NS.resultSets}">${set}</set>`}</query></iq>`,
+  );
   const heard = await all(client);
   const answer = heard.find(({ name }) => name === 'iq');
   const results = heard.flatMap((message) => message.getChild('result', NS.archive) ?? []);
   expect(results.every(({ attrs: { queryid } }) => queryid === 'x')).toBe(true);
   return {
     ids: results.map(({ attrs: { id } }) => id ?? ''),
-    bodies: results.map((result) => result.getChild('forwarded', NS.forward)?.getChild('message', NS.client)?.getChildText('body') ?? ''),
+    bodies: results.map(
+      (result) => result.getChild('forwarded', NS.forward)?.getChild('message', NS.client)?.getChildText('body') ?? '',
+    ),
     fin: answer?.getChild('fin', NS.archive),
     error: answer?.getChild('error')?.getChildElements()[0]?.name,
   };
 }
-const textIn = (fin: Element | undefined, name: string): string | undefined => fin?.getChild('set', NS.resultSets)?.getChildText(name) ?? undefined;
+const textIn = (fin: Element | undefined, name: string): string | undefined =>
+  fin?.getChild('set', NS.resultSets)?.getChildText(name) ?? undefined;
 
-test('a message is in both archives, and the recipient hears its id; the other side\'s is told to nobody (XEP-0313 §3.5)', async () => {
+test("a message is in both archives, and the recipient hears its id; the other side's is told to nobody (XEP-0313 §3.5)", async () => {
   say('juliet@localhost/balcony', 'Lady');
   const heard = await all(juliet);
   const own = await read(juliet);
-  expect(heard.map((message) => message.getChildren('stanza-id').map(({ attrs: { by } }) => by))).toEqual([['juliet@localhost']]);
+  expect(heard.map((message) => message.getChildren('stanza-id').map(({ attrs: { by } }) => by))).toEqual([
+    ['juliet@localhost'],
+  ]);
   expect(own).toMatchObject({ ids: [idIn(heard[0])], bodies: ['Lady'] });
   expect(own.fin?.attrs.complete).toBe('true');
   expect((await read(romeo)).bodies).toEqual(['Lady']);
@@ -63,7 +85,12 @@ test('who is not there finds it in the store and in the archive, under one id (X
   const nurse = await world.connect('nurse', 'hall');
   nurse.send('<presence/>');
   const stored = (await all(nurse)).filter(({ name }) => name === 'message');
-  expect(stored.map((message) => [message.getChildText('body'), message.getChild('delay', NS.delay)?.attrs.from])).toEqual([['1', 'localhost'], ['2', 'localhost']]);
+  expect(
+    stored.map((message) => [message.getChildText('body'), message.getChild('delay', NS.delay)?.attrs.from]),
+  ).toEqual([
+    ['1', 'localhost'],
+    ['2', 'localhost'],
+  ]);
   expect(await read(nurse)).toMatchObject({ ids: stored.map(idIn), bodies: ['1', '2'] });
 });
 
@@ -106,24 +133,49 @@ test('one message that is asked for to learn its id hides no other (XEP-0313 §6
 });
 
 test('an id that somebody has made up in her name is taken out (XEP-0359 §5)', async () => {
-  romeo.send(`<message to="juliet@localhost" type="chat"><body>1</body><stanza-id xmlns="${NS.stanzaIds}" by="juliet@localhost" id="forged"/><stanza-id xmlns="${NS.stanzaIds}" by="elsewhere.lit" id="theirs"/></message>`);
+  romeo.send(
+    '<message to="juliet@localhost" type="chat"><body>1</body>'
+      + `<stanza-id xmlns="${NS.stanzaIds}" by="juliet@localhost" id="forged"/>`
+      + `<stanza-id xmlns="${NS.stanzaIds}" by="elsewhere.lit" id="theirs"/></message>`,
+  );
   const [heard] = await all(juliet);
-  expect(heard?.getChildren('stanza-id').map(({ attrs: { by, id } }) => [by, id === 'forged'])).toEqual([['juliet@localhost', false], ['elsewhere.lit', false]]);
+  expect(heard?.getChildren('stanza-id').map(({ attrs: { by, id } }) => [by, id === 'forged'])).toEqual([
+    ['juliet@localhost', false],
+    ['elsewhere.lit', false],
+  ]);
 });
 
-test.each(['Juliet@LocalHost', 'romeo@localhost'])('an id that is made up in the name of %s is in no copy and no archive (XEP-0359 §5)', async (by) => {
-  romeo.send(`<message to="juliet@localhost" type="chat"><body>1</body><stanza-id xmlns="${NS.stanzaIds}" by="${by}" id="forged"/></message>`);
-  for (const client of [romeo, juliet]) expect((await read(client)).bodies).toEqual(['1']);
-  expect(JSON.stringify(world.effects)).not.toContain('forged');
-});
+test.each(['Juliet@LocalHost', 'romeo@localhost'])(
+  'an id that is made up in the name of %s is in no copy and no archive (XEP-0359 §5)',
+  async (by) => {
+    romeo.send(
+      '<message to="juliet@localhost" type="chat"><body>1</body>'
+        + `<stanza-id xmlns="${NS.stanzaIds}" by="${by}" id="forged"/></message>`,
+    );
+    for (const client of [romeo, juliet]) expect((await read(client)).bodies).toEqual(['1']);
+    expect(JSON.stringify(world.effects)).not.toContain('forged');
+  },
+);
 
-test.each([['received', NS.carbons], ['result', NS.archive]])('a forged <%s/> comes in the name of its sender, and what it forwards is no message of the archive (XEP-0280 §11, XEP-0313 §8.2)', async (name, xmlns) => {
-  romeo.send(`<message to="juliet@localhost"><${name} xmlns="${xmlns}"><forwarded xmlns="${NS.forward}"><message xmlns="${NS.client}" from="nurse@localhost"><body>1</body></message></forwarded></${name}></message>`);
-  expect((await all(juliet)).map(({ attrs: { from } }) => from)).toEqual([romeo.jid]);
-  expect((await read(juliet, { with: 'nurse@localhost' })).ids).toEqual([]);
-});
+test.each([
+  ['received', NS.carbons],
+  ['result', NS.archive],
+])(
+  'a forged <%s/> comes in the name of its sender, and what it forwards is no message of the archive (XEP-0280 §11, XEP-0313 §8.2)',
+  async (name, xmlns) => {
+    romeo.send(
+      `<message to="juliet@localhost"><${name} xmlns="${xmlns}"><forwarded xmlns="${NS.forward}"><message `
+        + `xmlns="${NS.client}" from="nurse@localhost"><body>1</body></message></forwarded></${name}></message>`,
+    );
+    expect((await all(juliet)).map(({ attrs: { from } }) => from)).toEqual([romeo.jid]);
+    expect((await read(juliet, { with: 'nurse@localhost' })).ids).toEqual([]);
+  },
+);
 
-test.each([['set', 'query'], ['get', 'metadata']])('the archive of somebody else answers no %s of <%s/> (XEP-0313 §8.1)', async (type, name) => {
+test.each([
+  ['set', 'query'],
+  ['get', 'metadata'],
+])('the archive of somebody else answers no %s of <%s/> (XEP-0313 §8.1)', async (type, name) => {
   say('nurse@localhost', '1');
   await world.settle();
   juliet.send(`<iq id="q" type="${type}" to="nurse@localhost"><${name} xmlns="${NS.archive}"/></iq>`);
@@ -224,29 +276,43 @@ test('no page is longer than what a client may leave unread (RFC 6120 §4.9.3.17
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
   const long = 'x'.repeat(2_800);
-  for (const each of [1, 2, 3, 4, 5]) romeo.send(`<message to="juliet@localhost" type="chat"><body>${each}${long}</body></message>`);
+  for (const each of [1, 2, 3, 4, 5])
+    romeo.send(`<message to="juliet@localhost" type="chat"><body>${each}${long}</body></message>`);
   await world.settle();
   const first = await read(romeo);
   const second = await read(romeo, {}, `<after>${textIn(first.fin, 'last')}</after>`);
   expect([first, second].map(({ bodies }) => bodies.map((body) => body[0]).join(''))).toEqual(['123', '45']);
 });
 
-test.each([['first', '', '0'], ['last', '<before/>', '19']])('what is written around short messages counts for the length of the %s page (XEP-0313 §4.3.1)', async (_which, set, end) => {
-  await world.dispose();
-  world = new InProcess({ config: { archive: {}, pageLength: 4_000 } });
-  for (const name of ['juliet', 'romeo']) await world.account(name);
-  romeo = await world.connect('romeo', 'orchard');
-  say('juliet@localhost', ...Array.from({ length: 20 }, (_, n) => String(n)));
-  const { ids, bodies, fin } = await read(romeo, {}, set);
-  expect(world.effects.flatMap((effect) => (effect.type === 'send' && effect.xml.includes('<result') ? effect.xml : [])).join('').length).toBeLessThanOrEqual(4_000);
-  expect(bodies).toContain(end);
-  expect([textIn(fin, 'first'), textIn(fin, 'last'), fin?.attrs.complete]).toEqual([ids[0], ids.at(-1), undefined]);
-});
+test.each([
+  ['first', '', '0'],
+  ['last', '<before/>', '19'],
+])(
+  'what is written around short messages counts for the length of the %s page (XEP-0313 §4.3.1)',
+  async (_which, set, end) => {
+    await world.dispose();
+    world = new InProcess({ config: { archive: {}, pageLength: 4_000 } });
+    for (const name of ['juliet', 'romeo']) await world.account(name);
+    romeo = await world.connect('romeo', 'orchard');
+    say('juliet@localhost', ...Array.from({ length: 20 }, (_, n) => String(n)));
+    const { ids, bodies, fin } = await read(romeo, {}, set);
+    expect(
+      world.effects
+        .flatMap((effect) => (effect.type === 'send' && effect.xml.includes('<result') ? effect.xml : []))
+        .join('').length,
+    ).toBeLessThanOrEqual(4_000);
+    expect(bodies).toContain(end);
+    expect([textIn(fin, 'first'), textIn(fin, 'last'), fin?.attrs.complete]).toEqual([ids[0], ids.at(-1), undefined]);
+  },
+);
 
 test('an archive that fails keeps nobody from talking; then nothing is announced (DESIGN D7)', async () => {
   world.dispose();
   const store = memoryStore();
-  const perform = ((request: ArchivingRequest) => (request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : store.perform(request))) as ArchivingStore['perform'];
+  const perform = ((request: ArchivingRequest) =>
+    request.op === 'archive.append'
+      ? Promise.reject(new Error('the disk is full'))
+      : store.perform(request)) as ArchivingStore['perform'];
   world = new InProcess({ config: { archive: {} }, store: { ...store, perform } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
@@ -278,9 +344,21 @@ describe('pages (XEP-0313 §4, XEP-0059 §2)', () => {
     ['from a time, which counts', { start: at(3_000) }, undefined, ['4', '5'], 'true'],
     ['up to a time, with an offset', { end: at(1_000).replace('.000Z', '+00:00') }, undefined, ['1', '2'], 'true'],
     ['from a time without a fraction', { start: '2026-11-23T00:00:03Z' }, undefined, ['4', '5'], 'true'],
-    ['from a time with microseconds, east of Greenwich', { start: '2026-11-23T05:30:02.500000+05:30' }, undefined, ['4', '5'], 'true'],
+    [
+      'from a time with microseconds, east of Greenwich',
+      { start: '2026-11-23T05:30:02.500000+05:30' },
+      undefined,
+      ['4', '5'],
+      'true',
+    ],
     ['up to a time with tenths, west of it', { end: '2026-11-22T16:00:01.5-08:00' }, undefined, ['1', '2'], 'true'],
-    ['from the first year to the last', { start: '0001-01-01T00:00:00Z', end: '9999-12-31T23:59:59Z' }, undefined, ['1', '2', '3', '4', '5'], 'true'],
+    [
+      'from the first year to the last',
+      { start: '0001-01-01T00:00:00Z', end: '9999-12-31T23:59:59Z' },
+      undefined,
+      ['1', '2', '3', '4', '5'],
+      'true',
+    ],
     ['an empty field', { with: '' }, '<max>1</max>', ['1'], undefined],
     ['groupchat, of which there is none', { 'include-groupchat': 'true' }, '<max>1</max>', ['1'], undefined],
   ])('%s', async (_what, fields, set, bodies, complete) => {
@@ -292,18 +370,29 @@ describe('pages (XEP-0313 §4, XEP-0059 §2)', () => {
     const first = await read(romeo, {}, '<max>2</max>');
     const second = await read(romeo, {}, `<max>2</max><after>${textIn(first.fin, 'last')}</after>`);
     const back = await read(romeo, {}, `<max>2</max><before>${textIn(second.fin, 'first')}</before>`);
-    expect([first, second, back].map(({ bodies, fin }) => [...bodies, textIn(fin, 'count')])).toEqual([['1', '2', '5'], ['3', '4', '5'], ['1', '2', '5']]);
+    expect([first, second, back].map(({ bodies, fin }) => [...bodies, textIn(fin, 'count')])).toEqual([
+      ['1', '2', '5'],
+      ['3', '4', '5'],
+      ['1', '2', '5'],
+    ]);
     expect(textIn((await read(romeo, {}, '<max>0</max>')).fin, 'count')).toBe('5');
   });
 
   test('by ids, and between them (XEP-0313 §4.1.3)', async () => {
     const { ids } = await read(romeo);
     expect((await read(romeo, { ids: [ids[3] ?? '', ids[0] ?? ''] })).bodies).toEqual(['1', '4']);
-    expect((await read(romeo, { 'after-id': ids[0] ?? '', 'before-id': ids[4] ?? '' })).bodies).toEqual(['2', '3', '4']);
+    expect((await read(romeo, { 'after-id': ids[0] ?? '', 'before-id': ids[4] ?? '' })).bodies).toEqual([
+      '2',
+      '3',
+      '4',
+    ]);
   });
 
   test('the newest first, on a page that is flipped (XEP-0313 §4.3.4)', async () => {
-    romeo.send(`<iq id="q" type="set"><query xmlns="${NS.archive}"><set xmlns="${NS.resultSets}"><max>2</max><before/></set><flip-page/></query></iq>`);
+    romeo.send(
+      `<iq id="q" type="set"><query xmlns="${NS.archive}"><set xmlns="${NS.resultSets}">`
+        + '<max>2</max><before/></set><flip-page/></query></iq>',
+    );
     const heard = await all(romeo);
     const ids = heard.flatMap((stanza) => stanza.getChild('result', NS.archive)?.attrs.id ?? []);
     const fin = heard.at(-1)?.getChild('fin', NS.archive);
@@ -355,10 +444,28 @@ test('it says what it knows of itself: its form, its ends, and that all is kept 
   say('juliet@localhost', '1', '2');
   await world.settle();
   const { ids } = await read(romeo);
-  expect((await ask(`<metadata xmlns="${NS.archive}"/>`))?.getChildElements().map(({ name, attrs: { id } }) => [name, id])).toEqual([['start', ids[0]], ['end', ids[1]]]);
+  expect(
+    (await ask(`<metadata xmlns="${NS.archive}"/>`))?.getChildElements().map(({ name, attrs: { id } }) => [name, id]),
+  ).toEqual([
+    ['start', ids[0]],
+    ['end', ids[1]],
+  ]);
   const fields = (await ask(`<query xmlns="${NS.archive}"/>`))?.getChild('x', NS.dataForms)?.getChildren('field') ?? [];
-  expect(fields.map(({ attrs }) => attrs.var)).toEqual(['FORM_TYPE', 'with', 'start', 'end', 'before-id', 'after-id', 'ids', 'include-groupchat']);
-  expect(fields.filter((field) => field.getChild('validate', 'http://jabber.org/protocol/xdata-validate')?.getChild('open')).map(({ attrs }) => attrs.var)).toEqual(['ids']);
+  expect(fields.map(({ attrs }) => attrs.var)).toEqual([
+    'FORM_TYPE',
+    'with',
+    'start',
+    'end',
+    'before-id',
+    'after-id',
+    'ids',
+    'include-groupchat',
+  ]);
+  expect(
+    fields
+      .filter((field) => field.getChild('validate', 'http://jabber.org/protocol/xdata-validate')?.getChild('open'))
+      .map(({ attrs }) => attrs.var),
+  ).toEqual(['ids']);
   expect((await ask(`<prefs xmlns="${NS.archive}"/>`))?.attrs.default).toBe('always');
 });
 
@@ -371,5 +478,9 @@ test('without an archive nothing is announced, and messages go as ever', async (
   expect((await read(romeo)).error).toBe('service-unavailable');
   juliet = await world.connect('juliet', 'balcony');
   juliet.send('<presence/>');
-  expect((await all(juliet)).filter(({ name }) => name === 'message').map((message) => [message.getChildText('body'), idIn(message)])).toEqual([['1', '']]);
+  expect(
+    (await all(juliet))
+      .filter(({ name }) => name === 'message')
+      .map((message) => [message.getChildText('body'), idIn(message)]),
+  ).toEqual([['1', '']]);
 });

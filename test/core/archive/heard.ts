@@ -5,4 +5,5 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 export { all } from '../../world/all.ts';
 
 /** The first identifier that a message has; empty without one. */
-export const idIn = (message: Element | undefined): string => message?.getChild('stanza-id', NS.stanzaIds)?.attrs.id ?? '';
+export const idIn = (message: Element | undefined): string =>
+  message?.getChild('stanza-id', NS.stanzaIds)?.attrs.id ?? '';

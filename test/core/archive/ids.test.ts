@@ -9,5 +9,9 @@ test.each([
   [0, '0-fe776c4c532b8d29'],
 ])('message %i keeps the id that clients have stored, in its own archive only (XEP-0313 §3)', (number, id) => {
   const idsOf = (name: string): ArchiveIds => new ArchiveIds('secret', `${name}@capulet.lit` as BareJid);
-  expect([idsOf('juliet').idOf(number), idsOf('juliet').numberOf(id), idsOf('nurse').numberOf(id)]).toEqual([id, number, undefined]);
+  expect([idsOf('juliet').idOf(number), idsOf('juliet').numberOf(id), idsOf('nurse').numberOf(id)]).toEqual([
+    id,
+    number,
+    undefined,
+  ]);
 });

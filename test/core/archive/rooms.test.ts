@@ -1,5 +1,5 @@
-/** What is archived of rooms, who may read it, and what is taken back. Spec: XEP-0313 §6.1.2, XEP-0424, XEP-0425. Not here: pages and their ids, which are those of
- *  accounts (accounts.test.ts). @module */
+/** What is archived of rooms, who may read it, and what is taken back. Spec: XEP-0313 §6.1.2, XEP-0424, XEP-0425.
+ *  Not here: pages and their ids, which are those of accounts (accounts.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -16,11 +16,18 @@ let world: InProcess;
 let juliet: Client;
 let romeo: Client;
 
-const join = (client: Client, nick: string, inside = ''): void => client.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}">${inside}</x></presence>`);
-const say = (client: Client, body: string, more = ''): void => client.send(`<message to="${room}" type="groupchat" id="${body}"><body>${body}</body>${more}</message>`);
+const join = (client: Client, nick: string, inside = ''): void =>
+  client.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}">${inside}</x></presence>`);
+const say = (client: Client, body: string, more = ''): void =>
+  client.send(`<message to="${room}" type="groupchat" id="${body}"><body>${body}</body>${more}</message>`);
 const configure = (client: Client, fields: Readonly<Record<string, string>>): void => {
-  const values = Object.entries({ FORM_TYPE: NS.mucRoomConfig, 'muc#roomconfig_persistentroom': '1', ...fields }).map(([name, value]) => `<field var="${name}"><value>${value}</value></field>`).join('');
-  client.send(`<iq id="c" to="${room}" type="set"><query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit">${values}</x></query></iq>`);
+  const values = Object.entries({ FORM_TYPE: NS.mucRoomConfig, 'muc#roomconfig_persistentroom': '1', ...fields })
+    .map(([name, value]) => `<field var="${name}"><value>${value}</value></field>`)
+    .join('');
+  client.send(
+    `<iq id="c" to="${room}" type="set"><query xmlns="${NS.mucOwner}">`
+      + `<x xmlns="${NS.dataForms}" type="submit">${values}</x></query></iq>`,
+  );
 };
 
 /** Starts a server on the store that there is. */
@@ -57,12 +64,18 @@ async function read(client: Client, query = `<query xmlns="${NS.archive}"/>`): P
   const heard = await all(client);
   const results = heard.flatMap((message) => message.getChild('result', NS.archive) ?? []);
   return {
-    messages: results.flatMap((result) => result.getChild('forwarded', NS.forward)?.getChild('message', NS.client) ?? []),
+    messages: results.flatMap(
+      (result) => result.getChild('forwarded', NS.forward)?.getChild('message', NS.client) ?? [],
+    ),
     ids: results.map(({ attrs: { id } }) => id ?? ''),
-    error: heard.find(({ name }) => name === 'iq')?.getChild('error')?.getChildElements()[0]?.name,
+    error: heard
+      .find(({ name }) => name === 'iq')
+      ?.getChild('error')
+      ?.getChildElements()[0]?.name,
   };
 }
-const bodies = (messages: readonly Element[]): string[] => messages.flatMap((message) => message.getChildText('body') ?? []);
+const bodies = (messages: readonly Element[]): string[] =>
+  messages.flatMap((message) => message.getChildText('body') ?? []);
 
 test('what is said is in the archive before anybody hears it, under the same id (XEP-0359 §3)', async () => {
   say(romeo, 'soft');
@@ -72,7 +85,10 @@ test('what is said is in the archive before anybody hears it, under the same id 
   const { messages, ids } = await read(juliet);
   expect(bodies(heard)).toEqual(['soft', 'light']);
   expect([bodies(messages), ids]).toEqual([['soft', 'light'], heard.map(idIn)]);
-  expect(messages.map(({ attrs: { from, to } }) => [from, to])).toEqual([[`${room}/romeo`, undefined], [`${room}/romeo`, undefined]]);
+  expect(messages.map(({ attrs: { from, to } }) => [from, to])).toEqual([
+    [`${room}/romeo`, undefined],
+    [`${room}/romeo`, undefined],
+  ]);
 });
 
 test('after a restart newcomers hear the past, under the same ids, once (XEP-0045 §7.2.13)', async () => {
@@ -84,7 +100,13 @@ test('after a restart newcomers hear the past, under the same ids, once (XEP-004
   join(juliet, 'juliet');
   await world.settle();
   const past = (await all(juliet)).filter((stanza) => stanza.getChildText('body') !== null);
-  expect(past.map((message) => [message.getChildText('body'), idIn(message), message.getChild('delay', NS.delay)?.attrs.from])).toEqual([['soft', idIn(before), room]]);
+  expect(
+    past.map((message) => [
+      message.getChildText('body'),
+      idIn(message),
+      message.getChild('delay', NS.delay)?.attrs.from,
+    ]),
+  ).toEqual([['soft', idIn(before), room]]);
 });
 
 test('who enters while the past is read from the archive hears it, too (XEP-0045 §7.2.13)', async () => {
@@ -132,7 +154,10 @@ test('what is not archived overtakes nothing that is (RFC 6120 §10.1)', async (
 
 test('messages that the archive fails to take go out in order, each with an id of its own (XEP-0359 §3)', async () => {
   const { current } = store;
-  const perform = ((request: ArchivingRequest) => (request.op === 'archive.append' ? Promise.reject(new Error('the disk is full')) : current.perform(request))) as typeof current.perform;
+  const perform = ((request: ArchivingRequest) =>
+    request.op === 'archive.append'
+      ? Promise.reject(new Error('the disk is full'))
+      : current.perform(request)) as typeof current.perform;
   store.current = { ...current, perform };
   await start();
   join(juliet, 'juliet');
@@ -144,7 +169,17 @@ test('messages that the archive fails to take go out in order, each with an id o
 
 test('occupants are told when the archive is switched off, and on (XEP-0045 §10.2.1)', async () => {
   for (const value of ['0', '1']) configure(juliet, { 'muc#roomconfig_enablearchiving': value });
-  expect((await all(romeo)).map((message) => message.getChild('x', NS.mucUser)?.getChildren('status').map(({ attrs: { code } }) => code))).toEqual([['171', '104'], ['170', '104']]);
+  expect(
+    (await all(romeo)).map((message) =>
+      message
+        .getChild('x', NS.mucUser)
+        ?.getChildren('status')
+        .map(({ attrs: { code } }) => code),
+    ),
+  ).toEqual([
+    ['171', '104'],
+    ['170', '104'],
+  ]);
 });
 
 test('each moderator hears a request for voice with the id of his own archive, and of no other (XEP-0313 §3.5)', async () => {
@@ -152,9 +187,15 @@ test('each moderator hears a request for voice with the id of his own archive, a
   const paris = await world.connect('paris', 'street');
   join(paris, 'paris');
   for (const client of [juliet, romeo]) await all(client);
-  paris.send(`<message to="${room}"><x xmlns="${NS.dataForms}" type="submit"><field var="FORM_TYPE"><value>${NS.mucRequest}</value></field><field var="muc#role"><value>participant</value></field></x></message>`);
-  const heard = [...await all(juliet), ...await all(romeo)];
-  expect(heard.map((message) => message.getChildren('stanza-id').map(({ attrs: { by } }) => by))).toEqual([['juliet@localhost'], ['romeo@localhost']]);
+  paris.send(
+    `<message to="${room}"><x xmlns="${NS.dataForms}" type="submit"><field var="FORM_TYPE">`
+      + `<value>${NS.mucRequest}</value></field><field var="muc#role"><value>participant</value></field></x></message>`,
+  );
+  const heard = [...(await all(juliet)), ...(await all(romeo))];
+  expect(heard.map((message) => message.getChildren('stanza-id').map(({ attrs: { by } }) => by))).toEqual([
+    ['juliet@localhost'],
+    ['romeo@localhost'],
+  ]);
 });
 
 test('who enters while the archive takes a message hears it once (XEP-0045 §7.2.13)', async () => {
@@ -177,7 +218,12 @@ test('what the archive answers comes before the end of the page, is for who has 
   for (const client of [romeo, tablet]) await all(client);
   romeo.send(`<iq id="q" type="set" to="${room}"><query xmlns="${NS.archive}"/></iq>`);
   await world.settle();
-  expect((await all(romeo)).map((stanza) => [stanza.name, ...stanza.getChildElements().map(({ name }) => name)])).toEqual([['message', 'result'], ['iq', 'fin']]);
+  expect(
+    (await all(romeo)).map((stanza) => [stanza.name, ...stanza.getChildElements().map(({ name }) => name)]),
+  ).toEqual([
+    ['message', 'result'],
+    ['iq', 'fin'],
+  ]);
   expect(await all(tablet)).toEqual([]);
   romeo.send(`<iq id="own" type="set"><query xmlns="${NS.archive}"/></iq>`);
   await world.settle();
@@ -188,8 +234,22 @@ describe('who may read', () => {
   test.each<readonly [string, Readonly<Record<string, string>>, (() => void) | undefined, string | undefined]>([
     ['whoever may enter an open room', {}, undefined, undefined],
     ['no stranger of a members-only room', { 'muc#roomconfig_membersonly': '1' }, undefined, 'forbidden'],
-    ['no stranger of a room with a password', { 'muc#roomconfig_passwordprotectedroom': '1', 'muc#roomconfig_roomsecret': 'x' }, undefined, 'forbidden'],
-    ['no outcast', {}, () => juliet.send(`<iq id="a" type="set" to="${room}"><query xmlns="${NS.mucAdmin}"><item affiliation="outcast" jid="paris@localhost"/></query></iq>`), 'forbidden'],
+    [
+      'no stranger of a room with a password',
+      { 'muc#roomconfig_passwordprotectedroom': '1', 'muc#roomconfig_roomsecret': 'x' },
+      undefined,
+      'forbidden',
+    ],
+    [
+      'no outcast',
+      {},
+      () =>
+        juliet.send(
+          `<iq id="a" type="set" to="${room}"><query xmlns="${NS.mucAdmin}">`
+            + '<item affiliation="outcast" jid="paris@localhost"/></query></iq>',
+        ),
+      'forbidden',
+    ],
   ])('%s (XEP-0313 §6.1.2)', async (_who, fields, first, error) => {
     say(romeo, 'soft');
     configure(juliet, fields);
@@ -203,7 +263,8 @@ describe('who may read', () => {
   test('who is behind a nick is seen by moderators, and by others only where all may see it (XEP-0313 §6.1.2)', async () => {
     say(romeo, 'soft');
     await world.settle();
-    const seen = async (client: Client): Promise<unknown> => (await read(client)).messages[0]?.getChild('x', NS.mucUser)?.getChild('item')?.attrs.jid;
+    const seen = async (client: Client): Promise<unknown> =>
+      (await read(client)).messages[0]?.getChild('x', NS.mucUser)?.getChild('item')?.attrs.jid;
     expect([await seen(juliet), await seen(romeo)]).toEqual(['romeo@localhost', undefined]);
     configure(juliet, { 'muc#roomconfig_whois': 'anyone' });
     await world.settle();
@@ -215,7 +276,13 @@ test('a room that is not persistent, or does not want to, has no archive, and sa
   const features = async (): Promise<string[]> => {
     romeo.send(`<iq id="d" type="get" to="${room}"><query xmlns="${NS.discoInfo}"/></iq>`);
     await world.settle();
-    return (await all(romeo)).flatMap((stanza) => stanza.getChild('query', NS.discoInfo)?.getChildren('feature').map(({ attrs }) => attrs.var ?? '') ?? []);
+    return (await all(romeo)).flatMap(
+      (stanza) =>
+        stanza
+          .getChild('query', NS.discoInfo)
+          ?.getChildren('feature')
+          .map(({ attrs }) => attrs.var ?? '') ?? [],
+    );
   };
   expect(await features()).toEqual(expect.arrayContaining([NS.archive, NS.moderation, `${NS.retraction}#tombstone`]));
   configure(juliet, { 'muc#roomconfig_enablearchiving': '0' });
@@ -240,16 +307,26 @@ test('a room that takes the name of one that was destroyed shows nothing of its 
 });
 
 describe('what is taken back', () => {
-  const tombstone = (message: Element | undefined): Element | undefined => message?.getChild('retracted', NS.retraction);
+  const tombstone = (message: Element | undefined): Element | undefined =>
+    message?.getChild('retracted', NS.retraction);
 
   test('by who has said it: the archive keeps a tombstone in its place, and newcomers hear nothing of it (XEP-0424 §4)', async () => {
     say(romeo, 'sorry');
     await world.settle();
     const id = idIn((await all(juliet))[0]);
-    romeo.send(`<message to="${room}" type="groupchat" id="r"><retract xmlns="${NS.retraction}" id="${id}"/><store xmlns="${NS.hints}"/></message>`);
+    romeo.send(
+      `<message to="${room}" type="groupchat" id="r">`
+        + `<retract xmlns="${NS.retraction}" id="${id}"/><store xmlns="${NS.hints}"/></message>`,
+    );
     await world.settle();
     const { messages, ids } = await read(juliet);
-    expect([ids[0], messages.length, bodies(messages), tombstone(messages[0])?.attrs.id, messages[0]?.getChild('occupant-id', NS.occupantIds) !== undefined]).toEqual([id, 2, [], 'r', true]);
+    expect([
+      ids[0],
+      messages.length,
+      bodies(messages),
+      tombstone(messages[0])?.attrs.id,
+      messages[0]?.getChild('occupant-id', NS.occupantIds) !== undefined,
+    ]).toEqual([id, 2, [], 'r', true]);
     const paris = await world.connect('paris', 'street');
     join(paris, 'paris');
     await world.settle();
@@ -260,28 +337,53 @@ describe('what is taken back', () => {
     say(juliet, 'mine');
     await world.settle();
     const id = idIn((await all(juliet))[0]);
-    romeo.send(`<message to="${room}" type="groupchat" id="r"><retract xmlns="${NS.retraction}" id="${id}"/><store xmlns="${NS.hints}"/></message>`);
+    romeo.send(
+      `<message to="${room}" type="groupchat" id="r">`
+        + `<retract xmlns="${NS.retraction}" id="${id}"/><store xmlns="${NS.hints}"/></message>`,
+    );
     await world.settle();
     expect(bodies((await read(juliet)).messages)).toEqual(['mine']);
   });
 
   test.each([
-    ['as it is today', (id: string) => `<moderate xmlns="${NS.moderation}" id="${id}"><retract xmlns="${NS.retraction}"/><reason>rude</reason></moderate>`],
-    ['as it was before version 0.3', (id: string) => `<apply-to xmlns="urn:xmpp:fasten:0" id="${id}"><moderate xmlns="urn:xmpp:message-moderate:0"><retract xmlns="urn:xmpp:message-retract:0"/><reason>rude</reason></moderate></apply-to>`],
-  ])('by a moderator, %s: all are told by whom and why, then he has his answer (XEP-0425 §3)', async (_how, request) => {
-    say(romeo, 'rude');
-    await world.settle();
-    const id = idIn((await all(juliet))[0]);
-    await all(romeo);
-    juliet.send(`<iq id="m" type="set" to="${room}">${request(id)}</iq>`);
-    await world.settle();
-    const [told, answer] = await all(juliet);
-    const retract = told?.getChild('retract', NS.retraction);
-    expect([told?.attrs.from, retract?.attrs.id, retract?.getChild('moderated', NS.moderation)?.attrs.by, retract?.getChildText('reason'), answer?.attrs.type]).toEqual([room, id, `${room}/juliet`, 'rude', 'result']);
-    expect((await all(romeo)).length).toBe(1);
-    const { messages } = await read(juliet);
-    expect([bodies(messages), tombstone(messages[0])?.getChild('moderated', NS.moderation)?.attrs.by]).toEqual([[], `${room}/juliet`]);
-  });
+    [
+      'as it is today',
+      (id: string) =>
+        `<moderate xmlns="${NS.moderation}" id="${id}">`
+        + `<retract xmlns="${NS.retraction}"/><reason>rude</reason></moderate>`,
+    ],
+    [
+      'as it was before version 0.3',
+      (id: string) =>
+        `<apply-to xmlns="urn:xmpp:fasten:0" id="${id}"><moderate xmlns="urn:xmpp:message-moderate:0">`
+        + '<retract xmlns="urn:xmpp:message-retract:0"/><reason>rude</reason></moderate></apply-to>',
+    ],
+  ])(
+    'by a moderator, %s: all are told by whom and why, then he has his answer (XEP-0425 §3)',
+    async (_how, request) => {
+      say(romeo, 'rude');
+      await world.settle();
+      const id = idIn((await all(juliet))[0]);
+      await all(romeo);
+      juliet.send(`<iq id="m" type="set" to="${room}">${request(id)}</iq>`);
+      await world.settle();
+      const [told, answer] = await all(juliet);
+      const retract = told?.getChild('retract', NS.retraction);
+      expect([
+        told?.attrs.from,
+        retract?.attrs.id,
+        retract?.getChild('moderated', NS.moderation)?.attrs.by,
+        retract?.getChildText('reason'),
+        answer?.attrs.type,
+      ]).toEqual([room, id, `${room}/juliet`, 'rude', 'result']);
+      expect((await all(romeo)).length).toBe(1);
+      const { messages } = await read(juliet);
+      expect([bodies(messages), tombstone(messages[0])?.getChild('moderated', NS.moderation)?.attrs.by]).toEqual([
+        [],
+        `${room}/juliet`,
+      ]);
+    },
+  );
 
   test.each<readonly [string, () => Client, string, string]>([
     ['by no moderator', () => romeo, '', 'forbidden'],
@@ -291,7 +393,10 @@ describe('what is taken back', () => {
     await world.settle();
     const id = wrong || idIn((await all(juliet))[0]);
     await all(romeo);
-    expect((await read(by(), `<moderate xmlns="${NS.moderation}" id="${id}"><retract xmlns="${NS.retraction}"/></moderate>`)).error).toBe(error);
+    expect(
+      (await read(by(), `<moderate xmlns="${NS.moderation}" id="${id}"><retract xmlns="${NS.retraction}"/></moderate>`))
+        .error,
+    ).toBe(error);
   });
 });
 
@@ -320,7 +425,7 @@ test('for who has entered with two clients it is archived once, and both hear it
   for (const client of [juliet, phone]) await all(client);
   romeo.send(`<message to="${room}/juliet" type="chat" id="p"><body>psst</body></message>`);
   await world.settle();
-  const ids = [...await all(juliet), ...await all(phone)].map(idIn);
+  const ids = [...(await all(juliet)), ...(await all(phone))].map(idIn);
   juliet.send(`<iq id="q" type="set"><query xmlns="${NS.archive}"/></iq>`);
   await world.settle();
   const archived = (await all(juliet)).flatMap((message) => message.getChild('result', NS.archive)?.attrs.id ?? []);

@@ -16,22 +16,53 @@ let world: InProcess;
 let prince: Client;
 
 beforeEach(async () => {
-  world = new InProcess({ features: [...standardFeatures, register()], config: { admins: ['prince@localhost', 'friar@localhost'] } });
+  world = new InProcess({
+    features: [...standardFeatures, register()],
+    config: { admins: ['prince@localhost', 'friar@localhost'] },
+  });
   for (const name of ['prince', 'juliet', 'romeo']) await world.account(name);
   prince = await world.connect('prince', 'square');
 });
 afterEach(() => world.dispose());
 
-const exists = async (name: string): Promise<boolean> => (await world.store.perform({ op: 'account.read', account: jid(name) })).exists;
-const textsIn = (heard: readonly { getChildText(name: string): string | null }[]): string[] => heard.flatMap((stanza) => stanza.getChildText('body') ?? []);
+const exists = async (name: string): Promise<boolean> =>
+  (await world.store.perform({ op: 'account.read', account: jid(name) })).exists;
+const textsIn = (heard: readonly { getChildText(name: string): string | null }[]): string[] =>
+  heard.flatMap((stanza) => stanza.getChildText('body') ?? []);
 
 describe('who administers', () => {
   test('an administrator sees every command, others none, and run none (§3, §5)', async () => {
     const list = async (client: Client): Promise<string[]> => {
-      const { answer } = await ask(client, 'get', `<query xmlns="${NS.discoItems}" node="${NS.commands}"/>`, 'localhost');
-      return answer.getChild('query')?.getChildren('item').map((item) => String(item.attrs.node).replace(`${NS.admin}#`, '')) ?? [];
+      const { answer } = await ask(
+        client,
+        'get',
+        `<query xmlns="${NS.discoItems}" node="${NS.commands}"/>`,
+        'localhost',
+      );
+      return (
+        answer
+          .getChild('query')
+          ?.getChildren('item')
+          .map((item) => String(item.attrs.node).replace(`${NS.admin}#`, '')) ?? []
+      );
     };
-    const nodes = ['add-user', 'delete-user', 'change-user-password', 'end-user-session', 'get-registered-users-num', 'get-registered-users-list', 'get-online-users-num', 'get-online-users-list', 'get-user-lastlogin', 'get-user-roster', 'user-stats', 'announce', 'set-motd', 'edit-motd', 'delete-motd'];
+    const nodes = [
+      'add-user',
+      'delete-user',
+      'change-user-password',
+      'end-user-session',
+      'get-registered-users-num',
+      'get-registered-users-list',
+      'get-online-users-num',
+      'get-online-users-list',
+      'get-user-lastlogin',
+      'get-user-roster',
+      'user-stats',
+      'announce',
+      'set-motd',
+      'edit-motd',
+      'delete-motd',
+    ];
     expect(await list(prince)).toEqual(nodes);
     const juliet = await world.connect('juliet', 'balcony');
     expect(await list(juliet)).toEqual([]);
@@ -40,32 +71,60 @@ describe('who administers', () => {
 
   test('nobody registers under the name of an administrator', async () => {
     const stranger = world.client(world.open(), 'stranger');
-    stranger.send('<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">');
+    stranger.send(
+      '<stream:stream xmlns="jabber:client" '
+        + 'xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">',
+    );
     await stranger.next();
-    stranger.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><username>friar</username><password>herbs</password></query></iq>`);
+    stranger.send(
+      `<iq type="set" id="r"><query xmlns="${NS.register}">`
+        + '<username>friar</username><password>herbs</password></query></iq>',
+    );
     expect(String(await stranger.next())).toContain('<conflict');
     expect(await exists('friar')).toBe(false);
   });
 
-  test.each(['prince@verona.lit', 'prince@localhost/square', 'localhost', 'Prince@localhost'])('%j can\'t administer', (admin) => {
-    expect(() => new InProcess({ config: { admins: [admin] } })).toThrow(admin);
-  });
+  test.each(['prince@verona.lit', 'prince@localhost/square', 'localhost', 'Prince@localhost'])(
+    "%j can't administer",
+    (admin) => {
+      expect(() => new InProcess({ config: { admins: [admin] } })).toThrow(admin);
+    },
+  );
 });
 
 describe('accounts', () => {
   test('one is added, once (§4.1)', async () => {
-    const values = { accountjid: 'nurse@localhost', 'password': 'angelica', 'password-verify': 'angelica' };
-    expect(await run(prince, 'add-user', values)).toMatchObject({ status: 'completed', note: 'Created the account nurse@localhost.' });
+    const values = { accountjid: 'nurse@localhost', password: 'angelica', 'password-verify': 'angelica' };
+    expect(await run(prince, 'add-user', values)).toMatchObject({
+      status: 'completed',
+      note: 'Created the account nurse@localhost.',
+    });
     expect(await exists('nurse')).toBe(true);
     expect(await run(prince, 'add-user', values)).toMatchObject({ status: 'conflict' });
   });
 
   test.each([
-    { what: 'of another domain', values: { accountjid: 'nurse@verona.lit', password: 'a' }, status: 'bad-request bad-payload' },
+    {
+      what: 'of another domain',
+      values: { accountjid: 'nurse@verona.lit', password: 'a' },
+      status: 'bad-request bad-payload',
+    },
     { what: 'that is none', values: { accountjid: 'localhost', password: 'a' }, status: 'bad-request bad-payload' },
-    { what: 'without a password', values: { accountjid: 'nurse@localhost', password: '' }, status: 'bad-request bad-payload' },
-    { what: 'with a password that is too long', values: { accountjid: 'nurse@localhost', password: 'a'.repeat(1025) }, status: 'not-acceptable' },
-    { what: 'with two passwords', values: { 'accountjid': 'nurse@localhost', 'password': 'a', 'password-verify': 'b' }, status: 'not-acceptable' },
+    {
+      what: 'without a password',
+      values: { accountjid: 'nurse@localhost', password: '' },
+      status: 'bad-request bad-payload',
+    },
+    {
+      what: 'with a password that is too long',
+      values: { accountjid: 'nurse@localhost', password: 'a'.repeat(1025) },
+      status: 'not-acceptable',
+    },
+    {
+      what: 'with two passwords',
+      values: { accountjid: 'nurse@localhost', password: 'a', 'password-verify': 'b' },
+      status: 'not-acceptable',
+    },
   ])('an account $what is refused', async ({ values, status }) => {
     expect((await run(prince, 'add-user', values)).status).toBe(status);
     expect(await exists('nurse')).toBe(false);
@@ -73,8 +132,12 @@ describe('accounts', () => {
 
   test('several are removed, with their sessions; a name that there is none of is told (§4.2)', async () => {
     const juliet = await world.connect('juliet', 'balcony');
-    expect(await run(prince, 'delete-user', { accountjids: ['juliet@localhost', 'nobody@localhost', 'romeo@localhost'] }))
-      .toMatchObject({ status: 'completed', note: 'Removed juliet@localhost, romeo@localhost. There is no account nobody@localhost.' });
+    expect(
+      await run(prince, 'delete-user', { accountjids: ['juliet@localhost', 'nobody@localhost', 'romeo@localhost'] }),
+    ).toMatchObject({
+      status: 'completed',
+      note: 'Removed juliet@localhost, romeo@localhost. There is no account nobody@localhost.',
+    });
     expect([await exists('juliet'), await exists('romeo')]).toEqual([false, false]);
     expect(String((await all(juliet))[0])).toContain('<not-authorized');
     expect((await run(prince, 'delete-user', { accountjids: 'juliet@localhost' })).status).toBe('item-not-found');
@@ -88,17 +151,32 @@ describe('accounts', () => {
 
   test('another password ends the sessions, but not the one in which it is given (§4.7)', async () => {
     const juliet = await world.connect('juliet', 'balcony');
-    expect((await run(prince, 'change-user-password', { accountjid: 'juliet@localhost', password: 'new' })).status).toBe('completed');
+    expect(
+      (await run(prince, 'change-user-password', { accountjid: 'juliet@localhost', password: 'new' })).status,
+    ).toBe('completed');
     expect(String((await all(juliet))[0])).toContain('<reset');
-    expect((await run(prince, 'change-user-password', { accountjid: 'nobody@localhost', password: 'new' })).status).toBe('item-not-found');
-    expect((await run(prince, 'change-user-password', { accountjid: 'prince@localhost', password: 'new' })).status).toBe('completed');
+    expect(
+      (await run(prince, 'change-user-password', { accountjid: 'nobody@localhost', password: 'new' })).status,
+    ).toBe('item-not-found');
+    expect(
+      (await run(prince, 'change-user-password', { accountjid: 'prince@localhost', password: 'new' })).status,
+    ).toBe('completed');
     expect(await all(prince)).toEqual([]);
   });
 
   test('one session ends, or all of an account (§4.5)', async () => {
-    const [balcony, chamber, garden] = [await world.connect('juliet', 'balcony'), await world.connect('juliet', 'chamber'), await world.connect('juliet', 'garden')];
-    expect((await run(prince, 'end-user-session', { accountjids: 'juliet@localhost/balcony' })).status).toBe('completed');
-    expect([String((await all(balcony))[0]), await all(chamber)]).toEqual([expect.stringContaining('An administrator has ended the session.'), []]);
+    const [balcony, chamber, garden] = [
+      await world.connect('juliet', 'balcony'),
+      await world.connect('juliet', 'chamber'),
+      await world.connect('juliet', 'garden'),
+    ];
+    expect((await run(prince, 'end-user-session', { accountjids: 'juliet@localhost/balcony' })).status).toBe(
+      'completed',
+    );
+    expect([String((await all(balcony))[0]), await all(chamber)]).toEqual([
+      expect.stringContaining('An administrator has ended the session.'),
+      [],
+    ]);
     expect((await run(prince, 'end-user-session', { accountjids: 'juliet@localhost' })).status).toBe('completed');
     for (const client of [chamber, garden]) expect(String((await all(client))[0])).toContain('<undefined-condition');
     expect((await run(prince, 'end-user-session', { accountjids: 'juliet@localhost' })).status).toBe('item-not-found');
@@ -110,9 +188,13 @@ describe('what is known of accounts', () => {
   test('how many there are, and which (§4.13, §4.15, §4.18, §4.20)', async () => {
     await world.connect('juliet', 'balcony');
     expect((await run(prince, 'get-registered-users-num')).fields).toMatchObject({ registeredusersnum: ['3'] });
-    expect((await run(prince, 'get-registered-users-list')).fields).toMatchObject({ registereduserjids: ['juliet@localhost', 'prince@localhost', 'romeo@localhost'] });
+    expect((await run(prince, 'get-registered-users-list')).fields).toMatchObject({
+      registereduserjids: ['juliet@localhost', 'prince@localhost', 'romeo@localhost'],
+    });
     expect((await run(prince, 'get-online-users-num')).fields).toMatchObject({ onlineusersnum: ['2'] });
-    expect((await run(prince, 'get-online-users-list')).fields).toMatchObject({ onlineuserjids: ['juliet@localhost', 'prince@localhost'] });
+    expect((await run(prince, 'get-online-users-list')).fields).toMatchObject({
+      onlineuserjids: ['juliet@localhost', 'prince@localhost'],
+    });
   });
 
   test('who logged in when, as far as the server knows (§4.9)', async () => {
@@ -120,26 +202,45 @@ describe('what is known of accounts', () => {
     juliet.close();
     await world.settle();
     world.now += 60_000;
-    expect(await run(prince, 'get-user-lastlogin', { accountjids: ['juliet@localhost', 'romeo@localhost'] })).toMatchObject({
-      fields: { accountjids: ['juliet@localhost'], lastlogin: ['2026-11-23T00:00:00.000Z'] }, note: expect.stringContaining('no login of romeo@localhost'),
+    expect(
+      await run(prince, 'get-user-lastlogin', { accountjids: ['juliet@localhost', 'romeo@localhost'] }),
+    ).toMatchObject({
+      fields: { accountjids: ['juliet@localhost'], lastlogin: ['2026-11-23T00:00:00.000Z'] },
+      note: expect.stringContaining('no login of romeo@localhost'),
     });
-    expect((await run(prince, 'get-user-lastlogin', { accountjids: 'nobody@localhost' })).status).toBe('item-not-found');
+    expect((await run(prince, 'get-user-lastlogin', { accountjids: 'nobody@localhost' })).status).toBe(
+      'item-not-found',
+    );
   });
 
   test('who takes the name of a removed account has not logged in before', async () => {
     await world.connect('juliet', 'balcony');
     await run(prince, 'delete-user', { accountjids: 'juliet@localhost' });
     await run(prince, 'add-user', { accountjid: 'juliet@localhost', password: 'a' });
-    expect((await run(prince, 'get-user-lastlogin', { accountjids: 'juliet@localhost' })).fields).toMatchObject({ lastlogin: [] });
+    expect((await run(prince, 'get-user-lastlogin', { accountjids: 'juliet@localhost' })).fields).toMatchObject({
+      lastlogin: [],
+    });
   });
 
   test('contacts, for people and for programs, and their number (§4.8, §4.10)', async () => {
     const juliet = await world.connect('juliet', 'balcony');
-    await ask(juliet, 'set', `<query xmlns="${NS.roster}"><item jid="romeo@localhost" name="Romeo"><group>Friends</group></item></query>`);
+    await ask(
+      juliet,
+      'set',
+      `<query xmlns="${NS.roster}"><item jid="romeo@localhost" name="Romeo"><group>Friends</group></item></query>`,
+    );
     const { fields, element } = await run(prince, 'get-user-roster', { accountjids: 'juliet@localhost' });
-    expect(fields).toMatchObject({ contacts: ['juliet@localhost: romeo@localhost, Romeo, subscription none, Friends'] });
-    expect(String(element)).toContain(`<query xmlns="${NS.roster}"><item jid="romeo@localhost" name="Romeo" subscription="none"><group>Friends</group></item></query>`);
-    expect((await run(prince, 'user-stats', { accountjid: 'juliet@localhost' })).fields).toMatchObject({ rostersize: ['1'], onlineresources: ['balcony'] });
+    expect(fields).toMatchObject({
+      contacts: ['juliet@localhost: romeo@localhost, Romeo, subscription none, Friends'],
+    });
+    expect(String(element)).toContain(
+      `<query xmlns="${NS.roster}"><item jid="romeo@localhost" name="Romeo" subscription="none">`
+        + '<group>Friends</group></item></query>',
+    );
+    expect((await run(prince, 'user-stats', { accountjid: 'juliet@localhost' })).fields).toMatchObject({
+      rostersize: ['1'],
+      onlineresources: ['balcony'],
+    });
   });
 });
 
@@ -198,5 +299,7 @@ test('a form that was asked for is open to its administrator alone (XEP-0050 §3
   const friar = await world.connect('friar', 'cell');
   const node = `${NS.admin}#add-user`;
   const { session } = await step(prince, node, '');
-  expect((await step(friar, node, `sessionid="${session}" action="cancel"`)).status).toBe('not-allowed session-expired');
+  expect((await step(friar, node, `sessionid="${session}" action="cancel"`)).status).toBe(
+    'not-allowed session-expired',
+  );
 });

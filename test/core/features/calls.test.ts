@@ -1,4 +1,5 @@
-/** What clients are told of the server for calls. XEP-0215. Not here: whether that server lets them in (test/peers/coturn.long.test.ts). @module */
+/** What clients are told of the server for calls. XEP-0215. Not here: whether that server lets them in
+ *  (test/peers/coturn.long.test.ts). @module */
 import { createHmac } from 'node:crypto';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { CallsConfig } from '../../../src/core/config.ts';
@@ -22,35 +23,63 @@ beforeEach(() => start({ host, secret, tlsPort: 5349 }));
 afterEach(() => world.dispose());
 
 const services = (rest = ''): string => `<services xmlns="urn:xmpp:extdisco:2"${rest}/>`;
-const credentials = (rest: string): string => `<credentials xmlns="urn:xmpp:extdisco:2"><service ${rest}/></credentials>`;
+const credentials = (rest: string): string =>
+  `<credentials xmlns="urn:xmpp:extdisco:2"><service ${rest}/></credentials>`;
 
 /** Each service that is answered, or the condition of the error. */
-async function asked(client: Client, payload: string): Promise<readonly Record<string, string | undefined>[] | string | undefined> {
+async function asked(
+  client: Client,
+  payload: string,
+): Promise<readonly Record<string, string | undefined>[] | string | undefined> {
   const { answer, errors } = await ask(client, 'get', payload, 'localhost');
-  return errors[0] ?? answer.getChildElements()[0]?.getChildElements().map(({ attrs }) => attrs);
+  return (
+    errors[0]
+    ?? answer
+      .getChildElements()[0]
+      ?.getChildElements()
+      .map(({ attrs }) => attrs)
+  );
 }
-const kinds = (found: Awaited<ReturnType<typeof asked>>): unknown => (typeof found === 'string' ? found : found?.map(({ type, transport, port }) => `${type} ${transport} ${port}`));
+const kinds = (found: Awaited<ReturnType<typeof asked>>): unknown =>
+  typeof found === 'string' ? found : found?.map(({ type, transport, port }) => `${type} ${transport} ${port}`);
 
 test.each<readonly [string, CallsConfig, string[]]>([
   ['a secret', { host, secret }, ['stun udp 3478', 'turn udp 3478', 'turn tcp 3478']],
-  ['a secret and TLS', { host, secret, port: 80, tlsPort: 443 }, ['stun udp 80', 'turn udp 80', 'turn tcp 80', 'turns tcp 443']],
+  [
+    'a secret and TLS',
+    { host, secret, port: 80, tlsPort: 443 },
+    ['stun udp 80', 'turn udp 80', 'turn tcp 80', 'turns tcp 443'],
+  ],
   ['no secret', { host, tlsPort: 443 }, ['stun udp 3478']],
-])('with %s the services are those that can be used, each with its port (XEP-0215 §3.1)', async (_what, config, found) => {
-  await world.dispose();
-  await start(config);
-  expect(kinds(await asked(juliet, services()))).toEqual(found);
-});
+])(
+  'with %s the services are those that can be used, each with its port (XEP-0215 §3.1)',
+  async (_what, config, found) => {
+    await world.dispose();
+    await start(config);
+    expect(kinds(await asked(juliet, services()))).toEqual(found);
+  },
+);
 
 test('what one logs in with is what coturn works out, good for a week, and fresh at each question', async () => {
   const first = (await asked(juliet, services(' type="turn"')))?.[0] as Record<string, string>;
   const end = now / 1000 + 604_800;
-  expect(first).toMatchObject({ host, username: expect.stringMatching(`^${end}:[0-9a-f]{16}$`), expires: new Date(end * 1000).toISOString() });
-  expect(first['password']).toBe(createHmac('sha1', secret).update(first['username'] ?? '').digest('base64'));
+  expect(first).toMatchObject({
+    host,
+    username: expect.stringMatching(`^${end}:[0-9a-f]{16}$`),
+    expires: new Date(end * 1000).toISOString(),
+  });
+  expect(first['password']).toBe(
+    createHmac('sha1', secret)
+      .update(first['username'] ?? '')
+      .digest('base64'),
+  );
   world.now += 60_000;
-  const [later] = await asked(juliet, services(' type="turn"')) as readonly Record<string, string>[];
+  const [later] = (await asked(juliet, services(' type="turn"'))) as readonly Record<string, string>[];
   expect(later?.['username']).toBe(first['username']?.replace(String(end), String(end + 60)));
   const romeo = await world.connect('romeo', 'orchard');
-  expect((await asked(romeo, services(' type="turn"')) as readonly Record<string, string>[])[0]?.['username']).not.toBe(later?.['username']);
+  expect(
+    ((await asked(romeo, services(' type="turn"'))) as readonly Record<string, string>[])[0]?.['username'],
+  ).not.toBe(later?.['username']);
 });
 
 test.each([

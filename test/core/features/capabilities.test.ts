@@ -1,4 +1,5 @@
-/** The hash by which clients know what the server can do. XEP-0115 §6.3, XEP-0390 §5. Not here: how it is made (caps/hash.test.ts). @module */
+/** The hash by which clients know what the server can do. XEP-0115 §6.3, XEP-0390 §5. Not here: how it is made
+ *  (caps/hash.test.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -16,12 +17,26 @@ beforeEach(async () => {
   world = new InProcess({ config: { contacts: { abuse: ['mailto:abuse@example.org'] } } });
   await world.account('juliet');
   juliet = await world.connect('juliet', 'balcony');
-  const sent = world.effects.flatMap((effect) => (effect.type === 'send' && effect.xml.includes('<bind ') && effect.xml.startsWith('<stream:features') ? [effect.xml] : []));
-  features = parse((sent[0] ?? '').replace('<stream:features', '<stream:features xmlns:stream="http://etherx.jabber.org/streams"'));
+  const sent = world.effects.flatMap((effect) =>
+    effect.type === 'send' && effect.xml.includes('<bind ') && effect.xml.startsWith('<stream:features')
+      ? [effect.xml]
+      : [],
+  );
+  features = parse(
+    (sent[0] ?? '').replace('<stream:features', '<stream:features xmlns:stream="http://etherx.jabber.org/streams"'),
+  );
 });
 afterEach(() => world.dispose());
 
-const info = async (node?: string): Promise<Element | undefined> => (await ask(juliet, 'get', `<query xmlns="${NS.discoInfo}"${node === undefined ? '' : ` node="${node}"`}/>`, 'localhost')).answer.getChild('query');
+const info = async (node?: string): Promise<Element | undefined> =>
+  (
+    await ask(
+      juliet,
+      'get',
+      `<query xmlns="${NS.discoInfo}"${node === undefined ? '' : ` node="${node}"`}/>`,
+      'localhost',
+    )
+  ).answer.getChild('query');
 
 test('both hashes are those of what the server answers, with its forms', async () => {
   const answer = await info();
@@ -41,5 +56,7 @@ test('who asks under a hash gets the same answer, with the node that was asked f
     expect(answer?.attrs.node).toBe(asked);
     expect(String(answer).replace(` node="${asked}"`, '')).toBe(whole);
   }
-  expect((await ask(juliet, 'get', `<query xmlns="${NS.discoInfo}" node="${node}#another"/>`, 'localhost')).errors).toEqual(['item-not-found']);
+  expect(
+    (await ask(juliet, 'get', `<query xmlns="${NS.discoInfo}" node="${node}#another"/>`, 'localhost')).errors,
+  ).toEqual(['item-not-found']);
 });

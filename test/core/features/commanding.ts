@@ -3,8 +3,21 @@ import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Client } from '../../world/world.ts';
 
-export const submitted = (values: Readonly<Record<string, string | readonly string[]>>, formType: string = NS.admin): string =>
-  `<x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${formType}</value></field>${Object.entries(values).map(([name, value]) => `<field var="${name}">${[value].flat().map((each) => `<value>${each}</value>`).join('')}</field>`).join('')}</x>`;
+export const submitted = (
+  values: Readonly<Record<string, string | readonly string[]>>,
+  formType: string = NS.admin,
+): string =>
+  `<x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${formType}</value></field>${Object.entries(
+    values,
+  )
+    .map(
+      ([name, value]) =>
+        `<field var="${name}">${[value]
+          .flat()
+          .map((each) => `<value>${each}</value>`)
+          .join('')}</field>`,
+    )
+    .join('')}</x>`;
 
 /** What has come of a step of a command. */
 export interface Step {
@@ -19,14 +32,27 @@ export interface Step {
 
 /** Sends one `<command/>`. */
 export async function step(client: Client, node: string, attributes: string, content = ''): Promise<Step> {
-  client.send(`<iq id="command" type="set" to="localhost"><command xmlns="${NS.commands}" node="${node}" ${attributes}>${content}</command></iq>`);
+  client.send(
+    '<iq id="command" type="set" to="localhost">'
+      + `<command xmlns="${NS.commands}" node="${node}" ${attributes}>${content}</command></iq>`,
+  );
   const answer = await answerTo(client, 'command');
-  const errors = answer.getChild('error')?.getChildElements().filter(({ name }) => name !== 'text').map(({ name }) => name) ?? [];
+  const errors =
+    answer
+      .getChild('error')
+      ?.getChildElements()
+      .filter(({ name }) => name !== 'text')
+      .map(({ name }) => name) ?? [];
   const element = answer.getChild('command') ?? answer;
   const fields = element.getChild('x')?.getChildren('field') ?? [];
   return {
-    status: errors.length > 0 ? errors.join(' ') : String(element.attrs.status), session: String(element.attrs.sessionid), note: element.getChildText('note') ?? answer.getChild('error')?.getChildText('text') ?? undefined,
-    fields: Object.fromEntries(fields.map((field) => [field.attrs.var, field.getChildren('value').map((value) => value.getText())])), element,
+    status: errors.length > 0 ? errors.join(' ') : String(element.attrs.status),
+    session: String(element.attrs.sessionid),
+    note: element.getChildText('note') ?? answer.getChild('error')?.getChildText('text') ?? undefined,
+    fields: Object.fromEntries(
+      fields.map((field) => [field.attrs.var, field.getChildren('value').map((value) => value.getText())]),
+    ),
+    element,
   };
 }
 
@@ -40,7 +66,13 @@ async function answerTo(client: Client, id: string): Promise<Element> {
 }
 
 /** Runs a command of the administration, with its form if it has one. */
-export async function run(client: Client, node: string, values?: Readonly<Record<string, string | readonly string[]>>): Promise<Step> {
+export async function run(
+  client: Client,
+  node: string,
+  values?: Readonly<Record<string, string | readonly string[]>>,
+): Promise<Step> {
   const first = await step(client, `${NS.admin}#${node}`, 'action="execute"');
-  return values === undefined || first.status !== 'executing' ? first : step(client, `${NS.admin}#${node}`, `sessionid="${first.session}"`, submitted(values));
+  return values === undefined || first.status !== 'executing'
+    ? first
+    : step(client, `${NS.admin}#${node}`, `sessionid="${first.session}"`, submitted(values));
 }

@@ -1,4 +1,5 @@
-/** Since when a contact is away, for who may know it. XEP-0012. Not here: what a probe is told of it (presence/probes.test.ts). @module */
+/** Since when a contact is away, for who may know it. XEP-0012. Not here: what a probe is told of it
+ *  (presence/probes.test.ts). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
@@ -37,7 +38,11 @@ test('the server says for how long it has been running (§5), since its start wh
 
 test('whoever may not see a user is refused, and does not learn whether there is one (§7)', async () => {
   juliet.send('<presence/>');
-  expect([await last(romeo, 'juliet@localhost'), await last(romeo, 'nurse@localhost'), await last(romeo, 'nobody@localhost')]).toEqual(['forbidden', 'forbidden', 'forbidden']);
+  expect([
+    await last(romeo, 'juliet@localhost'),
+    await last(romeo, 'nurse@localhost'),
+    await last(romeo, 'nobody@localhost'),
+  ]).toEqual(['forbidden', 'forbidden', 'forbidden']);
   expect(await last(romeo)).toBe('0');
 });
 
@@ -58,7 +63,10 @@ describe('a subscriber', () => {
     ['leaves', () => juliet.close()],
     ['loses the connection', () => juliet.drop()],
     ['is not available any more, and stays connected', () => juliet.send('<presence type="unavailable"/>')],
-    ['becomes invisible (THEOREMS T5)', () => juliet.send('<iq id="i" type="set"><invisible xmlns="urn:xmpp:invisible:1"/></iq><presence/>')],
+    [
+      'becomes invisible (THEOREMS T5)',
+      () => juliet.send('<iq id="i" type="set"><invisible xmlns="urn:xmpp:invisible:1"/></iq><presence/>'),
+    ],
   ])('is told how long ago it was that the user %s', async (_what, leave) => {
     leave();
     await world.settle();

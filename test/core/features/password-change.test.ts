@@ -21,9 +21,21 @@ const ask = async (payload: string, type = 'set'): Promise<string> => {
 };
 
 test.each([
-  { what: 'another password is taken (XEP-0077 §3.3)', payload: '<username>juliet</username><password>my own</password>', answer: /type="result"/ },
-  { what: 'that of somebody else is not', payload: '<username>romeo</username><password>my own</password>', answer: /<bad-request/ },
-  { what: 'an account can\'t be removed where none can be made (XEP-0077 §3.2)', payload: '<remove/>', answer: /<not-allowed/ },
+  {
+    what: 'another password is taken (XEP-0077 §3.3)',
+    payload: '<username>juliet</username><password>my own</password>',
+    answer: /type="result"/,
+  },
+  {
+    what: 'that of somebody else is not',
+    payload: '<username>romeo</username><password>my own</password>',
+    answer: /<bad-request/,
+  },
+  {
+    what: "an account can't be removed where none can be made (XEP-0077 §3.2)",
+    payload: '<remove/>',
+    answer: /<not-allowed/,
+  },
 ])('$what', async ({ payload, answer }) => {
   expect(await ask(payload)).toMatch(answer);
 });

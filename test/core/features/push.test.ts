@@ -21,21 +21,37 @@ let error: string | undefined;
 beforeEach(async () => {
   told = [];
   error = undefined;
-  const appServer = { name: 'app-server', service: (host: Parameters<NonNullable<(typeof standardFeatures)[number]['service']>>[0]): Service => ({
-    domain: 'push.localhost',
-    receive(stanza, from) {
-      // What a test writes to it, it says to Juliet.
-      if (stanza.name === 'message') return host.submit(parse(`<message from="push.localhost" to="juliet@localhost">${stanza.children.join('')}</message>`));
-      told.push(stanza);
-      const answer = parse(`<iq type="${error === undefined ? 'result' : 'error'}" id="${stanza.attrs.id}" from="push.localhost" to="${from.bare}">${error ?? ''}</iq>`);
-      host.submit(answer);
-    },
-  }) };
-  world = new InProcess({ config: { archive: {}, push: true, pushText: ['romeo@localhost'] }, features: [...standardFeatures, appServer] });
+  const appServer = {
+    name: 'app-server',
+    service: (host: Parameters<NonNullable<(typeof standardFeatures)[number]['service']>>[0]): Service => ({
+      domain: 'push.localhost',
+      receive(stanza, from) {
+        // What a test writes to it, it says to Juliet.
+        if (stanza.name === 'message')
+          return host.submit(
+            parse(`<message from="push.localhost" to="juliet@localhost">${stanza.children.join('')}</message>`),
+          );
+        told.push(stanza);
+        const answer = parse(
+          `<iq type="${error === undefined ? 'result' : 'error'}" id="${stanza.attrs.id}" `
+            + `from="push.localhost" to="${from.bare}">${error ?? ''}</iq>`,
+        );
+        host.submit(answer);
+      },
+    }),
+  };
+  world = new InProcess({
+    config: { archive: {}, push: true, pushText: ['romeo@localhost'] },
+    features: [...standardFeatures, appServer],
+  });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   phone = await world.connect('juliet', 'phone');
   romeo = await world.connect('romeo', 'orchard');
-  phone.send(`<iq id="e" type="set"><enable xmlns="${NS.push}" jid="push.localhost" node="n1"><x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${NS.pubsubPublishOptions}</value></field><field var="secret"><value>s1</value></field></x></enable></iq>`);
+  phone.send(
+    `<iq id="e" type="set"><enable xmlns="${NS.push}" jid="push.localhost" node="n1">`
+      + `<x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${NS.pubsubPublishOptions}</value>`
+      + '</field><field var="secret"><value>s1</value></field></x></enable></iq>',
+  );
   await world.settle();
 });
 afterEach(() => world.dispose());
@@ -100,7 +116,11 @@ test('a connection that is lost with something unread wakes at once, and then fo
 });
 
 test.each([
-  ['errors that may pass', 20, '<error type="wait"><resource-constraint xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>'],
+  [
+    'errors that may pass',
+    20,
+    '<error type="wait"><resource-constraint xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>',
+  ],
   ['refusals', 16, '<error type="cancel"><item-not-found xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>'],
 ])('a service that answers with %s is told of %i of 20 messages', async (_what, times, answer) => {
   await leave();
@@ -118,11 +138,17 @@ test('a client that wants no more is not woken, and what it wants is known after
   phone = await again.connect('juliet', 'phone');
   phone.send(`<iq id="e" type="set"><disable xmlns="${NS.push}" jid="push.localhost"/></iq>`);
   await again.settle();
-  const kept = await again.store.perform({ op: 'document.read', account: 'juliet@localhost' as never, space: NS.push, key: '' });
+  const kept = await again.store.perform({
+    op: 'document.read',
+    account: 'juliet@localhost' as never,
+    space: NS.push,
+    key: '',
+  });
   expect(kept).toBe(`<services xmlns="${NS.push}"/>`);
 });
 
-const enabling = (node: string, jid = 'push.localhost'): string => `<enable xmlns="${NS.push}" jid="${jid}" node="${node}"/>`;
+const enabling = (node: string, jid = 'push.localhost'): string =>
+  `<enable xmlns="${NS.push}" jid="${jid}" node="${node}"/>`;
 const woken = (): unknown[] => told.map((iq) => iq.getChild('pubsub')?.getChild('publish')?.attrs.node);
 
 test('the phone of a removed account is not woken for whoever takes its name (XEP-0077 §3.2)', async () => {
@@ -144,9 +170,15 @@ test('two devices that ask at the same time are both woken (§5)', async () => {
   expect(woken()).toEqual(['n1', 'd0', 'd1']);
 });
 
-test.each([[' node="n1"', ['n2']], ['', []]])('a service that gives up <pubsub%s/> is still told for %j (§8)', async (node, left) => {
+test.each([
+  [' node="n1"', ['n2']],
+  ['', []],
+])('a service that gives up <pubsub%s/> is still told for %j (§8)', async (node, left) => {
   await ask(phone, 'set', enabling('n2'));
-  await say(`<pubsub xmlns="${NS.pubsub}"${node}><affiliation jid="juliet@localhost" affiliation="none"/></pubsub>`, 'to="push.localhost"');
+  await say(
+    `<pubsub xmlns="${NS.pubsub}"${node}><affiliation jid="juliet@localhost" affiliation="none"/></pubsub>`,
+    'to="push.localhost"',
+  );
   await leave();
   await say('<body>x</body>');
   expect(woken()).toEqual(left);
@@ -170,13 +202,29 @@ test.each([
 test.each([
   ['its text', '<body>Good night</body>', 'Good night'],
   ['the beginning of a long text, in whole characters', `<body>a${'🌹'.repeat(300)}</body>`, `a${'🌹'.repeat(199)}`],
-  ['no text where it is encrypted', '<body>Your client lacks OMEMO</body><encrypted xmlns="eu.siacs.conversations.axolotl"/>', 'New message'],
+  [
+    'no text where it is encrypted',
+    '<body>Your client lacks OMEMO</body><encrypted xmlns="eu.siacs.conversations.axolotl"/>',
+    'New message',
+  ],
 ])('who wants it is told the sender of a message, and %s (§7, §9)', async (_what, content, text) => {
   await ask(romeo, 'set', enabling('his'));
   romeo.close();
   await world.settle();
   phone.send(`<message type="chat" to="romeo@localhost">${content}</message>`);
   await world.settle();
-  const fields = told.flatMap((iq) => iq.getChild('pubsub')?.getChild('publish')?.getChild('item')?.getChild('notification')?.getChild('x')?.getChildren('field') ?? []);
-  expect(Object.fromEntries(fields.map((field) => [field.attrs.var, field.getChildText('value')]))).toMatchObject({ 'last-message-sender': 'juliet@localhost/phone', 'last-message-body': text });
+  const fields = told.flatMap(
+    (iq) =>
+      iq
+        .getChild('pubsub')
+        ?.getChild('publish')
+        ?.getChild('item')
+        ?.getChild('notification')
+        ?.getChild('x')
+        ?.getChildren('field') ?? [],
+  );
+  expect(Object.fromEntries(fields.map((field) => [field.attrs.var, field.getChildText('value')]))).toMatchObject({
+    'last-message-sender': 'juliet@localhost/phone',
+    'last-message-body': text,
+  });
 });

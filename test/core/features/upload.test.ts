@@ -1,4 +1,5 @@
-/** Slots: who gets one, for what, and what is said to everybody else. Spec: XEP-0363. Not here: the bytes (test/runtime/files). @module */
+/** Slots: who gets one, for what, and what is said to everybody else. Spec: XEP-0363. Not here: the bytes
+ *  (test/runtime/files). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FilesConfig } from '../../../src/core/config.ts';
@@ -11,7 +12,12 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess, worldConfig } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
-const files: FilesConfig = { url: (isSecure) => `${isSecure ? 'https' : 'http'}://capulet.example/files`, maxBytes: 1_000, accountBytes: 1_500, time: 2 * dayMs };
+const files: FilesConfig = {
+  url: (isSecure) => `${isSecure ? 'https' : 'http'}://capulet.example/files`,
+  maxBytes: 1_000,
+  accountBytes: 1_500,
+  time: 2 * dayMs,
+};
 const service = `upload.${worldConfig.domain}`;
 const account = parseBare(`juliet@${worldConfig.domain}`)!;
 const tokens = new SlotTokens(worldConfig.secret ?? '');
@@ -33,7 +39,9 @@ async function ask(payload: string, to = service, by = juliet): Promise<Element>
   return answer;
 }
 const request = (attrs: Readonly<Record<string, string>>, inside = ''): string =>
-  `<request xmlns="${NS.upload}"${Object.entries(attrs).map(([name, value]) => ` ${name}="${value}"`).join('')}>${inside}</request>`;
+  `<request xmlns="${NS.upload}"${Object.entries(attrs)
+    .map(([name, value]) => ` ${name}="${value}"`)
+    .join('')}>${inside}</request>`;
 
 /** The address and the token of a slot. */
 function slotIn(answer: Element): { readonly url: URL; readonly id: string; readonly token: string } {
@@ -42,12 +50,17 @@ function slotIn(answer: Element): { readonly url: URL; readonly id: string; read
   expect(slot?.getChild('get')?.attrs.url).toBe(put?.attrs.url);
   expect(put?.getChild('header')?.attrs).toEqual({ name: 'Authorization' });
   const url = new URL(put?.attrs.url ?? '');
-  return { url, id: url.pathname.split('/')[2] ?? '', token: put?.getChildText('header')?.replace('Bearer ', '') ?? '' };
+  return {
+    url,
+    id: url.pathname.split('/')[2] ?? '',
+    token: put?.getChildText('header')?.replace('Bearer ', '') ?? '',
+  };
 }
 
 describe('upload: discovery (§3)', () => {
   test('the domain lists the service under an address of its own, where every client looks', async () => {
-    const items = (await ask(`<query xmlns="${NS.discoItems}"/>`, worldConfig.domain)).getChild('query')?.getChildElements() ?? [];
+    const items =
+      (await ask(`<query xmlns="${NS.discoItems}"/>`, worldConfig.domain)).getChild('query')?.getChildElements() ?? [];
     expect(items.map(({ attrs }) => attrs)).toContainEqual({ jid: service, name: 'HTTP File Upload' });
   });
 
@@ -55,8 +68,14 @@ describe('upload: discovery (§3)', () => {
     const info = (await ask(`<query xmlns="${NS.discoInfo}"/>`)).getChild('query');
     expect(info?.getChild('identity')?.attrs).toMatchObject({ category: 'store', type: 'file' });
     expect(info?.getChildren('feature').map(({ attrs }) => attrs.var)).toContain(NS.upload);
-    const fields = info?.getChild('x', NS.dataForms)?.getChildren('field').map((field) => [field.attrs.var, field.getChildText('value')]);
-    expect(fields).toEqual([['FORM_TYPE', NS.upload], ['max-file-size', '1000']]);
+    const fields = info
+      ?.getChild('x', NS.dataForms)
+      ?.getChildren('field')
+      .map((field) => [field.attrs.var, field.getChildText('value')]);
+    expect(fields).toEqual([
+      ['FORM_TYPE', NS.upload],
+      ['max-file-size', '1000'],
+    ]);
   });
 
   test('without files in its configuration a server has no such service, and with them it needs a secret', async () => {
@@ -64,22 +83,34 @@ describe('upload: discovery (§3)', () => {
     const plain = new InProcess();
     await plain.account('juliet');
     const client = await plain.connect('juliet', 'balcony');
-    expect((await ask(`<query xmlns="${NS.discoItems}"/>`, worldConfig.domain, client)).toString()).not.toContain('upload');
+    expect((await ask(`<query xmlns="${NS.discoItems}"/>`, worldConfig.domain, client)).toString()).not.toContain(
+      'upload',
+    );
     await plain.dispose();
   });
 });
 
 describe('upload: a slot (§4)', () => {
   test('has an address that nobody can guess, and a token that says all there is to know of the file', async () => {
-    const { url, id, token } = slotIn(await ask(request({ 'filename': 'rose.png', 'size': '23', 'content-type': 'image/png' })));
+    const { url, id, token } = slotIn(
+      await ask(request({ filename: 'rose.png', size: '23', 'content-type': 'image/png' })),
+    );
     expect(url.href).toMatch(/^https:\/\/capulet\.example\/files\/[\da-z]{36}\/rose\.png$/);
     expect([dayOf(id), shownTypeOf(id)]).toEqual([Math.floor(world.now / dayMs), 'image/png']);
-    expect(tokens.read(token)).toEqual({ id, name: 'rose.png', size: 23, type: 'image/png', account, until: world.now + 300_000 });
+    expect(tokens.read(token)).toEqual({
+      id,
+      name: 'rose.png',
+      size: 23,
+      type: 'image/png',
+      account,
+      until: world.now + 300_000,
+    });
   });
 
   test('is another one each time, also for the same file at the same time under the same id', async () => {
     const ids = [];
-    for (let count = 0; count < 3; count += 1) ids.push(slotIn(await ask(request({ filename: 'rose.png', size: '23' }))).id);
+    for (let count = 0; count < 3; count += 1)
+      ids.push(slotIn(await ask(request({ filename: 'rose.png', size: '23' }))).id);
     expect(new Set(ids).size).toBe(3);
   });
 
@@ -88,16 +119,33 @@ describe('upload: a slot (§4)', () => {
     ['one that would end an address in a text', "it's (a) *rose*!.jpg", 'it%27s%20%28a%29%20%2Arose%2A%21.jpg'],
     ['one that means something in an address', 'a?b#c%2f&amp;.jpg', 'a%3Fb%23c%252f%26.jpg'],
     ['a backslash, which is no slash', 'a\\..\\b', 'a%5C..%5Cb'],
-    ['one that is longer than file systems take: it keeps its ending', `${'é'.repeat(200)}.jpeg`, `${'%C3%A9'.repeat(125)}.jpeg`],
+    [
+      'one that is longer than file systems take: it keeps its ending',
+      `${'é'.repeat(200)}.jpeg`,
+      `${'%C3%A9'.repeat(125)}.jpeg`,
+    ],
   ])('keeps the name of the file: %s', async (_, filename, escaped) => {
     expect(slotIn(await ask(request({ filename, size: '1' }))).url.pathname.split('/')[3]).toBe(escaped);
   });
 
   test('has an address without TLS for a client that has none: both are on this machine', async () => {
-    const stream = world.open({ secure: false, startTls: false, tlsRequired: false, mechanisms: ['PLAIN'], channelBindings: [] });
+    const stream = world.open({
+      secure: false,
+      startTls: false,
+      tlsRequired: false,
+      mechanisms: ['PLAIN'],
+      channelBindings: [],
+    });
     const plain = world.client(stream, 'juliet');
-    const header = `<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="${worldConfig.domain}" version="1.0">`;
-    for (const xml of [header, `<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa('\0juliet\0secret')}</auth>`, header, `<iq id="b" type="set"><bind xmlns="${NS.bind}"/></iq>`]) {
+    const header =
+      '<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" '
+      + `to="${worldConfig.domain}" version="1.0">`;
+    for (const xml of [
+      header,
+      `<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa('\0juliet\0secret')}</auth>`,
+      header,
+      `<iq id="b" type="set"><bind xmlns="${NS.bind}"/></iq>`,
+    ]) {
       plain.send(xml);
       await plain.next();
     }
@@ -119,7 +167,7 @@ describe('upload: what gets no slot (§6)', () => {
     ['a negative size', { filename: 'a', size: '-1' }, 'bad-request'],
     ['a size that is no number', { filename: 'a', size: '1e3' }, 'bad-request'],
     ['a size beyond all numbers', { filename: 'a', size: '9'.repeat(400) }, 'bad-request'],
-    ['a type that is a novel', { 'filename': 'a', 'size': '1', 'content-type': 'a'.repeat(300) }, 'bad-request'],
+    ['a type that is a novel', { filename: 'a', size: '1', 'content-type': 'a'.repeat(300) }, 'bad-request'],
     ['too large a file', { filename: 'a', size: '1001' }, 'not-acceptable'],
   ])('%s', async (_, attrs, condition) => {
     expect(conditionOf(await ask(request(attrs)))).toBe(condition);
@@ -133,7 +181,13 @@ describe('upload: what gets no slot (§6)', () => {
 
   test('who has no space left is told when there will be some', async () => {
     const today = Math.floor(world.now / dayMs);
-    const xml = withFile(withFile(null, 900, today - 1, world.now, { accountBytes: 1_500, time: 2 * dayMs }), 500, today, world.now, { accountBytes: 1_500, time: 2 * dayMs });
+    const xml = withFile(
+      withFile(null, 900, today - 1, world.now, { accountBytes: 1_500, time: 2 * dayMs }),
+      500,
+      today,
+      world.now,
+      { accountBytes: 1_500, time: 2 * dayMs },
+    );
     await world.store.perform({ op: 'document.write', account, ...usageDocument, xml });
     expect((await ask(request({ filename: 'a', size: '100' }))).attrs.type).toBe('result');
     const error = (await ask(request({ filename: 'a', size: '101' }))).getChild('error');
@@ -146,8 +200,12 @@ describe('upload: what gets no slot (§6)', () => {
   });
 
   test('files for a profile, which would have to be kept for longer (§5.2)', async () => {
-    expect(conditionOf(await ask(request({ filename: 'a', size: '1' }, `<profile xmlns="${NS.uploadPurpose}"/>`)))).toBe('feature-not-implemented');
-    expect((await ask(request({ filename: 'a', size: '1' }, `<message xmlns="${NS.uploadPurpose}"/>`))).attrs.type).toBe('result');
+    expect(
+      conditionOf(await ask(request({ filename: 'a', size: '1' }, `<profile xmlns="${NS.uploadPurpose}"/>`))),
+    ).toBe('feature-not-implemented');
+    expect(
+      (await ask(request({ filename: 'a', size: '1' }, `<message xmlns="${NS.uploadPurpose}"/>`))).attrs.type,
+    ).toBe('result');
   });
 
   test('somebody who has no account: the user of a component, or one who logs in without', async () => {
@@ -170,7 +228,10 @@ describe('upload: tokens (§9.1)', () => {
 
   test.each([
     ['one of another server', new SlotTokens('another secret').tokenFor(slot)],
-    ['one that says something else', `${btoa(JSON.stringify([slot.id, 'a', 2, '', account, 1]))}.${token.split('.')[1]}`],
+    [
+      'one that says something else',
+      `${btoa(JSON.stringify([slot.id, 'a', 2, '', account, 1]))}.${token.split('.')[1]}`,
+    ],
     ['one without its end', token.slice(0, -1)],
     ['one with more at its end', `${token}0`],
     ['none', ''],
@@ -181,8 +242,10 @@ describe('upload: tokens (§9.1)', () => {
   });
 
   test('what browsers would run is shown to them as bytes', () => {
-    for (const type of ['text/html', 'image/svg+xml', 'application/xhtml+xml', 'text/xml', 'application/pdf', '']) expect(shownTypeOf(tokens.nameFor(type, 0, 'a'))).toBe('application/octet-stream');
-    for (const type of ['image/jpeg', 'video/mp4', 'text/plain']) expect(shownTypeOf(tokens.nameFor(`${type.toUpperCase()}; charset=utf-8`, 0, 'a'))).toBe(type);
+    for (const type of ['text/html', 'image/svg+xml', 'application/xhtml+xml', 'text/xml', 'application/pdf', ''])
+      expect(shownTypeOf(tokens.nameFor(type, 0, 'a'))).toBe('application/octet-stream');
+    for (const type of ['image/jpeg', 'video/mp4', 'text/plain'])
+      expect(shownTypeOf(tokens.nameFor(`${type.toUpperCase()}; charset=utf-8`, 0, 'a'))).toBe(type);
   });
 });
 

@@ -1,5 +1,5 @@
-/** What servers acknowledge of each other's stanzas, and what becomes of those that were on their way when a line broke. The other end is another server of
- *  this project, or plays one that does less, or what it must not. @module */
+/** What servers acknowledge of each other's stanzas, and what becomes of those that were on their way when a line
+ *  broke. The other end is another server of this project, or plays one that does less, or what it must not. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { defaultFederation } from '../../../src/core/config.ts';
 import type { Channel, StreamId } from '../../../src/core/input.ts';
@@ -9,7 +9,8 @@ import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
 const sm = 'urn:xmpp:sm:3';
-const message = (to: string, id: string, attrs = 'type="chat"'): string => `<message to="${to}" ${attrs} id="${id}"><body>${id}</body></message>`;
+const message = (to: string, id: string, attrs = 'type="chat"'): string =>
+  `<message to="${to}" ${attrs} id="${id}"><body>${id}</body></message>`;
 
 /** All that a client has heard and not taken. */
 async function heard(client: Client): Promise<readonly string[]> {
@@ -17,7 +18,13 @@ async function heard(client: Client): Promise<readonly string[]> {
   for (;;) {
     const next = await client.next().catch(() => undefined);
     if (next === undefined) return all;
-    all.push(next === 'closed' ? 'closed' : `${next.name}${next.attrs.type === 'error' ? ` error ${next.getChild('error')?.getChildElements()[0]?.name}` : ''} ${next.attrs.id}`);
+    all.push(
+      next === 'closed'
+        ? 'closed'
+        : `${next.name}${
+            next.attrs.type === 'error' ? ` error ${next.getChild('error')?.getChildElements()[0]?.name}` : ''
+          } ${next.attrs.id}`,
+    );
   }
 }
 
@@ -96,7 +103,9 @@ describe('two servers of this project', () => {
     here.lose('s2s-1');
     await net.settle();
     expect(await heard(romeo)).toEqual(['message a']);
-    const ended = there.effects.flatMap((effect) => ('stream' in effect && effect.stream === stream ? [effect.type === 'send' ? effect.xml : effect.type] : []));
+    const ended = there.effects.flatMap((effect) =>
+      'stream' in effect && effect.stream === stream ? [effect.type === 'send' ? effect.xml : effect.type] : [],
+    );
     expect(ended.slice(-2)).toEqual([expect.stringContaining('<conflict '), 'close']);
     there.hear(stream, message('romeo@mantua.test', 'late', 'from="juliet@verona.test/balcony"'));
     romeo.send(message('juliet@verona.test', 'b'));
@@ -121,7 +130,10 @@ describe('two servers of this project', () => {
   test('nobody comes back: after a while the other server opens a link of its own, and sends once more (XEP-0198 §4)', async () => {
     fire(here, 'ask');
     await net.settle();
-    romeo.send(message('juliet@verona.test', 'a') + '<iq type="get" id="i" to="juliet@verona.test/balcony"><ping xmlns="urn:xmpp:ping"/></iq>');
+    romeo.send(
+      message('juliet@verona.test', 'a')
+        + '<iq type="get" id="i" to="juliet@verona.test/balcony"><ping xmlns="urn:xmpp:ping"/></iq>',
+    );
     net.missing.add('mantua.test');
     net.cut();
     await net.settle();
@@ -153,14 +165,20 @@ describe('two servers of this project', () => {
     for (let times = 0; times < 2; times += 1) here.fire('link verona.test mantua.test use');
     await net.settle();
     expect(net.said.slice(-4).map((line) => line.replace(/ xmlns="[^"]*"/, ''))).toEqual([
-      'verona.test → mantua.test: <a h="0"/>', 'verona.test → mantua.test: </stream:stream>', 'mantua.test → verona.test: <a h="1"/>', 'mantua.test → verona.test: </stream:stream>',
+      'verona.test → mantua.test: <a h="0"/>',
+      'verona.test → mantua.test: </stream:stream>',
+      'mantua.test → verona.test: <a h="1"/>',
+      'mantua.test → verona.test: </stream:stream>',
     ]);
     expect(await heard(juliet)).toEqual(['message a']);
     expect(await heard(romeo)).toEqual([]);
-    expect([here, there].map(({ core }) => core.census())).toEqual([expect.objectContaining({ timers: 0, links: 0, peers: 0 }), expect.objectContaining({ timers: 0, links: 0, peers: 0 })]);
+    expect([here, there].map(({ core }) => core.census())).toEqual([
+      expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
+      expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
+    ]);
   });
 
-  test('a server that stops says what it has handled; the rest comes back, since it can\'t be reached (XEP-0198 §4)', async () => {
+  test("a server that stops says what it has handled; the rest comes back, since it can't be reached (XEP-0198 §4)", async () => {
     romeo.close();
     there.feed({ type: 'server.stopping' });
     juliet.send(message('romeo@mantua.test', 'a'));
@@ -171,15 +189,31 @@ describe('two servers of this project', () => {
 });
 
 describe('a server that acknowledges, and resumes nothing', () => {
-  const secure: Channel = { secure: true, startTls: false, tlsRequired: false, mechanisms: [], channelBindings: [], certified: ['mantua.test'] };
-  const header = '<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" xmlns:db="jabber:server:dialback" from="mantua.test" to="verona.test" id="theirs" version="1.0">';
+  const secure: Channel = {
+    secure: true,
+    startTls: false,
+    tlsRequired: false,
+    mechanisms: [],
+    channelBindings: [],
+    certified: ['mantua.test'],
+  };
+  const header =
+    '<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" '
+    + 'xmlns:db="jabber:server:dialback" from="mantua.test" to="verona.test" id="theirs" version="1.0">';
   const isStanza = (text: string): boolean => /^<(message|presence|iq) /.test(text);
   let world: InProcess;
   let juliet: Client;
   let asked: StreamId[];
 
   beforeEach(async () => {
-    world = new InProcess({ config: { domain: 'verona.test', secret: 'verona'.padEnd(32, '.'), rooms: { domain: 'rooms.verona.test' }, federation: { ...defaultFederation, unacknowledgedLimit: 2_000 } } });
+    world = new InProcess({
+      config: {
+        domain: 'verona.test',
+        secret: 'verona'.padEnd(32, '.'),
+        rooms: { domain: 'rooms.verona.test' },
+        federation: { ...defaultFederation, unacknowledgedLimit: 2_000 },
+      },
+    });
     await world.account('juliet');
     juliet = await world.connect('juliet', 'balcony');
     asked = [];
@@ -189,11 +223,21 @@ describe('a server that acknowledges, and resumes nothing', () => {
   afterEach(() => world.dispose());
 
   /** Takes the next stream that the server opens. */
-  function accept(answer = `<enabled xmlns="${sm}"/>`, domain = 'verona.test'): { readonly stream: StreamId; readonly read: string[]; readonly says: (text: string) => void } {
+  function accept(
+    answer = `<enabled xmlns="${sm}"/>`,
+    domain = 'verona.test',
+  ): { readonly stream: StreamId; readonly read: string[]; readonly says: (text: string) => void } {
     const read: string[] = [];
-    const stream = world.join({ write: (text) => void read.push(text), startTls: () => {}, disconnect: () => void read.push('disconnected') }, secure, 'server', asked.shift());
+    const stream = world.join(
+      { write: (text) => void read.push(text), startTls: () => {}, disconnect: () => void read.push('disconnected') },
+      secure,
+      'server',
+      asked.shift(),
+    );
     const says = (text: string): void => world.hear(stream, text);
-    says(`${header}<stream:features><dialback xmlns="urn:xmpp:features:dialback"/><sm xmlns="${sm}"/></stream:features>`);
+    says(
+      `${header}<stream:features><dialback xmlns="urn:xmpp:features:dialback"/><sm xmlns="${sm}"/></stream:features>`,
+    );
     says(`<db:result from="mantua.test" to="${domain}" type="valid"/>${answer}`);
     return { stream, read, says };
   }
@@ -202,42 +246,77 @@ describe('a server that acknowledges, and resumes nothing', () => {
     { what: 'acknowledges', answer: `<enabled xmlns="${sm}"/>` },
     // Prosody 0.12 repeats what it is asked for, and gives no name.
     { what: 'seems to let streams be resumed', answer: `<enabled xmlns="${sm}" resume="true"/>` },
-  ])('one that $what: what waits goes out once it has agreed, and once more when the line breaks, by its kind (XEP-0198 §4)', async ({ answer }) => {
-    const isMore = '<x xmlns="http://jabber.org/protocol/muc"/>';
-    juliet.send([
-      message('romeo@mantua.test', 'acknowledged'), message('romeo@mantua.test', 'm'), message('garden@rooms.mantua.test', 'g', 'type="groupchat"').replace('rooms.', ''),
-      '<presence to="romeo@mantua.test" id="p1"/>', '<presence to="romeo@mantua.test/orchard" id="other"/>', '<presence to="romeo@mantua.test" id="p2"/>',
-      `<presence to="garden@mantua.test/jules" id="join">${isMore}</presence>`, '<presence to="garden@mantua.test/jules" id="away"/>',
-      '<iq type="get" id="request" to="mantua.test"><ping xmlns="urn:xmpp:ping"/></iq>', '<iq type="result" id="answer" to="mantua.test"/>',
-    ].join(''));
-    await world.settle();
-    const first = accept(answer);
-    expect(first.read.findIndex((text) => text.startsWith('<enable '))).toBeLessThan(first.read.findIndex(isStanza));
-    first.says(`<a xmlns="${sm}" h="1"/>`);
-    world.lose(first.stream);
-    juliet.send(message('romeo@mantua.test', 'new'));
-    await world.settle();
-    const second = accept(answer);
-    const idsOf = (read: readonly string[]): readonly (string | undefined)[] => read.filter(isStanza).map((text) => / id="([^"]*)"/.exec(text)?.[1]);
-    expect(idsOf(first.read)).toEqual(['acknowledged', 'm', 'g', 'p1', 'other', 'p2', 'join', 'away', 'request', 'answer']);
-    expect(idsOf(second.read)).toEqual(['m', 'g', 'other', 'p2', 'join', 'away', 'answer', 'new']);
-    expect(await heard(juliet)).toEqual(['iq error remote-server-timeout request']);
-    // Lost for the second time: what was sent once more comes back, and the new message goes out again.
-    world.lose(second.stream);
-    await world.settle();
-    expect(idsOf(accept(answer).read)).toEqual(['new']);
-    expect((await heard(juliet)).filter((text) => text.startsWith('message'))).toEqual(['message error remote-server-timeout m', 'message error remote-server-timeout g']);
-  });
+  ])(
+    'one that $what: what waits goes out once it has agreed, and once more when the line breaks, by its kind (XEP-0198 §4)',
+    async ({ answer }) => {
+      const isMore = '<x xmlns="http://jabber.org/protocol/muc"/>';
+      juliet.send(
+        [
+          message('romeo@mantua.test', 'acknowledged'),
+          message('romeo@mantua.test', 'm'),
+          message('garden@rooms.mantua.test', 'g', 'type="groupchat"').replace('rooms.', ''),
+          '<presence to="romeo@mantua.test" id="p1"/>',
+          '<presence to="romeo@mantua.test/orchard" id="other"/>',
+          '<presence to="romeo@mantua.test" id="p2"/>',
+          `<presence to="garden@mantua.test/jules" id="join">${isMore}</presence>`,
+          '<presence to="garden@mantua.test/jules" id="away"/>',
+          '<iq type="get" id="request" to="mantua.test"><ping xmlns="urn:xmpp:ping"/></iq>',
+          '<iq type="result" id="answer" to="mantua.test"/>',
+        ].join(''),
+      );
+      await world.settle();
+      const first = accept(answer);
+      expect(first.read.findIndex((text) => text.startsWith('<enable '))).toBeLessThan(first.read.findIndex(isStanza));
+      first.says(`<a xmlns="${sm}" h="1"/>`);
+      world.lose(first.stream);
+      juliet.send(message('romeo@mantua.test', 'new'));
+      await world.settle();
+      const second = accept(answer);
+      const idsOf = (read: readonly string[]): readonly (string | undefined)[] =>
+        read.filter(isStanza).map((text) => / id="([^"]*)"/.exec(text)?.[1]);
+      expect(idsOf(first.read)).toEqual([
+        'acknowledged',
+        'm',
+        'g',
+        'p1',
+        'other',
+        'p2',
+        'join',
+        'away',
+        'request',
+        'answer',
+      ]);
+      expect(idsOf(second.read)).toEqual(['m', 'g', 'other', 'p2', 'join', 'away', 'answer', 'new']);
+      expect(await heard(juliet)).toEqual(['iq error remote-server-timeout request']);
+      // Lost for the second time: what was sent once more comes back, and the new message goes out again.
+      world.lose(second.stream);
+      await world.settle();
+      expect(idsOf(accept(answer).read)).toEqual(['new']);
+      expect((await heard(juliet)).filter((text) => text.startsWith('message'))).toEqual([
+        'message error remote-server-timeout m',
+        'message error remote-server-timeout g',
+      ]);
+    },
+  );
 
   test('a room is not told of a loss, or it would take its occupant for gone (XEP-0045 §18.1.2)', async () => {
     const fates: string[] = [];
     const garden = 'garden@rooms.verona.test';
     const enter = '<x xmlns="http://jabber.org/protocol/muc"/>';
-    world.core.observe({ onFate: ({ id, to, fate }) => void (to.startsWith('romeo') && id === 'g' && fates.push(fate)) });
-    juliet.send(`<presence to="${garden}/jules">${enter}</presence><iq type="set" id="open" to="${garden}"><query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
+    world.core.observe({
+      onFate: ({ id, to, fate }) => void (to.startsWith('romeo') && id === 'g' && fates.push(fate)),
+    });
+    juliet.send(
+      `<presence to="${garden}/jules">${enter}</presence><iq type="set" id="open" to="${garden}">`
+        + '<query xmlns="http://jabber.org/protocol/muc#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>',
+    );
     await world.settle();
     const peer = world.join({ write: () => {}, startTls: () => {}, disconnect: () => {} }, secure, 'server');
-    world.hear(peer, `${header}<db:result from="mantua.test" to="rooms.verona.test">key</db:result><presence from="romeo@mantua.test/orchard" to="${garden}/romeo">${enter}</presence>`);
+    world.hear(
+      peer,
+      `${header}<db:result from="mantua.test" to="rooms.verona.test">key</db:result>`
+        + `<presence from="romeo@mantua.test/orchard" to="${garden}/romeo">${enter}</presence>`,
+    );
     await world.settle();
     await heard(juliet);
     let link = accept(undefined, 'rooms.verona.test');
@@ -260,14 +339,20 @@ describe('a server that acknowledges, and resumes nothing', () => {
     link.says(`<a xmlns="${sm}" h="2"/>`);
     const [ack, error, tag] = link.read.slice(-3);
     expect([ack, tag]).toEqual([`<a xmlns="${sm}" h="0"/>`, '</stream:stream>']);
-    expect(error).toBe(`<stream:error><undefined-condition xmlns="urn:ietf:params:xml:ns:xmpp-streams"/><handled-count-too-high xmlns="${sm}" h="2" send-count="1"/></stream:error>`);
+    expect(error).toBe(
+      '<stream:error><undefined-condition xmlns="urn:ietf:params:xml:ns:xmpp-streams"/>'
+        + `<handled-count-too-high xmlns="${sm}" h="2" send-count="1"/></stream:error>`,
+    );
     link.says('</stream:stream>');
     world.lose(link.stream);
     expect(accept().read.at(-1)).toContain('id="a"');
   });
 
   test('one that refuses to acknowledge, or closes in order without a word: what was sent counts as arrived (RFC 6120 §4.4)', async () => {
-    for (const answer of [`<failed xmlns="${sm}"><service-unavailable xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`, `<enabled xmlns="${sm}"/>`]) {
+    for (const answer of [
+      `<failed xmlns="${sm}"><service-unavailable xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`,
+      `<enabled xmlns="${sm}"/>`,
+    ]) {
       juliet.send(message('romeo@mantua.test', 'a'));
       await world.settle();
       const link = accept(answer);
@@ -298,16 +383,27 @@ describe('a server that acknowledges, and resumes nothing', () => {
 });
 
 describe('a server that opens a stream', () => {
-  const channelOf = (domain: string): Channel => ({ secure: true, startTls: false, tlsRequired: false, mechanisms: [], channelBindings: [], certified: [domain] });
+  const channelOf = (domain: string): Channel => ({
+    secure: true,
+    startTls: false,
+    tlsRequired: false,
+    mechanisms: [],
+    channelBindings: [],
+    certified: [domain],
+  });
   const enable = `<enable xmlns="${sm}" resume="true"/>`;
-  const failed = (condition: string): string => `<failed xmlns="${sm}"><${condition} xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
-  const toJuliet = (id: string): string => message('juliet@verona.test', id, 'type="chat" from="romeo@mantua.test/orchard"');
+  const failed = (condition: string): string =>
+    `<failed xmlns="${sm}"><${condition} xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
+  const toJuliet = (id: string): string =>
+    message('juliet@verona.test', id, 'type="chat" from="romeo@mantua.test/orchard"');
   const subscribe = '<presence type="subscribe" from="romeo@mantua.test" to="juliet@verona.test"/>';
   let world: InProcess;
   let juliet: Client;
 
   beforeEach(async () => {
-    world = new InProcess({ config: { domain: 'verona.test', secret: 'verona'.padEnd(32, '.'), federation: defaultFederation } });
+    world = new InProcess({
+      config: { domain: 'verona.test', secret: 'verona'.padEnd(32, '.'), federation: defaultFederation },
+    });
     await world.account('juliet');
     juliet = await world.connect('juliet', 'balcony');
   });
@@ -315,17 +411,28 @@ describe('a server that opens a stream', () => {
   afterEach(() => world.dispose());
 
   /** A stream of another server; what it says is answered at once. */
-  function open(domain = 'mantua.test', isProved = true): { readonly stream: StreamId; readonly read: string[]; readonly says: (text: string) => readonly string[] } {
-    const header = `<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" from="${domain}" to="verona.test" version="1.0">`;
+  function open(
+    domain = 'mantua.test',
+    isProved = true,
+  ): { readonly stream: StreamId; readonly read: string[]; readonly says: (text: string) => readonly string[] } {
+    const header =
+      '<stream:stream xmlns="jabber:server" xmlns:stream="http://etherx.jabber.org/streams" '
+      + `from="${domain}" to="verona.test" version="1.0">`;
     const read: string[] = [];
-    const stream = world.join({ write: (text) => void read.push(text), startTls: () => {}, disconnect: () => void read.push('disconnected') }, channelOf(domain), 'server');
+    const stream = world.join(
+      { write: (text) => void read.push(text), startTls: () => {}, disconnect: () => void read.push('disconnected') },
+      channelOf(domain),
+      'server',
+    );
     const says = (text: string): readonly string[] => {
       const before = read.length;
       world.hear(stream, text);
       return read.slice(before);
     };
     says(header);
-    if (isProved) for (const text of ['<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="EXTERNAL">=</auth>', header]) says(text);
+    if (isProved)
+      for (const text of ['<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="EXTERNAL">=</auth>', header])
+        says(text);
     return { stream, read, says };
   }
 
@@ -340,19 +447,31 @@ describe('a server that opens a stream', () => {
   test.each([
     { what: 'to acknowledge before it is known', isProved: false, text: enable, condition: 'unexpected-request' },
     { what: 'to acknowledge for the second time', before: enable, text: enable, condition: 'unexpected-request' },
-    { what: 'for a stream while its own is managed', before: enable, text: `<resume xmlns="${sm}" previd="x" h="0"/>`, condition: 'unexpected-request' },
+    {
+      what: 'for a stream while its own is managed',
+      before: enable,
+      text: `<resume xmlns="${sm}" previd="x" h="0"/>`,
+      condition: 'unexpected-request',
+    },
     { what: 'what has arrived where nothing is counted', text: `<r xmlns="${sm}"/>`, condition: 'unexpected-request' },
-    { what: 'for a stream that never was', text: `<resume xmlns="${sm}" previd="x" h="0"/>`, condition: 'item-not-found' },
-  ])('asks $what: $condition, and the stream goes on (XEP-0198 §3, §5, §6)', async ({ isProved, before = '', text, condition }) => {
-    const peer = open(undefined, isProved);
-    peer.says(before);
-    expect(peer.says(text)).toEqual([failed(condition)]);
-    if (isProved === false) return;
-    peer.says(toJuliet('still'));
-    expect(await heard(juliet)).toEqual(['message still']);
-  });
+    {
+      what: 'for a stream that never was',
+      text: `<resume xmlns="${sm}" previd="x" h="0"/>`,
+      condition: 'item-not-found',
+    },
+  ])(
+    'asks $what: $condition, and the stream goes on (XEP-0198 §3, §5, §6)',
+    async ({ isProved, before = '', text, condition }) => {
+      const peer = open(undefined, isProved);
+      peer.says(before);
+      expect(peer.says(text)).toEqual([failed(condition)]);
+      if (isProved === false) return;
+      peer.says(toJuliet('still'));
+      expect(await heard(juliet)).toEqual(['message still']);
+    },
+  );
 
-  test('asks for a stream: it gets its own, if it tells a count that can be, and nobody else\'s (XEP-0198 §5)', () => {
+  test("asks for a stream: it gets its own, if it tells a count that can be, and nobody else's (XEP-0198 §5)", () => {
     const lost = open();
     const id = / id="([^"]*)"/.exec(lost.says(enable).join(''))?.[1] ?? '';
     lost.says(toJuliet('a'));
@@ -400,6 +519,11 @@ describe('a server that opens a stream', () => {
   ])('acknowledges $what: its stream ends (XEP-0198 §4, §6)', ({ text, error }) => {
     const peer = open();
     peer.says(enable);
-    expect(peer.says(text)).toEqual([`<a xmlns="${sm}" h="0"/>`, expect.stringContaining(error), '</stream:stream>', 'disconnected']);
+    expect(peer.says(text)).toEqual([
+      `<a xmlns="${sm}" h="0"/>`,
+      expect.stringContaining(error),
+      '</stream:stream>',
+      'disconnected',
+    ]);
   });
 });

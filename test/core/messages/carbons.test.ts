@@ -1,4 +1,5 @@
-/** Which clients have copies of what their account sends and gets. Spec: XEP-0280 §6. Not here: asking for them (test/scenarios/carbons.txt). @module */
+/** Which clients have copies of what their account sends and gets. Spec: XEP-0280 §6. Not here: asking for them
+ *  (test/scenarios/carbons.txt). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -23,11 +24,13 @@ async function all(client: Client): Promise<Element[]> {
 
 /** What a client hears: a message as its id, a copy with the kind before it. */
 async function heard(client: Client): Promise<string[]> {
-  return (await all(client)).filter(({ name }) => name === 'message').map((message) => {
-    const copy = message.getChild('received', NS.carbons) ?? message.getChild('sent', NS.carbons);
-    const inner = copy?.getChild('forwarded', NS.forward)?.getChild('message', NS.client);
-    return copy === undefined ? message.attrs.id ?? '' : `${copy.name} ${inner?.attrs.id ?? ''}`;
-  });
+  return (await all(client))
+    .filter(({ name }) => name === 'message')
+    .map((message) => {
+      const copy = message.getChild('received', NS.carbons) ?? message.getChild('sent', NS.carbons);
+      const inner = copy?.getChild('forwarded', NS.forward)?.getChild('message', NS.client);
+      return copy === undefined ? (message.attrs.id ?? '') : `${copy.name} ${inner?.attrs.id ?? ''}`;
+    });
 }
 
 async function begin(archive: boolean): Promise<void> {
@@ -44,24 +47,87 @@ async function begin(archive: boolean): Promise<void> {
 }
 afterEach(() => world.dispose());
 
-describe.each([['with an archive', true], ['without', false]])('%s', (_how, hasArchive) => {
+describe.each([
+  ['with an archive', true],
+  ['without', false],
+])('%s', (_how, hasArchive) => {
   beforeEach(() => begin(hasArchive));
 
   const body = '<body>Lady</body>';
   test.each<readonly [string, string, string[], string[]]>([
-    ['to the user, whose phone has the highest priority', `<message id="m" to="juliet@localhost" type="chat">${body}</message>`, ['m'], ['received m']],
-    ['to the laptop', `<message id="m" to="juliet@localhost/laptop" type="chat">${body}</message>`, ['received m'], ['m']],
-    ['to a client that is not there', `<message id="m" to="juliet@localhost/gone" type="chat">${body}</message>`, ['m'], ['received m']],
+    [
+      'to the user, whose phone has the highest priority',
+      `<message id="m" to="juliet@localhost" type="chat">${body}</message>`,
+      ['m'],
+      ['received m'],
+    ],
+    [
+      'to the laptop',
+      `<message id="m" to="juliet@localhost/laptop" type="chat">${body}</message>`,
+      ['received m'],
+      ['m'],
+    ],
+    [
+      'to a client that is not there',
+      `<message id="m" to="juliet@localhost/gone" type="chat">${body}</message>`,
+      ['m'],
+      ['received m'],
+    ],
     ['without a type', `<message id="m" to="juliet@localhost">${body}</message>`, ['m'], ['received m']],
-    ['a chat state', `<message id="m" to="juliet@localhost" type="chat"><composing xmlns="${NS.chatStates}"/></message>`, ['m'], ['received m']],
-    ['a receipt, which has no type', '<message id="m" to="juliet@localhost"><received xmlns="urn:xmpp:receipts" id="1"/></message>', ['m'], ['received m']],
-    ['a call', '<message id="m" to="juliet@localhost" type="chat"><propose xmlns="urn:xmpp:jingle-message:0" id="1"/></message>', ['m'], ['received m']],
-    ['an invitation', '<message id="m" to="juliet@localhost"><x xmlns="jabber:x:conference" jid="room@rooms.localhost"/></message>', ['m'], ['received m']],
-    ['what is private', `<message id="m" to="juliet@localhost" type="chat">${body}<private xmlns="${NS.carbons}"/></message>`, ['m'], []],
-    ['what is not to be copied', `<message id="m" to="juliet@localhost" type="chat">${body}<no-copy xmlns="${NS.hints}"/></message>`, ['m'], []],
-    ['a headline, which all have anyway', `<message id="m" to="juliet@localhost" type="headline">${body}</message>`, ['m'], ['m']],
-    ['an event of a node', `<message id="m" to="juliet@localhost/phone"><event xmlns="${NS.pubsubEvent}"/></message>`, ['m'], []],
-    ['an error of something that nobody has sent', `<message id="m" to="juliet@localhost/phone" type="error">${body}<error type="cancel"/></message>`, ['m'], []],
+    [
+      'a chat state',
+      `<message id="m" to="juliet@localhost" type="chat"><composing xmlns="${NS.chatStates}"/></message>`,
+      ['m'],
+      ['received m'],
+    ],
+    [
+      'a receipt, which has no type',
+      '<message id="m" to="juliet@localhost"><received xmlns="urn:xmpp:receipts" id="1"/></message>',
+      ['m'],
+      ['received m'],
+    ],
+    [
+      'a call',
+      '<message id="m" to="juliet@localhost" type="chat"><propose xmlns="urn:xmpp:jingle-message:0" id="1"/></message>',
+      ['m'],
+      ['received m'],
+    ],
+    [
+      'an invitation',
+      '<message id="m" to="juliet@localhost"><x xmlns="jabber:x:conference" jid="room@rooms.localhost"/></message>',
+      ['m'],
+      ['received m'],
+    ],
+    [
+      'what is private',
+      `<message id="m" to="juliet@localhost" type="chat">${body}<private xmlns="${NS.carbons}"/></message>`,
+      ['m'],
+      [],
+    ],
+    [
+      'what is not to be copied',
+      `<message id="m" to="juliet@localhost" type="chat">${body}<no-copy xmlns="${NS.hints}"/></message>`,
+      ['m'],
+      [],
+    ],
+    [
+      'a headline, which all have anyway',
+      `<message id="m" to="juliet@localhost" type="headline">${body}</message>`,
+      ['m'],
+      ['m'],
+    ],
+    [
+      'an event of a node',
+      `<message id="m" to="juliet@localhost/phone"><event xmlns="${NS.pubsubEvent}"/></message>`,
+      ['m'],
+      [],
+    ],
+    [
+      'an error of something that nobody has sent',
+      `<message id="m" to="juliet@localhost/phone" type="error">${body}<error type="cancel"/></message>`,
+      ['m'],
+      [],
+    ],
   ])('received: %s (XEP-0280 §6.1)', async (_what, message, atPhone, atLaptop) => {
     romeo.send(message);
     await world.settle();
@@ -73,7 +139,12 @@ describe.each([['with an archive', true], ['without', false]])('%s', (_how, hasA
     await world.settle();
     const [copy] = await all(laptop);
     const inner = copy?.getChild('sent', NS.carbons)?.getChild('forwarded', NS.forward)?.getChild('message', NS.client);
-    expect([copy?.attrs, inner?.attrs.from, inner?.attrs.to, inner?.getChildText('body')]).toEqual([{ from: 'juliet@localhost', to: 'juliet@localhost/laptop', type: 'chat' }, 'juliet@localhost/phone', 'romeo@localhost', 'Lady']);
+    expect([copy?.attrs, inner?.attrs.from, inner?.attrs.to, inner?.getChildText('body')]).toEqual([
+      { from: 'juliet@localhost', to: 'juliet@localhost/laptop', type: 'chat' },
+      'juliet@localhost/phone',
+      'romeo@localhost',
+      'Lady',
+    ]);
     expect([await heard(phone), await heard(romeo)]).toEqual([[], ['m']]);
     expect(inner?.getChild('stanza-id', NS.stanzaIds)?.attrs.by).toBe(hasArchive ? 'juliet@localhost' : undefined);
   });
@@ -94,7 +165,8 @@ describe.each([['with an archive', true], ['without', false]])('%s', (_how, hasA
   test('an error that the phone sends is copied where the laptop has a copy of what it answers (XEP-0280 §6.1)', async () => {
     romeo.send(`<message id="m" to="juliet@localhost" type="chat">${body}</message>`);
     await world.settle();
-    for (const id of ['m', 'other']) phone.send(`<message id="${id}" to="romeo@localhost/orchard" type="error"><error type="cancel"/></message>`);
+    for (const id of ['m', 'other'])
+      phone.send(`<message id="${id}" to="romeo@localhost/orchard" type="error"><error type="cancel"/></message>`);
     expect(await heard(laptop)).toEqual(['received m', 'sent m']);
   });
 
@@ -196,7 +268,9 @@ test('a client that gives up its negative priority is not sent the archived mess
   laptop.send('<presence><priority>-1</priority></presence>');
   await world.settle();
   romeo.send('<message id="1" to="juliet@localhost" type="chat"><body>1</body></message>');
-  romeo.send(`<message id="2" to="juliet@localhost" type="chat"><body>2</body><no-copy xmlns="${NS.hints}"/></message>`);
+  romeo.send(
+    `<message id="2" to="juliet@localhost" type="chat"><body>2</body><no-copy xmlns="${NS.hints}"/></message>`,
+  );
   await world.settle();
   laptop.send('<presence/>');
   expect(await heard(laptop)).toEqual(['received 1', '2']);

@@ -1,5 +1,6 @@
-/** A resource has said that it is available, and the server has yet to read its roster, or to be done with what it sent before: what comes
- *  meanwhile, and depends on it, waits (RFC 6121 §8.5.2.1.1, §8.5.2.1.2). In every order: properties/checker/schedules. @module */
+/** A resource has said that it is available, and the server has yet to read its roster, or to be done with what it sent
+ *  before: what comes meanwhile, and depends on it, waits (RFC 6121 §8.5.2.1.1, §8.5.2.1.2). In every order:
+ *  properties/checker/schedules. @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { lineOf } from '../../world/stage.ts';
 import { InProcess } from '../../world/in-process.ts';
@@ -29,7 +30,8 @@ async function heard(client: Client): Promise<readonly string[]> {
 }
 
 const own = (type = 'available'): string => `${type} romeo@localhost/orchard → romeo@localhost`;
-const message = (id: string, type = 'chat', to = 'romeo@localhost'): string => `<message id="${id}" type="${type}" to="${to}"><body>${id}</body></message>`;
+const message = (id: string, type = 'chat', to = 'romeo@localhost'): string =>
+  `<message id="${id}" type="${type}" to="${to}"><body>${id}</body></message>`;
 
 /** What Romeo sends, and what it waits for. */
 describe.each([
@@ -44,12 +46,18 @@ describe.each([
   });
 
   test('presence for the bare JID is delivered then, all of it and in its order', async () => {
-    for (let number = 0; number < 40; number += 1) juliet.send(`<presence to="romeo@localhost"><status>${number}</status></presence>`);
+    for (let number = 0; number < 40; number += 1)
+      juliet.send(`<presence to="romeo@localhost"><status>${number}</status></presence>`);
     nurse.send('<presence to="romeo@localhost"/>');
     await world.settle();
     await world.releaseStore();
     expect((await heard(romeo)).filter(isPresence)).toEqual([
-      own(), ...Array.from({ length: 40 }, (_, number) => `available <status>${number} juliet@localhost/balcony → romeo@localhost`), 'available nurse@localhost/hall → romeo@localhost',
+      own(),
+      ...Array.from(
+        { length: 40 },
+        (_, number) => `available <status>${number} juliet@localhost/balcony → romeo@localhost`,
+      ),
+      'available nurse@localhost/hall → romeo@localhost',
     ]);
   });
 
@@ -83,7 +91,10 @@ describe.each([
     await world.releaseStore();
     expect((await heard(romeo)).filter((line) => line.includes('juliet'))).toEqual([]);
     other.send('<presence/>');
-    expect((await heard(other)).map((line) => line.slice(0, 25))).toEqual([own().slice(0, 25), 'message chat <body>one <d']);
+    expect((await heard(other)).map((line) => line.slice(0, 25))).toEqual([
+      own().slice(0, 25),
+      'message chat <body>one <d',
+    ]);
   });
 });
 

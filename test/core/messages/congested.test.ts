@@ -1,4 +1,5 @@
-/** What becomes of messages for a client that does not take what was written to it. Spec: RFC 6121 §8.5, RFC 6120 §10.1. @module */
+/** What becomes of messages for a client that does not take what was written to it. Spec: RFC 6121 §8.5,
+ *  RFC 6120 §10.1. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { heard } from '../../world/heard.ts';
 import { InProcess } from '../../world/in-process.ts';
@@ -17,7 +18,10 @@ beforeEach(async () => {
 });
 afterEach(() => world.dispose());
 
-const say = (...ids: string[]): void => ids.forEach((id) => romeo.send(`<message id="${id}" to="juliet@localhost/balcony" type="chat"><body>${id}</body></message>`));
+const say = (...ids: string[]): void =>
+  ids.forEach((id) =>
+    romeo.send(`<message id="${id}" to="juliet@localhost/balcony" type="chat"><body>${id}</body></message>`),
+  );
 
 test('they wait, and come in their order once it has taken what was written', async () => {
   say('1');
@@ -61,7 +65,8 @@ const back = async (): Promise<string[]> => {
   next.send('<presence/>');
   return heard(next);
 };
-const message = (id: string, to = 'juliet@localhost/balcony'): string => `<message from="romeo@localhost/orchard" id="${id}" to="${to}" type="chat"><body>${id}</body></message>`;
+const message = (id: string, to = 'juliet@localhost/balcony'): string =>
+  `<message from="romeo@localhost/orchard" id="${id}" to="${to}" type="chat"><body>${id}</body></message>`;
 
 test('what was written and has not left the process comes at the next log-in, once and before what has come after it (RFC 6120 §10.1)', async () => {
   say('1', '2');
@@ -94,7 +99,9 @@ test('stored messages that have not left the process are still stored, and come 
   world.isOutputStuck = true;
   juliet.send('<presence/>');
   await world.settle();
-  const written = world.effects.flatMap((effect) => (effect.type === 'send' && effect.stream === stream && effect.xml.startsWith('<message') ? [effect.xml] : []));
+  const written = world.effects.flatMap((effect) =>
+    effect.type === 'send' && effect.stream === stream && effect.xml.startsWith('<message') ? [effect.xml] : [],
+  );
   expect(written).toHaveLength(1);
   world.feed({ type: 'stream.unsent', stream, stanzas: written });
   world.feed({ type: 'stream.lost', stream });
@@ -107,12 +114,14 @@ test('when much waits for slow clients, those who write to them are read from la
   const names = Array.from({ length: 18 }, (_, n) => `slow${n}`);
   const bystander = await world.connect('romeo', 'street');
   const streamOf = (jid: string): string => world.core.standing().find((each) => each.jid === jid)?.stream ?? '';
-  const told = (type: 'pause' | 'resume'): string[] => world.effects.flatMap((effect) => (effect.type === type ? [effect.stream] : []));
+  const told = (type: 'pause' | 'resume'): string[] =>
+    world.effects.flatMap((effect) => (effect.type === type ? [effect.stream] : []));
   for (const name of names) {
     await world.account(name);
     await world.connect(name, 'phone');
     world.feed({ type: 'stream.congested', stream: streamOf(`${name}@localhost/phone`) });
-    for (let n = 0; n < 16; n += 1) romeo.send(`<message to="${name}@localhost/phone" type="chat"><body>${'x'.repeat(250_000)}</body></message>`);
+    for (let n = 0; n < 16; n += 1)
+      romeo.send(`<message to="${name}@localhost/phone" type="chat"><body>${'x'.repeat(250_000)}</body></message>`);
   }
   bystander.send(`<message to="juliet@localhost/balcony" type="chat"><body>hello</body></message>`);
   await world.settle();

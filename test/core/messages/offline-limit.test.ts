@@ -46,8 +46,8 @@ test('a message over the limit is bounced, and only the archive of its sender ha
 
 test('with a store that archives it all the same, it is delivered', async () => {
   const store = memoryStore();
-  const older = (request: ArchivingRequest) => store.perform(JSON.parse(JSON.stringify(request, (key, value) =>
-    (key === 'required' ? undefined : value))));
+  const older = (request: ArchivingRequest) =>
+    store.perform(JSON.parse(JSON.stringify(request, (key, value) => (key === 'required' ? undefined : value))));
   const romeo = await begin({ ...store, perform: older as typeof store.perform });
   romeo.send(chats());
   expect([await heard(romeo), await logIn()]).toEqual([[], ids]);

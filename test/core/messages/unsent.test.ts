@@ -40,7 +40,8 @@ async function logIn(resource: string, first = '<presence/>') {
     stall: () => void (stuckAt = world.effects.length),
     congest: () => world.feed({ type: 'stream.congested', stream }),
     async die() {
-      const stanzas = world.effects.slice(stuckAt)
+      const stanzas = world.effects
+        .slice(stuckAt)
         .flatMap((effect) => (effect.type === 'send' && effect.stream === stream ? [effect.xml] : []));
       world.feed({ type: 'stream.unsent', stream, stanzas });
       client.drop();
@@ -52,18 +53,21 @@ async function logIn(resource: string, first = '<presence/>') {
 const atNextLogin = async (resource = 'next') => heard(await logIn(resource));
 
 describe('after the route has closed', () => {
-  test.each([full, bare])('a resource conflict: messages to %s reach the new session, and so do later ones', async (to) => {
-    const old = await logIn('phone');
-    old.stall();
-    await say(to, '1', '2');
-    old.congest();
-    await say(to, '3');
-    expect(world.core.census().held).toBe(1);
-    const phone = await logIn('phone');
-    await old.die();
-    await say(to, '4');
-    expect(await heard(phone)).toEqual(['3', '1', '2', '4']);
-  });
+  test.each([full, bare])(
+    'a resource conflict: messages to %s reach the new session, and so do later ones',
+    async (to) => {
+      const old = await logIn('phone');
+      old.stall();
+      await say(to, '1', '2');
+      old.congest();
+      await say(to, '3');
+      expect(world.core.census().held).toBe(1);
+      const phone = await logIn('phone');
+      await old.die();
+      await say(to, '4');
+      expect(await heard(phone)).toEqual(['3', '1', '2', '4']);
+    },
+  );
 
   test('a closed stream: they are stored, although the account has left the memory', async () => {
     const phone = await logIn('phone');
@@ -79,7 +83,9 @@ describe('after the route has closed', () => {
   test('a removed account: whoever takes its name gets none of them', async () => {
     const phone = await logIn('phone');
     phone.stall();
-    romeo.send(`<message id="1" to="${bare}" type="chat"><body>1</body><no-permanent-store xmlns="urn:xmpp:hints"/></message>`);
+    romeo.send(
+      `<message id="1" to="${bare}" type="chat"><body>1</body><no-permanent-store xmlns="urn:xmpp:hints"/></message>`,
+    );
     world.feed({ type: 'account.removing', account: bare as never });
     await world.settle();
     await world.account('juliet');
@@ -88,10 +94,15 @@ describe('after the route has closed', () => {
   });
 
   test('a replaced client that reads slowly is sent the goodbye of its room', async () => {
-    const old = await logIn('phone', '<presence to="tomb@rooms.localhost/j"><x xmlns="http://jabber.org/protocol/muc"/></presence>');
+    const old = await logIn(
+      'phone',
+      '<presence to="tomb@rooms.localhost/j"><x xmlns="http://jabber.org/protocol/muc"/></presence>',
+    );
     old.congest();
     await logIn('phone');
-    const sent = world.effects.flatMap((effect) => (effect.type === 'send' && effect.stream === old.stream ? [effect.xml] : []));
+    const sent = world.effects.flatMap((effect) =>
+      effect.type === 'send' && effect.stream === old.stream ? [effect.xml] : [],
+    );
     expect(sent.slice(-2)).toEqual([expect.stringMatching(/unavailable.*"110"/), expect.stringContaining('<conflict')]);
   });
 });
@@ -140,8 +151,10 @@ describe('while the route is open', () => {
 
 describe('who has received it is recorded', () => {
   test.each([
-    ['both', '<presence/>', '<presence/>'], ['only the phone', '<presence/>', ''],
-    ['only the desktop', '', '<presence/>'], ['neither', '', ''],
+    ['both', '<presence/>', '<presence/>'],
+    ['only the phone', '<presence/>', ''],
+    ['only the desktop', '', '<presence/>'],
+    ['neither', '', ''],
   ])('a desktop that logs in later gets each once, when %s sent presence', async (_who, ofPhone, ofDesktop) => {
     const phone = await logIn('phone', ofPhone);
     phone.stall();
@@ -171,7 +184,10 @@ describe('who has received it is recorded', () => {
     expect([await heard(desktop), await atNextLogin()]).toEqual([['1'], ['2']]);
   });
 
-  test.each([[0, 1], [1, 0]])('two slow clients that both die lose nothing (%i first)', async (...order) => {
+  test.each([
+    [0, 1],
+    [1, 0],
+  ])('two slow clients that both die lose nothing (%i first)', async (...order) => {
     const clients = [await logIn('phone'), await logIn('desktop')];
     for (const client of clients) client.stall();
     await say(bare, '1');
@@ -184,7 +200,10 @@ describe('who has received it is recorded', () => {
   });
 
   test('a client that acknowledges nothing of it does not count as having it', async () => {
-    const [phone, desktop] = [await logIn('phone'), await logIn('desktop', '<enable xmlns="urn:xmpp:sm:3"/><presence/>')];
+    const [phone, desktop] = [
+      await logIn('phone'),
+      await logIn('desktop', '<enable xmlns="urn:xmpp:sm:3"/><presence/>'),
+    ];
     phone.stall();
     await say(bare, '1');
     await phone.die();
@@ -193,7 +212,10 @@ describe('who has received it is recorded', () => {
   });
 
   test('a carbon that has left counts; carbons and results of the archive that have not are not repeated', async () => {
-    const [phone, desktop] = [await logIn('phone', carbons + priority(1)), await logIn('desktop', carbons + priority(0))];
+    const [phone, desktop] = [
+      await logIn('phone', carbons + priority(1)),
+      await logIn('desktop', carbons + priority(0)),
+    ];
     phone.stall();
     await say(full, '1');
     await say(desktop.jid, '2');
@@ -216,7 +238,8 @@ describe('who has received it is recorded', () => {
 
   test('records of messages that have left are forgotten, and those of later ones are not', async () => {
     const [phone, desktop] = [await logIn('phone'), await logIn('desktop')];
-    const confirmations = () => world.effects.filter((effect) => effect.type === 'store' && effect.after === phone.stream);
+    const confirmations = () =>
+      world.effects.filter((effect) => effect.type === 'store' && effect.after === phone.stream);
     for (let n = 0; n < 130; n += 1) await say(bare, `a${n}`);
     expect(confirmations()).toHaveLength(2);
     await heard(desktop);
@@ -246,19 +269,19 @@ describe('who has received it is recorded', () => {
 describe('messages that are decided about again keep their place (RFC 6120 §10.1)', () => {
   const acknowledging = '<enable xmlns="urn:xmpp:sm:3"/><presence/>';
 
-  test.each([['acknowledges', acknowledging], ['does not', '<presence/>']])(
-    'before later ones on their way to the archive, for a client that %s',
-    async (_how, first) => {
-      const phone = await logIn('phone', first);
-      phone.stall();
-      await say(full, '1', '2');
-      world.isStoreHeld = true;
-      await say(full, '3', '4');
-      await phone.die();
-      await world.releaseStore();
-      expect(await atNextLogin()).toEqual(['1', '2', '3', '4']);
-    },
-  );
+  test.each([
+    ['acknowledges', acknowledging],
+    ['does not', '<presence/>'],
+  ])('before later ones on their way to the archive, for a client that %s', async (_how, first) => {
+    const phone = await logIn('phone', first);
+    phone.stall();
+    await say(full, '1', '2');
+    world.isStoreHeld = true;
+    await say(full, '3', '4');
+    await phone.die();
+    await world.releaseStore();
+    expect(await atNextLogin()).toEqual(['1', '2', '3', '4']);
+  });
 
   test.each([2, 150])('%i of them, before later ones that are held back', async (count) => {
     const ids = Array.from({ length: count }, (_, n) => `${n}`);

@@ -1,4 +1,5 @@
-/** Members of a group see each other without asking, beside what they have agreed themselves. RFC 6121 §2, §3, THEOREMS T5, T6. @module */
+/** Members of a group see each other without asking, beside what they have agreed themselves. RFC 6121 §2, §3, THEOREMS
+ *  T5, T6. @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { standardFeatures } from '../../../src/core/features/all.ts';
@@ -27,18 +28,45 @@ const regroup = async (groups?: Groups): Promise<void> => {
   await world.settle();
 };
 
-const itemOf = ({ attrs }: Element, item: Element): string => [item.attrs.jid, item.attrs.name, item.attrs.subscription, ...item.getChildren('group').map((group) => group.getText()), attrs.ver === '' ? 'incomplete' : undefined].filter(Boolean).join(' ');
+const itemOf = ({ attrs }: Element, item: Element): string =>
+  [
+    item.attrs.jid,
+    item.attrs.name,
+    item.attrs.subscription,
+    ...item.getChildren('group').map((group) => group.getText()),
+    attrs.ver === '' ? 'incomplete' : undefined,
+  ]
+    .filter(Boolean)
+    .join(' ');
 /** What a client hears, in few words: roster pushes and presence. */
 const wordsOf = (stanza: Element): string => {
   const query = stanza.getChild('query', NS.roster);
-  return query === undefined ? `${stanza.attrs.from} ${stanza.attrs.type ?? 'available'}` : query.getChildren('item').map((item) => itemOf(query, item)).join('; ');
+  return query === undefined
+    ? `${stanza.attrs.from} ${stanza.attrs.type ?? 'available'}`
+    : query
+        .getChildren('item')
+        .map((item) => itemOf(query, item))
+        .join('; ');
 };
 const hears = async (client: Client): Promise<string[]> => (await all(client)).map(wordsOf);
 
-async function rosterOf(client: Client, ver?: string): Promise<{ readonly items: string[]; readonly ver: string | undefined }> {
-  const { answer } = await ask(client, 'get', `<query xmlns="${NS.roster}"${ver === undefined ? '' : ` ver="${ver}"`}/>`);
+async function rosterOf(
+  client: Client,
+  ver?: string,
+): Promise<{ readonly items: string[]; readonly ver: string | undefined }> {
+  const { answer } = await ask(
+    client,
+    'get',
+    `<query xmlns="${NS.roster}"${ver === undefined ? '' : ` ver="${ver}"`}/>`,
+  );
   const query = answer.getChild('query');
-  return { items: query?.getChildren('item').map((item) => itemOf(query, item)).sort() ?? ['unchanged'], ver: query?.attrs.ver };
+  return {
+    items: query
+      ?.getChildren('item')
+      .map((item) => itemOf(query, item))
+      .sort() ?? ['unchanged'],
+    ver: query?.attrs.ver,
+  };
 }
 
 /** Comes online as clients do. */
@@ -73,7 +101,10 @@ describe('members', () => {
     await all(romeo);
     await regroup({ Capulets: family });
     expect((await hears(juliet)).sort()).toEqual(['nurse@localhost both Capulets', 'nurse@localhost/hall available']);
-    expect((await hears(nurse)).sort()).toEqual(['juliet@localhost both Capulets', 'juliet@localhost/balcony available']);
+    expect((await hears(nurse)).sort()).toEqual([
+      'juliet@localhost both Capulets',
+      'juliet@localhost/balcony available',
+    ]);
     expect(await hears(romeo)).toEqual([]);
   });
 
@@ -91,15 +122,24 @@ describe('members', () => {
     await regroup({ Capulets: family });
     await both();
     await regroup({ Verona: ['@all'], Capulets: family });
-    expect((await hears(juliet)).sort()).toEqual(['nurse@localhost both Verona Capulets incomplete', 'romeo@localhost both Verona']);
+    expect((await hears(juliet)).sort()).toEqual([
+      'nurse@localhost both Verona Capulets incomplete',
+      'romeo@localhost both Verona',
+    ]);
     await regroup({ Verona: ['@all'] });
     expect(await hears(juliet)).toEqual(['nurse@localhost both Verona']);
   });
 });
 
-describe('a user\'s own contacts', () => {
+describe("a user's own contacts", () => {
   const befriend = async (): Promise<void> => {
-    for (const [one, other] of [[juliet, 'nurse'], [nurse, 'juliet']] as const) one.send(`<presence to="${other}@localhost" type="subscribed"/><presence to="${other}@localhost" type="subscribe"/>`);
+    for (const [one, other] of [
+      [juliet, 'nurse'],
+      [nurse, 'juliet'],
+    ] as const)
+      one.send(
+        `<presence to="${other}@localhost" type="subscribed"/><presence to="${other}@localhost" type="subscribe"/>`,
+      );
     await world.settle();
     await Promise.all([all(juliet), all(nurse)]);
   };
@@ -108,25 +148,54 @@ describe('a user\'s own contacts', () => {
     await both();
     await befriend();
     await regroup({ Capulets: family });
-    expect([await hears(juliet), await hears(nurse)]).toEqual([['nurse@localhost both Capulets'], ['juliet@localhost both Capulets']]);
+    expect([await hears(juliet), await hears(nurse)]).toEqual([
+      ['nurse@localhost both Capulets'],
+      ['juliet@localhost both Capulets'],
+    ]);
     await regroup({});
     expect([await hears(juliet), await hears(nurse)]).toEqual([['nurse@localhost both'], ['juliet@localhost both']]);
   });
 
-  test('a name and groups of the user\'s own go together with the shared ones, and stay', async () => {
+  test("a name and groups of the user's own go together with the shared ones, and stay", async () => {
     await regroup({ Capulets: family });
     await both();
-    await ask(juliet, 'set', `<query xmlns="${NS.roster}"><item jid="nurse@localhost" name="Angelica"><group>Dear</group></item></query>`);
+    await ask(
+      juliet,
+      'set',
+      `<query xmlns="${NS.roster}"><item jid="nurse@localhost" name="Angelica"><group>Dear</group></item></query>`,
+    );
     expect((await rosterOf(juliet)).items).toEqual(['nurse@localhost Angelica both Dear Capulets']);
-    expect((await world.store.perform({ op: 'roster.read', account: parseBare('juliet@localhost')! })).records).toEqual([{ jid: 'nurse@localhost', name: 'Angelica', groups: ['Dear'], subscription: 'none', approved: false, listed: true }]);
+    expect((await world.store.perform({ op: 'roster.read', account: parseBare('juliet@localhost')! })).records).toEqual(
+      [
+        {
+          jid: 'nurse@localhost',
+          name: 'Angelica',
+          groups: ['Dear'],
+          subscription: 'none',
+          approved: false,
+          listed: true,
+        },
+      ],
+    );
     await regroup({});
-    expect((await hears(juliet)).sort()).toEqual(['nurse@localhost Angelica none Dear', 'nurse@localhost/hall unavailable']);
+    expect((await hears(juliet)).sort()).toEqual([
+      'nurse@localhost Angelica none Dear',
+      'nurse@localhost/hall unavailable',
+    ]);
   });
 
-  test('a colleague can\'t be removed, and no subscription with one ended; the client is told how it is', async () => {
+  test("a colleague can't be removed, and no subscription with one ended; the client is told how it is", async () => {
     await regroup({ Capulets: family });
     await both();
-    expect((await ask(juliet, 'set', `<query xmlns="${NS.roster}"><item jid="nurse@localhost" subscription="remove"/></query>`)).errors).toEqual(['not-allowed']);
+    expect(
+      (
+        await ask(
+          juliet,
+          'set',
+          `<query xmlns="${NS.roster}"><item jid="nurse@localhost" subscription="remove"/></query>`,
+        )
+      ).errors,
+    ).toEqual(['not-allowed']);
     for (const type of ['unsubscribe', 'unsubscribed', 'subscribe']) {
       juliet.send(`<presence to="nurse@localhost" type="${type}"/>`);
       expect(await hears(juliet)).toEqual(['nurse@localhost both Capulets']);
@@ -178,8 +247,14 @@ describe('accounts that come and go', () => {
     juliet = await comeOnline('juliet', 'balcony');
     await all(juliet);
     const stranger = world.client(world.open(), 'stranger');
-    stranger.send('<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">');
-    stranger.send(`<iq type="set" id="r"><query xmlns="${NS.register}"><username>paris</username><password>rosemary</password></query></iq>`);
+    stranger.send(
+      '<stream:stream xmlns="jabber:client" '
+        + 'xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">',
+    );
+    stranger.send(
+      `<iq type="set" id="r"><query xmlns="${NS.register}">`
+        + '<username>paris</username><password>rosemary</password></query></iq>',
+    );
     expect(await hears(juliet)).toEqual(['paris@localhost both Verona']);
   });
 
@@ -205,7 +280,10 @@ describe('accounts that come and go', () => {
     await regroup(verona);
     await both();
     const { perform } = world.store;
-    world.store.perform = ((request: { readonly op: string }) => (request.op === 'account.remove' ? Promise.reject(new Error('the disk is full')) : perform.call(world.store, request as never))) as typeof perform;
+    world.store.perform = ((request: { readonly op: string }) =>
+      request.op === 'account.remove'
+        ? Promise.reject(new Error('the disk is full'))
+        : perform.call(world.store, request as never)) as typeof perform;
     world.feed({ type: 'account.removing', account: parseBare('nurse@localhost')! });
     await world.settle();
     expect((await rosterOf(juliet)).items).toEqual(['nurse@localhost both Verona', 'romeo@localhost both Verona']);

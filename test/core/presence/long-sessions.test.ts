@@ -1,5 +1,5 @@
-/** What a session remembers of others does not grow with the months that it lasts: rooms that ended, people who went away (RFC 6121 §4.6.1).
- *  Not here: that they are told of its end (directed.test.ts, farewells.test.ts). @module */
+/** What a session remembers of others does not grow with the months that it lasts: rooms that ended, people who went
+ *  away (RFC 6121 §4.6.1). Not here: that they are told of its end (directed.test.ts, farewells.test.ts). @module */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Element } from 'ltx';
 import { Component } from '../../world/component.ts';
@@ -27,9 +27,13 @@ beforeEach(async () => {
 afterEach(() => world.dispose());
 
 const join = (room: string, nick = 'bot'): string => `<presence to="${room}/${nick}"><x xmlns="${muc}"/></presence>`;
-const ask = (room: string, space: 'owner' | 'admin', what: string): string => `<iq id="i" type="set" to="${room}"><query xmlns="${muc}#${space}">${what}</query></iq>`;
-const said = (room: string, type: string, within: string, nick = 'bot'): string => `<presence from="${room}/${nick}" to="${bot.jid}"${type === '' ? '' : ` type="${type}"`}>${within}</presence>`;
-const self = (...codes: number[]): string => `<x xmlns="${muc}#user"><item affiliation="none" role="none"/>${codes.map((code) => `<status code="${code}"/>`).join('')}</x>`;
+const ask = (room: string, space: 'owner' | 'admin', what: string): string =>
+  `<iq id="i" type="set" to="${room}"><query xmlns="${muc}#${space}">${what}</query></iq>`;
+const said = (room: string, type: string, within: string, nick = 'bot'): string =>
+  `<presence from="${room}/${nick}" to="${bot.jid}"${type === '' ? '' : ` type="${type}"`}>${within}</presence>`;
+const self = (...codes: number[]): string =>
+  `<x xmlns="${muc}#user"><item affiliation="none" role="none"/>`
+  + `${codes.map((code) => `<status code="${code}"/>`).join('')}</x>`;
 const refused = '<error type="auth"><forbidden xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>';
 
 /** All that has come for a client. */
@@ -43,24 +47,37 @@ async function heard(client: Client): Promise<readonly Element[]> {
 }
 
 /** Whether the bot was refused for having told too many. */
-const isFull = (stanzas: readonly Element[]): boolean => stanzas.some((stanza) => stanza.getChild('error')?.getChild('resource-constraint') !== undefined);
+const isFull = (stanzas: readonly Element[]): boolean =>
+  stanzas.some((stanza) => stanza.getChild('error')?.getChild('resource-constraint') !== undefined);
 const remembered = (): number => world.core.census().directed ?? 0;
 
 describe('a room that the resource is in no more takes no place among those that it may tell', () => {
   /** A room of this server: how the bot comes to be out of it. */
   const here: readonly (readonly [string, (room: string) => Promise<void>])[] = [
-    ['is destroyed (XEP-0045 §10.9)', async (room) => {
-      romeo.send(ask(room, 'owner', '<destroy/>'));
-    }],
-    ['has kicked it (XEP-0045 §8.2)', async (room) => {
-      romeo.send(ask(room, 'admin', '<item nick="bot" role="none"/>'));
-    }],
-    ['has banned it (XEP-0045 §9.1)', async (room) => {
-      romeo.send(ask(room, 'admin', '<item jid="bot@localhost" affiliation="outcast"/>'));
-    }],
-    ['was left (XEP-0045 §7.14)', async (room) => {
-      bot.send(`<presence to="${room}/bot" type="unavailable"/>`);
-    }],
+    [
+      'is destroyed (XEP-0045 §10.9)',
+      async (room) => {
+        romeo.send(ask(room, 'owner', '<destroy/>'));
+      },
+    ],
+    [
+      'has kicked it (XEP-0045 §8.2)',
+      async (room) => {
+        romeo.send(ask(room, 'admin', '<item nick="bot" role="none"/>'));
+      },
+    ],
+    [
+      'has banned it (XEP-0045 §9.1)',
+      async (room) => {
+        romeo.send(ask(room, 'admin', '<item jid="bot@localhost" affiliation="outcast"/>'));
+      },
+    ],
+    [
+      'was left (XEP-0045 §7.14)',
+      async (room) => {
+        bot.send(`<presence to="${room}/bot" type="unavailable"/>`);
+      },
+    ],
   ];
 
   test.each(here)('one that %s', async (_how, end) => {
@@ -79,7 +96,12 @@ describe('a room that the resource is in no more takes no place among those that
 
   /** A room elsewhere: what it says to the bot after the join. */
   const there: readonly (readonly [string, (room: string) => string])[] = [
-    ['says that it is destroyed, without a status code (XEP-0045 §10.9)', (room) => said(room, '', self(110)) + said(room, 'unavailable', `<x xmlns="${muc}#user"><item affiliation="none" role="none"/><destroy/></x>`)],
+    [
+      'says that it is destroyed, without a status code (XEP-0045 §10.9)',
+      (room) =>
+        said(room, '', self(110))
+        + said(room, 'unavailable', `<x xmlns="${muc}#user"><item affiliation="none" role="none"/><destroy/></x>`),
+    ],
     ['has kicked it (XEP-0045 §8.2)', (room) => said(room, '', self(110)) + said(room, 'unavailable', self(110, 307))],
     ['has not let it in (XEP-0045 §7.2)', (room) => said(room, 'error', refused)],
     ['says that it is not in it (XEP-0045 §7.2.18)', (room) => said(room, 'unavailable', self(110, 307, 333))],
@@ -98,7 +120,10 @@ describe('a room that the resource is in no more takes no place among those that
     const before = service.heard.length;
     bot.send('<presence type="unavailable"/>');
     await world.settle();
-    expect([remembered(), service.heard.slice(before).filter(({ attrs }) => attrs.type === 'unavailable')]).toEqual([0, []]);
+    expect([remembered(), service.heard.slice(before).filter(({ attrs }) => attrs.type === 'unavailable')]).toEqual([
+      0,
+      [],
+    ]);
   });
 
   test('one that has put the resource out while it came in anew is told of the end all the same', async () => {
@@ -125,7 +150,9 @@ describe('a room that the resource is in no more takes no place among those that
       service.say(said(room, '', self(110)));
       bot.send(`<presence to="${room}/bot" type="unavailable"/>`);
     }
-    const goodbyes = (await heard(bot)).filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.from);
+    const goodbyes = (await heard(bot))
+      .filter(({ attrs }) => attrs.type === 'unavailable')
+      .map(({ attrs }) => attrs.from);
     expect(goodbyes).toEqual(many.slice(0, -limit).map((number) => `r${number}@${elsewhere}/bot`));
     expect([...world.core.places()].filter(({ machine }) => machine === 'farewell')).toHaveLength(limit);
   });
@@ -147,7 +174,14 @@ describe('a nick takes one place, however often it changes (XEP-0045 §7.6)', ()
     service.say(said(room, '', self(110)));
     for (const number of many) {
       bot.send(`<presence to="${room}/n${number}"/>`);
-      service.say(said(room, 'error', '<error type="cancel"><conflict xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>', `n${number}`));
+      service.say(
+        said(
+          room,
+          'error',
+          '<error type="cancel"><conflict xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>',
+          `n${number}`,
+        ),
+      );
     }
     expect(isFull(await heard(bot))).toBe(false);
     expect(remembered()).toBe(1);
@@ -170,16 +204,19 @@ describe('people who went away make room for others (RFC 6121 §4.6.1)', () => {
     expect(remembered()).toBeLessThanOrEqual(limit);
   });
 
-  test.each(['unavailable', 'error'])('somebody of another server, once it has said so (%s): the first of them hear that the resource is not there for them', async (type) => {
-    for (const number of many) {
-      bot.send(`<presence to="g${number}@${elsewhere}/x"/>`);
-      service.say(`<presence from="g${number}@${elsewhere}/x" to="bot@localhost" type="${type}"/>`);
-    }
-    expect(isFull(await heard(bot))).toBe(false);
-    expect(remembered()).toBeLessThanOrEqual(2 * limit + 1);
-    const told = service.heard.filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.to);
-    expect(told[0]).toBe(`g0@${elsewhere}/x`);
-  });
+  test.each(['unavailable', 'error'])(
+    'somebody of another server, once it has said so (%s): the first of them hear that the resource is not there for them',
+    async (type) => {
+      for (const number of many) {
+        bot.send(`<presence to="g${number}@${elsewhere}/x"/>`);
+        service.say(`<presence from="g${number}@${elsewhere}/x" to="bot@localhost" type="${type}"/>`);
+      }
+      expect(isFull(await heard(bot))).toBe(false);
+      expect(remembered()).toBeLessThanOrEqual(2 * limit + 1);
+      const told = service.heard.filter(({ attrs }) => attrs.type === 'unavailable').map(({ attrs }) => attrs.to);
+      expect(told[0]).toBe(`g0@${elsewhere}/x`);
+    },
+  );
 
   test('and who is there is not displaced: one more is refused', async () => {
     for (const number of many.slice(0, limit + 1)) bot.send(`<presence to="g${number}@${elsewhere}/x"/>`);

@@ -16,25 +16,40 @@ let asked: Awaited<ReturnType<typeof ask>>;
 
 beforeEach(async () => {
   ({ world, juliet, romeo } = await meet({ domain: service }));
-  await ask(juliet, 'set', publishing('news', '1', 'one', { access_model: 'authorize', publish_model: 'subscribers' }), service);
+  await ask(
+    juliet,
+    'set',
+    publishing('news', '1', 'one', { access_model: 'authorize', publish_model: 'subscribers' }),
+    service,
+  );
   asked = await ask(romeo, 'set', subscribing, service);
 });
 afterEach(() => world.dispose());
 
-const stateIn = (stanza: Element): string | undefined => stanza.getChildElements()[0]?.getChild('subscription')?.attrs.subscription;
-const managing = (content = ''): string => `<pubsub xmlns="${NS.pubsubOwner}"><subscriptions node="news">${content}</subscriptions></pubsub>`;
+const stateIn = (stanza: Element): string | undefined =>
+  stanza.getChildElements()[0]?.getChild('subscription')?.attrs.subscription;
+const managing = (content = ''): string =>
+  `<pubsub xmlns="${NS.pubsubOwner}"><subscriptions node="news">${content}</subscriptions></pubsub>`;
 const refusalOfReading = async (): Promise<string[]> => (await ask(romeo, 'get', reading('news'), service)).errors;
 
 /** @returns the conditions of the errors that come back */
 async function answer(client: Client, allow: string): Promise<string[]> {
-  client.send(`<message to="${service}">${options({ node: 'news', subscriber_jid: 'romeo@localhost', allow }, 'subscribe_authorization')}</message>`);
+  client.send(
+    `<message to="${service}">`
+      + `${options({ node: 'news', subscriber_jid: 'romeo@localhost', allow }, 'subscribe_authorization')}</message>`,
+  );
   return (await all(client)).flatMap((stanza) => stanza.getChild('error')?.getChildElements()[0]?.name ?? []);
 }
 
 test('a subscription waits, and the owner is asked once (§6.1.4, §6.1.3.7)', async () => {
   expect([stateIn(asked.answer), asked.others]).toEqual(['pending', []]);
   expect((await ask(romeo, 'set', subscribing, service)).errors).toEqual(['not-authorized', 'pending-subscription']);
-  const forms = (await all(juliet)).map((message) => message.getChild('x')?.getChildren('field').map((field) => field.getChildText('value')));
+  const forms = (await all(juliet)).map((message) =>
+    message
+      .getChild('x')
+      ?.getChildren('field')
+      .map((field) => field.getChildText('value')),
+  );
   expect(forms).toEqual([[`${NS.pubsub}#subscribe_authorization`, 'news', 'romeo@localhost', 'false']]);
 });
 
@@ -63,8 +78,13 @@ test('nobody approves himself, and what is neither yes nor no decides nothing (�
 test('after a restart the owner finds who waits, approves him, and takes that back (§8.8)', async () => {
   world = new InProcess({ store: world.store, config: { pubsub: { domain: service } } });
   [juliet, romeo] = [await world.connect('juliet', 'balcony'), await world.connect('romeo', 'orchard')];
-  expect(String((await ask(juliet, 'get', managing(), service)).answer)).toContain('jid="romeo@localhost" subscription="pending"');
-  for (const [state, refusal] of [['subscribed', []], ['none', unapproved]] as const) {
+  expect(String((await ask(juliet, 'get', managing(), service)).answer)).toContain(
+    'jid="romeo@localhost" subscription="pending"',
+  );
+  for (const [state, refusal] of [
+    ['subscribed', []],
+    ['none', unapproved],
+  ] as const) {
     await ask(juliet, 'set', managing(`<subscription jid="romeo@localhost" subscription="${state}"/>`), service);
     expect(await refusalOfReading()).toEqual(refusal);
   }

@@ -21,13 +21,32 @@ const hash = createHash('sha1').update('a picture').digest('hex');
 
 async function publish(open = true): Promise<void> {
   const conditions = open ? `<publish-options>${options({ access_model: 'open' })}</publish-options>` : '';
-  await ask(juliet, 'set', pubsub(`<publish node="${NS.avatarData}"><item id="${hash}"><data xmlns="${NS.avatarData}">${picture}</data></item></publish>${conditions}`));
-  await ask(juliet, 'set', pubsub(`<publish node="${NS.avatarMetadata}"><item id="${hash}"><metadata xmlns="${NS.avatarMetadata}"><info id="x" type="image/png" url="https://elsewhere.lit/x.png" bytes="1"/><info id="${hash}" type="image/png" bytes="9"/></metadata></item></publish>${conditions}`));
+  await ask(
+    juliet,
+    'set',
+    pubsub(
+      `<publish node="${NS.avatarData}"><item id="${hash}">`
+        + `<data xmlns="${NS.avatarData}">${picture}</data></item></publish>${conditions}`,
+    ),
+  );
+  await ask(
+    juliet,
+    'set',
+    pubsub(
+      `<publish node="${NS.avatarMetadata}"><item id="${hash}"><metadata xmlns="${NS.avatarMetadata}">`
+        + '<info id="x" type="image/png" url="https://elsewhere.lit/x.png" bytes="1"/>'
+        + `<info id="${hash}" type="image/png" bytes="9"/></metadata></item></publish>${conditions}`,
+    ),
+  );
 }
 
 const card = '<vCard xmlns="vcard-temp"/>';
-const photoIn = (answer: Element): string | undefined => answer.getChild('vCard')?.getChild('PHOTO')?.getChildText('BINVAL') ?? undefined;
-const hashesIn = (heard: readonly Element[]): (string | undefined)[] => heard.filter(({ name }) => name === 'presence').map((presence) => presence.getChild('x', NS.vcardUpdate)?.getChildText('photo') ?? undefined);
+const photoIn = (answer: Element): string | undefined =>
+  answer.getChild('vCard')?.getChild('PHOTO')?.getChildText('BINVAL') ?? undefined;
+const hashesIn = (heard: readonly Element[]): (string | undefined)[] =>
+  heard
+    .filter(({ name }) => name === 'presence')
+    .map((presence) => presence.getChild('x', NS.vcardUpdate)?.getChildText('photo') ?? undefined);
 
 test('a published picture is in the vCard of who may see it, and beside everything else there (§4.1, §7)', async () => {
   await ask(juliet, 'set', '<vCard xmlns="vcard-temp"><FN>Juliet</FN></vCard>');
@@ -53,7 +72,7 @@ test('it is there without anything else, too; who may not see it hears what he h
   expect(photoIn((await ask(romeo, 'get', card, 'juliet@localhost')).answer)).toBe(picture);
 });
 
-test('one that is for who sees her online is in nobody else\'s vCard', async () => {
+test("one that is for who sees her online is in nobody else's vCard", async () => {
   await ask(juliet, 'set', '<vCard xmlns="vcard-temp"><FN>Juliet</FN></vCard>');
   await publish(false);
   expect(photoIn((await ask(romeo, 'get', card, 'juliet@localhost')).answer)).toBeUndefined();
@@ -63,7 +82,9 @@ test('one that is for who sees her online is in nobody else\'s vCard', async () 
 test('a picture in a vCard is published, once, and taken back with it (§4.2)', async () => {
   await show(juliet, NS.avatarMetadata);
   const saving = `<vCard xmlns="vcard-temp"><PHOTO><TYPE>image/png</TYPE><BINVAL>${picture}</BINVAL></PHOTO></vCard>`;
-  expect(eventsIn((await ask(juliet, 'set', saving)).others)).toEqual([`juliet@localhost ${NS.avatarMetadata} ${hash}:`]);
+  expect(eventsIn((await ask(juliet, 'set', saving)).others)).toEqual([
+    `juliet@localhost ${NS.avatarMetadata} ${hash}:`,
+  ]);
   expect(eventsIn((await ask(juliet, 'set', saving)).others)).toEqual([]);
   expect(eventsIn((await ask(juliet, 'set', card)).others)).toEqual([`juliet@localhost ${NS.avatarMetadata} none:`]);
   expect(photoIn((await ask(juliet, 'get', card)).answer)).toBeUndefined();
@@ -94,6 +115,11 @@ test('presence says nothing of a picture to who may not see it, and takes it bac
   expect(await toldRomeo()).toEqual([undefined]);
   juliet.send('<presence/>');
   expect(hashesIn(await all(juliet))).toEqual([hash]);
-  const configured = await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${NS.avatarMetadata}">${options({ access_model: 'whitelist' }, 'node_config')}</configure></pubsub>`);
+  const configured = await ask(
+    juliet,
+    'set',
+    `<pubsub xmlns="${NS.pubsubOwner}"><configure node="${NS.avatarMetadata}">`
+      + `${options({ access_model: 'whitelist' }, 'node_config')}</configure></pubsub>`,
+  );
   expect([configured.errors, hashesIn(configured.others)]).toEqual([[], [undefined]]);
 });

@@ -1,5 +1,5 @@
-/** Who may read a node at the moment at which it matters, and hears what is new at that moment. The theorems say the same of random histories
- *  (properties/publishing.property.ts). THEOREMS T5, XEP-0163 §4.3. @module */
+/** Who may read a node at the moment at which it matters, and hears what is new at that moment. The theorems say the
+ *  same of random histories (properties/publishing.property.ts). THEOREMS T5, XEP-0163 §4.3. @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { InProcess } from '../../world/in-process.ts';
@@ -45,9 +45,17 @@ test('who lifts a block and is not subscribed hears nothing by himself, not even
 });
 
 test.each([
-  ['is no contact any more', '<presence to="romeo@localhost" type="unsubscribed"/>', ['not-authorized', 'presence-subscription-required']],
-  ['is blocked', `<iq type="set" id="b"><block xmlns="${NS.blocking}"><item jid="romeo@localhost"/></block></iq>`, ['service-unavailable']],
-])('who %s once the store has the answer doesn\'t get it', async (_what, deed, errors) => {
+  [
+    'is no contact any more',
+    '<presence to="romeo@localhost" type="unsubscribed"/>',
+    ['not-authorized', 'presence-subscription-required'],
+  ],
+  [
+    'is blocked',
+    `<iq type="set" id="b"><block xmlns="${NS.blocking}"><item jid="romeo@localhost"/></block></iq>`,
+    ['service-unavailable'],
+  ],
+])("who %s once the store has the answer doesn't get it", async (_what, deed, errors) => {
   await approve({ world, juliet, romeo });
   await ask(juliet, 'set', publishing('n', '1', '1'));
   await all(romeo);
@@ -57,7 +65,12 @@ test.each([
   await world.settle();
   await world.releaseStore();
   const answer = (await all(romeo)).find(({ attrs }) => attrs.id === 'r');
-  expect(answer?.getChild('error')?.getChildElements().map(({ name }) => name)).toEqual(errors);
+  expect(
+    answer
+      ?.getChild('error')
+      ?.getChildElements()
+      .map(({ name }) => name),
+  ).toEqual(errors);
 });
 
 test('who comes while an item is being published hears it once', async () => {
@@ -72,7 +85,10 @@ test('who comes while an item is being published hears it once', async () => {
   expect(eventsIn(await all(romeo))).toEqual(newest);
 });
 
-test.each([['nurse', newest], ['romeo', []]])('the blocks of an owner who is away hold: he blocks %s', async (blocked, heard) => {
+test.each([
+  ['nurse', newest],
+  ['romeo', []],
+])('the blocks of an owner who is away hold: he blocks %s', async (blocked, heard) => {
   await approve({ world, juliet, romeo });
   await ask(juliet, 'set', publishing('n', '1', '1'));
   await ask(juliet, 'set', `<block xmlns="${NS.blocking}"><item jid="${blocked}@localhost"/></block>`);
@@ -81,7 +97,7 @@ test.each([['nurse', newest], ['romeo', []]])('the blocks of an owner who is awa
   expect(eventsIn(await show(romeo, 'n'))).toEqual(heard);
 });
 
-test('members of a group hear each other\'s newest items as contacts do, also of who is away', async () => {
+test("members of a group hear each other's newest items as contacts do, also of who is away", async () => {
   await ask(juliet, 'set', publishing('n', '1', '1'));
   juliet.close();
   await show(romeo, 'n');
@@ -90,9 +106,10 @@ test('members of a group hear each other\'s newest items as contacts do, also of
   expect(eventsIn(await show(await world.connect('romeo', 'garden'), 'n'))).toEqual(newest);
 });
 
-test('who doesn\'t see the owner can\'t tell by the end of a subscription whether there is a node (XEP-0060 §6.2.3)', async () => {
+test("who doesn't see the owner can't tell by the end of a subscription whether there is a node (XEP-0060 §6.2.3)", async () => {
   await ask(juliet, 'set', publishing('n', '1', '1'));
-  const errorsFor = async (node: string): Promise<string[]> => (await ask(romeo, 'set', pubsub(`<unsubscribe node="${node}" jid="romeo@localhost"/>`), 'juliet@localhost')).errors;
+  const errorsFor = async (node: string): Promise<string[]> =>
+    (await ask(romeo, 'set', pubsub(`<unsubscribe node="${node}" jid="romeo@localhost"/>`), 'juliet@localhost')).errors;
   expect(await errorsFor('n')).toEqual(['not-authorized', 'presence-subscription-required']);
   expect(await errorsFor('none')).toEqual(await errorsFor('n'));
 });
@@ -116,9 +133,18 @@ test('what a client publishes in one go is written in one go, and told in its or
   world.effects.length = 0;
   for (const id of ['1', '2', '3']) juliet.send(`<iq id="${id}" type="set">${publishing('n', id, id)}</iq>`);
   juliet.send(`<iq id="r" type="get">${reading('n')}</iq>`);
-  expect(world.effects.map((effect) => effect.type === 'store' && effect.operation.op)).toEqual(['item.write', 'item.write', 'item.write']);
+  expect(world.effects.map((effect) => effect.type === 'store' && effect.operation.op)).toEqual([
+    'item.write',
+    'item.write',
+    'item.write',
+  ]);
   await world.releaseStore();
   const heard = await all(juliet);
   expect(eventsIn(heard)).toEqual(['1', '2', '3'].map((id) => `juliet@localhost n ${id}:${id}`));
-  expect(heard.filter(({ name }) => name === 'iq').map(({ attrs: { id, type } }) => `${id} ${type}`)).toEqual(['1 result', '2 result', '3 result', 'r result']);
+  expect(heard.filter(({ name }) => name === 'iq').map(({ attrs: { id, type } }) => `${id} ${type}`)).toEqual([
+    '1 result',
+    '2 result',
+    '3 result',
+    'r result',
+  ]);
 });

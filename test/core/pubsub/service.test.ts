@@ -33,28 +33,61 @@ test('who has subscribed hears what others publish, and who has left hears nothi
 test('only its owner changes a node, and only publishers write (§4.1)', async () => {
   await ask(juliet, 'set', publishing('news', '1', 'one'), service);
   expect((await ask(romeo, 'set', publishing('news', '2', 'two'), service)).errors).toEqual(['forbidden']);
-  expect((await ask(romeo, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><delete node="news"/></pubsub>`, service)).errors).toEqual(['forbidden']);
-  await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="news"><affiliation jid="romeo@localhost" affiliation="publisher"/></affiliations></pubsub>`, service);
+  expect(
+    (await ask(romeo, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><delete node="news"/></pubsub>`, service)).errors,
+  ).toEqual(['forbidden']);
+  await ask(
+    juliet,
+    'set',
+    `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="news">`
+      + '<affiliation jid="romeo@localhost" affiliation="publisher"/></affiliations></pubsub>',
+    service,
+  );
   expect((await ask(romeo, 'set', publishing('news', '2', 'two'), service)).errors).toEqual([]);
-  expect((await ask(juliet, 'set', `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="news"><affiliation jid="juliet@localhost" affiliation="none"/></affiliations></pubsub>`, service)).errors).toEqual(['not-acceptable']);
+  expect(
+    (
+      await ask(
+        juliet,
+        'set',
+        `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="news">`
+          + '<affiliation jid="juliet@localhost" affiliation="none"/></affiliations></pubsub>',
+        service,
+      )
+    ).errors,
+  ).toEqual(['not-acceptable']);
 });
 
 test('nobody subscribes somebody else, or makes more nodes than he may (§6.1.3.1)', async () => {
-  for (const node of ['a', 'b']) expect((await ask(juliet, 'set', pubsub(`<create node="${node}"/>`), service)).errors).toEqual([]);
+  for (const node of ['a', 'b'])
+    expect((await ask(juliet, 'set', pubsub(`<create node="${node}"/>`), service)).errors).toEqual([]);
   expect((await ask(juliet, 'set', pubsub('<create node="c"/>'), service)).errors).toEqual(['resource-constraint']);
   expect((await ask(romeo, 'set', pubsub('<create node="news"/>'), service)).errors).toEqual([]);
-  expect((await ask(romeo, 'set', subscribing('juliet@localhost'), service)).errors).toEqual(['bad-request', 'invalid-jid']);
+  expect((await ask(romeo, 'set', subscribing('juliet@localhost'), service)).errors).toEqual([
+    'bad-request',
+    'invalid-jid',
+  ]);
 });
 
 test('a node that needs presence is refused: there is none here', async () => {
   const form = options({ access_model: 'presence' }, 'node_config');
-  expect((await ask(juliet, 'set', pubsub(`<create node="a"/><configure>${form}</configure>`), service)).errors).toEqual(['not-acceptable']);
+  expect(
+    (await ask(juliet, 'set', pubsub(`<create node="a"/><configure>${form}</configure>`), service)).errors,
+  ).toEqual(['not-acceptable']);
 });
 
 test('discovery finds the service, its nodes and their items (§5)', async () => {
   await ask(juliet, 'set', publishing('news', '1', 'one'), service);
-  const items = async (node = ''): Promise<(string | undefined)[]> => (await ask(romeo, 'get', `<query xmlns="${NS.discoItems}"${node}/>`, service)).answer.getChild('query')?.getChildren('item').map(({ attrs }) => attrs.node ?? attrs.name) ?? [];
+  const items = async (node = ''): Promise<(string | undefined)[]> =>
+    (await ask(romeo, 'get', `<query xmlns="${NS.discoItems}"${node}/>`, service)).answer
+      .getChild('query')
+      ?.getChildren('item')
+      .map(({ attrs }) => attrs.node ?? attrs.name) ?? [];
   expect(await items()).toEqual(['news']);
   expect(await items(' node="news"')).toEqual(['1']);
-  expect((await ask(romeo, 'get', `<query xmlns="${NS.discoItems}"/>`, 'localhost')).answer.getChild('query')?.getChildren('item').map(({ attrs }) => attrs.jid)).toContain(service);
+  expect(
+    (await ask(romeo, 'get', `<query xmlns="${NS.discoItems}"/>`, 'localhost')).answer
+      .getChild('query')
+      ?.getChildren('item')
+      .map(({ attrs }) => attrs.jid),
+  ).toContain(service);
 });

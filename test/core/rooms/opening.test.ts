@@ -1,5 +1,5 @@
-/** A new room that nobody configures is open to others after a while (XEP-0045 §10.1.1). Not here: that it is once its maker speaks in it
- *  (test/scenarios/rooms-instant.txt). @module */
+/** A new room that nobody configures is open to others after a while (XEP-0045 §10.1.1). Not here: that it is once its
+ *  maker speaks in it (test/scenarios/rooms-instant.txt). @module */
 import { afterEach, describe, expect, test } from 'vitest';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
@@ -15,7 +15,9 @@ let romeo: Client;
 afterEach(() => world.dispose());
 
 async function begin(openAfterMs?: number): Promise<void> {
-  world = new InProcess({ config: { rooms: { domain: 'rooms.localhost', ...(openAfterMs !== undefined && { openAfterMs }) } } });
+  world = new InProcess({
+    config: { rooms: { domain: 'rooms.localhost', ...(openAfterMs !== undefined && { openAfterMs }) } },
+  });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   juliet = await world.connect('juliet', 'balcony');
   romeo = await world.connect('romeo', 'orchard');
@@ -27,7 +29,7 @@ async function begin(openAfterMs?: number): Promise<void> {
 async function answer(): Promise<string> {
   romeo.send(join('Romeo'));
   const next = await romeo.next();
-  return next === 'closed' ? next : next.getChild('error')?.getChildElements()[0]?.name ?? 'welcome';
+  return next === 'closed' ? next : (next.getChild('error')?.getChildElements()[0]?.name ?? 'welcome');
 }
 
 describe('a new room', () => {
@@ -39,7 +41,10 @@ describe('a new room', () => {
     expect(await answer()).toBe('welcome');
   });
 
-  test.each([[0, 0], [minute, minute]])('with openAfterMs %i it is after that', async (openAfterMs, passed) => {
+  test.each([
+    [0, 0],
+    [minute, minute],
+  ])('with openAfterMs %i it is after that', async (openAfterMs, passed) => {
     await begin(openAfterMs);
     world.now += passed;
     expect(await answer()).toBe('welcome');
@@ -53,17 +58,24 @@ describe('a new room', () => {
     expect(await answer()).toBe('item-not-found');
     world.now += minute;
     expect(await answer()).toBe('welcome');
-    juliet.send(`<iq id="s" type="set" to="${room}"><query xmlns="${muc}#owner"><x xmlns="jabber:x:data" type="submit"/></query></iq>`);
+    juliet.send(
+      `<iq id="s" type="set" to="${room}"><query xmlns="${muc}#owner">`
+        + '<x xmlns="jabber:x:data" type="submit"/></query></iq>',
+    );
     await world.settle();
-    expect(world.effects.findLast((effect) => effect.type === 'send' && effect.xml.includes('id="s"'))).toMatchObject({ xml: expect.stringContaining('type="result"') });
+    expect(world.effects.findLast((effect) => effect.type === 'send' && effect.xml.includes('id="s"'))).toMatchObject({
+      xml: expect.stringContaining('type="result"'),
+    });
   });
 
   test('is listed once it is open, though nobody has asked it anything (XEP-0045 §6.3)', async () => {
     await begin();
     const listed = async (): Promise<number> => {
-      romeo.send('<iq id="l" type="get" to="rooms.localhost"><query xmlns="http://jabber.org/protocol/disco#items"/></iq>');
+      romeo.send(
+        '<iq id="l" type="get" to="rooms.localhost"><query xmlns="http://jabber.org/protocol/disco#items"/></iq>',
+      );
       const next = await romeo.next();
-      return next === 'closed' ? -1 : next.getChild('query')?.getChildElements().length ?? -1;
+      return next === 'closed' ? -1 : (next.getChild('query')?.getChildElements().length ?? -1);
     };
     expect(await listed()).toBe(0);
     world.now += 5 * minute;

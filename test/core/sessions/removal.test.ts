@@ -1,5 +1,5 @@
-/** An account that is removed is gone everywhere: for itself, for others, and for whoever takes its name. XEP-0077 §3.2. Not here: its
- *  rooms (test/core/rooms/forget.test.ts). @module */
+/** An account that is removed is gone everywhere: for itself, for others, and for whoever takes its name.
+ *  XEP-0077 §3.2. Not here: its rooms (test/core/rooms/forget.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -13,7 +13,8 @@ import type { Client } from '../../world/world.ts';
 
 const tybaltJid = 'tybalt@localhost' as BareJid;
 const remove = { type: 'account.removing', account: tybaltJid } as const;
-const message = (to: string, id: string): string => `<message to="${to}" type="chat" id="${id}"><body>${id}</body></message>`;
+const message = (to: string, id: string): string =>
+  `<message to="${to}" type="chat" id="${id}"><body>${id}</body></message>`;
 const roster = '<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>';
 
 let world: InProcess;
@@ -51,7 +52,13 @@ function wordsOf(stanza: Element): string {
 async function befriend(): Promise<void> {
   for (const each of [juliet, tybalt]) each.send(`${roster}<presence/>`);
   await world.settle();
-  for (const [one, other] of [[juliet, 'tybalt'], [tybalt, 'juliet']] as const) one.send(`<presence to="${other}@localhost" type="subscribed"/><presence to="${other}@localhost" type="subscribe"/>`);
+  for (const [one, other] of [
+    [juliet, 'tybalt'],
+    [tybalt, 'juliet'],
+  ] as const)
+    one.send(
+      `<presence to="${other}@localhost" type="subscribed"/><presence to="${other}@localhost" type="subscribe"/>`,
+    );
   await world.settle();
   await heard(juliet);
   await heard(tybalt);
@@ -60,7 +67,10 @@ async function befriend(): Promise<void> {
 /** Somebody who has sent Tybalt's password, and waits for the outcome. */
 async function loggingIn(): Promise<Client> {
   const late = world.client(world.open(), 'late');
-  late.send('<stream:stream xmlns="jabber:client" xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">');
+  late.send(
+    '<stream:stream xmlns="jabber:client" '
+      + 'xmlns:stream="http://etherx.jabber.org/streams" to="localhost" version="1.0">',
+  );
   await late.next();
   world.isHashingHeld = true;
   late.send(`<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" mechanism="PLAIN">${btoa('\0tybalt\0secret')}</auth>`);
@@ -83,10 +93,14 @@ describe('a removed account', () => {
     const phone = await world.connect('tybalt', 'phone');
     world.feed(remove);
     await world.settle();
-    for (const client of [tybalt, phone]) expect((await heard(client)).slice(-2)).toEqual(['error not-authorized', 'closed']);
+    for (const client of [tybalt, phone])
+      expect((await heard(client)).slice(-2)).toEqual(['error not-authorized', 'closed']);
     expect(await heard(juliet)).toEqual([
       'presence tybalt@localhost/street unavailable',
-      'presence tybalt@localhost unsubscribe', 'push tybalt@localhost to', 'presence tybalt@localhost unsubscribed', 'push tybalt@localhost none',
+      'presence tybalt@localhost unsubscribe',
+      'push tybalt@localhost to',
+      'presence tybalt@localhost unsubscribed',
+      'push tybalt@localhost none',
       // She had approved him beforehand, and has not any more.
       'push tybalt@localhost none',
     ]);
@@ -98,9 +112,16 @@ describe('a removed account', () => {
     const phone = await world.connect('tybalt', 'phone');
     tybalt.send('<iq id="leave" type="set"><query xmlns="jabber:iq:register"><remove/></query></iq>');
     await world.settle();
-    expect((await heard(tybalt)).slice(-4)).toEqual(['iq leave result', 'presence tybalt@localhost/street unavailable', 'error not-authorized', 'closed']);
+    expect((await heard(tybalt)).slice(-4)).toEqual([
+      'iq leave result',
+      'presence tybalt@localhost/street unavailable',
+      'error not-authorized',
+      'closed',
+    ]);
     expect((await heard(phone)).slice(-2)).toEqual(['error not-authorized', 'closed']);
-    expect((await heard(juliet)).filter((each) => each.endsWith('unavailable'))).toEqual(['presence tybalt@localhost/street unavailable']);
+    expect((await heard(juliet)).filter((each) => each.endsWith('unavailable'))).toEqual([
+      'presence tybalt@localhost/street unavailable',
+    ]);
     expect(removals).toEqual([{ account: tybaltJid, outcome: 'removed' }]);
   });
 
@@ -127,7 +148,10 @@ describe('a removed account', () => {
   test('whose removal the store can not carry out is there, and can be removed again', async () => {
     const { perform } = world.store;
     let isFull = true;
-    world.store.perform = (request) => (isFull && request.op === 'account.remove' ? Promise.reject(new Error('the disk is full')) : perform.call(world.store, request) as never);
+    world.store.perform = (request) =>
+      isFull && request.op === 'account.remove'
+        ? Promise.reject(new Error('the disk is full'))
+        : (perform.call(world.store, request) as never);
     world.feed(remove);
     await world.settle();
     expect((await world.connect('tybalt', 'again')).jid).toBe('tybalt@localhost/again');
@@ -162,7 +186,10 @@ describe('while an account is being removed', () => {
 describe('whoever takes the name next', () => {
   test('does not get the password that the one before was about to have', async () => {
     world.isHashingHeld = true;
-    tybalt.send('<iq id="p" type="set"><query xmlns="jabber:iq:register"><username>tybalt</username><password>mine for ever</password></query></iq>');
+    tybalt.send(
+      '<iq id="p" type="set"><query xmlns="jabber:iq:register">'
+        + '<username>tybalt</username><password>mine for ever</password></query></iq>',
+    );
     await new Promise((resolve) => setImmediate(resolve));
     world.isHashingHeld = false;
     world.feed(remove);
@@ -195,7 +222,10 @@ describe('whoever takes the name next', () => {
     juliet.send('<presence to="tybalt@localhost/street"/>');
     tybalt.send('<iq id="v" type="get" to="juliet@localhost/balcony"><query xmlns="jabber:iq:version"/></iq>');
     const next = await succeeded('street');
-    juliet.send('<iq id="v" type="result" to="tybalt@localhost/street"/><message to="tybalt@localhost/street" type="error" id="m"/>');
+    juliet.send(
+      '<iq id="v" type="result" to="tybalt@localhost/street"/>'
+        + '<message to="tybalt@localhost/street" type="error" id="m"/>',
+    );
     expect(await heard(next)).toEqual([]);
   });
 
@@ -228,7 +258,9 @@ describe('whoever takes the name next', () => {
 });
 
 describe('another password', () => {
-  const change = '<iq id="p" type="set"><query xmlns="jabber:iq:register"><username>tybalt</username><password>another</password></query></iq>';
+  const change =
+    '<iq id="p" type="set"><query xmlns="jabber:iq:register">'
+    + '<username>tybalt</username><password>another</password></query></iq>';
 
   test('that a user chooses ends its other sessions, and not the one that has chosen it (XEP-0077 §3.3)', async () => {
     const phone = await world.connect('tybalt', 'phone');
@@ -257,10 +289,13 @@ function slowStore(random: () => number): Store {
     close: () => inner.close(),
     perform(request) {
       const account = 'account' in request ? String(request.account) : '';
-      const reply = (last.get(account) ?? Promise.resolve()).catch(() => {}).then(async () => {
-        for (let turns = Math.floor(6 * random()); turns > 0; turns -= 1) await new Promise((resolve) => setImmediate(resolve));
-        return inner.perform(request);
-      });
+      const reply = (last.get(account) ?? Promise.resolve())
+        .catch(() => {})
+        .then(async () => {
+          for (let turns = Math.floor(6 * random()); turns > 0; turns -= 1)
+            await new Promise((resolve) => setImmediate(resolve));
+          return inner.perform(request);
+        });
       last.set(account, reply);
       return reply;
     },
@@ -279,11 +314,17 @@ test('friends who are removed together are all gone, whoever comes first', async
     for (const name of names) await world.account(name);
     const clients = await Promise.all(names.map((name) => world.connect(name, 'r')));
     for (const type of ['subscribed', 'subscribe']) {
-      for (const client of clients) for (const name of names) if (!client.jid.startsWith(name)) client.send(`<presence to="${name}@localhost" type="${type}"/>`);
+      for (const client of clients)
+        for (const name of names)
+          if (!client.jid.startsWith(name)) client.send(`<presence to="${name}@localhost" type="${type}"/>`);
       await world.settle();
     }
     for (const name of names) world.feed({ type: 'account.removing', account: `${name}@localhost` as BareJid });
     await world.settle();
-    expect([seed, outcomes, await world.store.perform({ op: 'account.list', domain: 'localhost' })]).toEqual([seed, names.map(() => 'removed'), []]);
+    expect([seed, outcomes, await world.store.perform({ op: 'account.list', domain: 'localhost' })]).toEqual([
+      seed,
+      names.map(() => 'removed'),
+      [],
+    ]);
   }
 });

@@ -1,5 +1,5 @@
-/** Sessions that outlive their streams, and what becomes of what was on its way. Spec: XEP-0198. Not here: a client that comes back as it should
- *  (scenarios/sessions-*.txt), the counts (machines). @module */
+/** Sessions that outlive their streams, and what becomes of what was on its way. Spec: XEP-0198. Not here: a client
+ *  that comes back as it should (scenarios/sessions-*.txt), the counts (machines). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { CoreConfig } from '../../../src/core/config.ts';
@@ -20,10 +20,13 @@ beforeEach(() => start());
 afterEach(() => world.dispose());
 
 /** A client that acknowledges, and the name of its session if it can be resumed. */
-async function connect(resource: string, { resume = 'true', presence = '' } = {}): Promise<Client & { readonly id: string }> {
+async function connect(
+  resource: string,
+  { resume = 'true', presence = '' } = {},
+): Promise<Client & { readonly id: string }> {
   const client = await world.connect('juliet', resource);
   client.send(`<enable xmlns="${sm}" resume="${resume}"/>`);
-  const enabled = await client.next() as Element;
+  const enabled = (await client.next()) as Element;
   if (presence !== '') {
     client.send(presence);
     await heardBy(client);
@@ -45,16 +48,26 @@ async function heardBy(client: Client): Promise<readonly string[]> {
     if (next === undefined) return heard;
     if (next === 'closed') heard.push(next);
     else {
-      const { attrs: { id, type, h }, children } = next;
+      const {
+        attrs: { id, type, h },
+        children,
+      } = next;
       const name = next.getName();
-      const detail = name === 'error' || name === 'failed' ? next.getChildElements().map((child) => child.name).join('+') : undefined;
+      const detail =
+        name === 'error' || name === 'failed'
+          ? next
+              .getChildElements()
+              .map((child) => child.name)
+              .join('+')
+          : undefined;
       const isLate = children.some((child) => typeof child !== 'string' && child.name === 'delay');
       heard.push([name, type, detail ?? id, h !== undefined && `h=${h}`, isLate && 'late'].filter(Boolean).join(' '));
     }
   }
 }
 
-const say = (id: string, to = 'juliet@localhost', type = 'chat'): void => romeo.send(`<message to="${to}" type="${type}" id="${id}"><body>${id}</body></message>`);
+const say = (id: string, to = 'juliet@localhost', type = 'chat'): void =>
+  romeo.send(`<message to="${to}" type="${type}" id="${id}"><body>${id}</body></message>`);
 const timersOf = (name: string): string[] => [...world.timers.keys()].filter((timer) => timer.startsWith(name));
 const expire = (): void => timersOf('session').forEach((timer) => world.fire(timer));
 
@@ -77,7 +90,7 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     const sentAt = new Date(world.now).toISOString();
     world.now += 600_000;
     expire();
-    const first = await desk.next() as Element;
+    const first = (await desk.next()) as Element;
     expect([first.attrs['id'], first.getChild('delay')?.attrs['stamp']]).toEqual(['1', sentAt]);
     expect(await heardBy(desk)).toEqual(['message chat 2 late', 'message chat 3 late']);
     expect(await heardBy(romeo)).toEqual(['presence unavailable']);
@@ -85,11 +98,37 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
   });
 
   test.each([
-    { what: 'a chat message is stored', stanza: '<message to="TO" type="chat" id="1"><body>hello</body></message>', sender: [], later: ['message chat 1 late'] },
-    { what: 'a message for a name that is gone comes back', stanza: '<message to="TO" id="1"><body>hello</body></message>', sender: ['message error service-unavailable'], later: [] },
-    { what: 'a chat state is for the moment', stanza: '<message to="TO" type="chat" id="1"><composing xmlns="http://jabber.org/protocol/chatstates"/></message>', sender: [], later: [] },
-    { what: 'so is a headline', stanza: '<message to="TO" type="headline" id="1"><body>hello</body></message>', sender: [], later: [] },
-    { what: 'an error is not answered', stanza: '<message to="TO" type="error" id="1"><error/></message>', sender: [], later: [] },
+    {
+      what: 'a chat message is stored',
+      stanza: '<message to="TO" type="chat" id="1"><body>hello</body></message>',
+      sender: [],
+      later: ['message chat 1 late'],
+    },
+    {
+      what: 'a message for a name that is gone comes back',
+      stanza: '<message to="TO" id="1"><body>hello</body></message>',
+      sender: ['message error service-unavailable'],
+      later: [],
+    },
+    {
+      what: 'a chat state is for the moment',
+      stanza:
+        '<message to="TO" type="chat" id="1"><composing xmlns="http://jabber.org/protocol/chatstates"/></message>',
+      sender: [],
+      later: [],
+    },
+    {
+      what: 'so is a headline',
+      stanza: '<message to="TO" type="headline" id="1"><body>hello</body></message>',
+      sender: [],
+      later: [],
+    },
+    {
+      what: 'an error is not answered',
+      stanza: '<message to="TO" type="error" id="1"><error/></message>',
+      sender: [],
+      later: [],
+    },
     { what: 'presence', stanza: '<presence to="TO"/>', sender: [], later: [] },
     { what: 'an answer', stanza: '<iq to="TO" type="result" id="1"/>', sender: [], later: [] },
   ])('$what', async ({ stanza, sender, later }) => {
@@ -137,7 +176,10 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
   });
 
   test('a message that another client has received stays where it is', async () => {
-    const [phone, desk] = [await connect('phone', { presence: '<presence/>' }), await connect('desk', { presence: '<presence/>' })];
+    const [phone, desk] = [
+      await connect('phone', { presence: '<presence/>' }),
+      await connect('desk', { presence: '<presence/>' }),
+    ];
     await heardBy(phone);
     say('1');
     expect(await heardBy(desk)).toEqual(['message chat 1']);
@@ -154,7 +196,11 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     const [phone, desk] = [await connect('phone', { presence: '<presence/>' }), await world.connect('juliet', 'desk')];
     desk.send('<presence/>');
     await heardBy(desk);
-    const composing = (id: string): void => romeo.send(`<message to="${phone.jid}" type="chat" id="${id}"><composing xmlns="http://jabber.org/protocol/chatstates"/></message>`);
+    const composing = (id: string): void =>
+      romeo.send(
+        `<message to="${phone.jid}" type="chat" id="${id}">`
+          + '<composing xmlns="http://jabber.org/protocol/chatstates"/></message>',
+      );
     composing('1');
     await world.settle();
     phone.drop();
@@ -166,7 +212,10 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
   });
 
   test('two that have it and never say so: it is decided about once, when the last lets go', async () => {
-    const [phone, tablet] = [await connect('phone', { presence: '<presence/>' }), await connect('tablet', { presence: '<presence/>' })];
+    const [phone, tablet] = [
+      await connect('phone', { presence: '<presence/>' }),
+      await connect('tablet', { presence: '<presence/>' }),
+    ];
     say('1');
     await world.settle();
     phone.drop();
@@ -267,17 +316,22 @@ describe('resumption: one owner (XEP-0198 §5, THEOREMS T9.e)', () => {
     await start({ resumption: { queue: 1_000 } });
     const phone = await connect('phone');
     world.isStoreHeld = true;
-    phone.send('<message to="nobody@localhost" type="chat" id="1"><body>hello</body></message><iq type="get" id="2"><query xmlns="jabber:iq:roster"/></iq>');
+    phone.send(
+      '<message to="nobody@localhost" type="chat" id="1"><body>hello</body></message>'
+        + '<iq type="get" id="2"><query xmlns="jabber:iq:roster"/></iq>',
+    );
     const back = await resume(phone.id, 0);
     // What a client sends without waiting for the answer.
-    back.send('<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>phone</resource></bind></iq>');
+    back.send(
+      '<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>phone</resource></bind></iq>',
+    );
     for (let id = 0; id < 12; id += 1) say(String(id), phone.jid);
     await world.releaseStore();
     expect(await heardBy(back)).toEqual(['failed item-not-found h=1', 'iq result bind']);
     expect(await heardBy(await resume(phone.id, 0))).toEqual(['failed item-not-found h=1']);
   });
 
-  test('those who are away take nobody\'s place, and are no more than may be', async () => {
+  test("those who are away take nobody's place, and are no more than may be", async () => {
     await world.dispose();
     await start({ resourceLimit: 1, resumption: { sessions: 2 } });
     const away = [];
@@ -286,7 +340,11 @@ describe('resumption: one owner (XEP-0198 §5, THEOREMS T9.e)', () => {
       client.drop();
       away.push(client);
     }
-    expect(await Promise.all(away.map(async ({ id }) => (await heardBy(await resume(id, 0)))[0]))).toEqual(['failed item-not-found h=0', 'resumed h=0', 'resumed h=0']);
+    expect(await Promise.all(away.map(async ({ id }) => (await heardBy(await resume(id, 0)))[0]))).toEqual([
+      'failed item-not-found h=0',
+      'resumed h=0',
+      'resumed h=0',
+    ]);
   });
 
   test('who comes back before its old stream is found dead is not away, and nobody gives way to it', async () => {
@@ -318,7 +376,12 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     say('1', phone.jid);
     await world.settle();
     phone.send(`<a xmlns="${sm}" h="2"/>`);
-    expect(await heardBy(phone)).toEqual(['message chat 1', 'a h=0', 'error undefined-condition+handled-count-too-high', 'closed']);
+    expect(await heardBy(phone)).toEqual([
+      'message chat 1',
+      'a h=0',
+      'error undefined-condition+handled-count-too-high',
+      'closed',
+    ]);
     const desk = await world.connect('juliet', 'desk');
     desk.send('<presence/>');
     expect(await heardBy(desk)).toEqual(['presence', 'message chat 1 late']);
@@ -331,7 +394,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     for (const timer of timersOf('ack')) world.fire(timer);
     expect(await heardBy(phone)).toEqual(['message chat 1', 'r']);
     phone.send(`<a xmlns="${sm}" h="1"/>`);
-    const ping = await phone.next() as Element;
+    const ping = (await phone.next()) as Element;
     phone.send(`<iq type="result" id="${ping.attrs['id']}" to="localhost"/>`);
     phone.close();
     const desk = await world.connect('juliet', 'desk');
@@ -407,7 +470,12 @@ describe('resumption: the server stops (XEP-0198 §5)', () => {
     expect(await heardBy(await resume(away.id, 0))).toEqual(['failed item-not-found h=1']);
     const back = await resume(phone.id, 0);
     back.send('<iq id="bind" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq><presence/>');
-    expect(await heardBy(back)).toEqual(['failed item-not-found h=0', 'iq result bind', 'presence', 'message chat away late']);
+    expect(await heardBy(back)).toEqual([
+      'failed item-not-found h=0',
+      'iq result bind',
+      'presence',
+      'message chat away late',
+    ]);
   });
 });
 

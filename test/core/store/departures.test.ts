@@ -18,7 +18,8 @@ const requestsOf = (who: BareJid): readonly AnyRequest[] => [
 test('departures: work that began before an account went changes nothing of it, and later work does (XEP-0077 §3.2)', () => {
   const departures = new Departures();
   departures.note(gone, 5);
-  const outdated = (who: BareJid, since: number) => requestsOf(who).filter((request) => departures.isOutdated(request, since)).length;
+  const outdated = (who: BareJid, since: number) =>
+    requestsOf(who).filter((request) => departures.isOutdated(request, since)).length;
   expect([outdated(gone, 4), outdated(gone, 5), outdated(there, 4)]).toEqual([requestsOf(gone).length, 0, 0]);
   expect(departures.isOutdated({ op: 'node.list', owner: gone }, 4)).toBe(false);
 });

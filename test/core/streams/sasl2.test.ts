@@ -1,5 +1,6 @@
-/** What a client gets that logs in by SASL2, in one answer, and what it gets when it asks in the wrong way. Spec: XEP-0388, XEP-0386. Not here: tokens
- *  (test/runtime/sasl/tokens.test.ts), the same over sockets (test/runtime/sasl2.test.ts). @module */
+/** What a client gets that logs in by SASL2, in one answer, and what it gets when it asks in the wrong way. Spec:
+ *  XEP-0388, XEP-0386. Not here: tokens (test/runtime/sasl/tokens.test.ts), the same over sockets
+ *  (test/runtime/sasl2.test.ts). @module */
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Channel } from '../../../src/core/input.ts';
@@ -7,17 +8,27 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
-const unaware: Channel = { secure: true, startTls: false, tlsRequired: false, mechanisms: ['PLAIN'], channelBindings: [] };
+const unaware: Channel = {
+  secure: true,
+  startTls: false,
+  tlsRequired: false,
+  mechanisms: ['PLAIN'],
+  channelBindings: [],
+};
 const overTls: Channel = { ...unaware, tokenMechanisms: ['HT-SHA-256-NONE'] };
-const header = (from = ''): string => `<stream:stream xmlns="jabber:client" xmlns:stream="${NS.streams}" to="localhost" version="1.0"${from}>`;
+const header = (from = ''): string =>
+  `<stream:stream xmlns="jabber:client" xmlns:stream="${NS.streams}" to="localhost" version="1.0"${from}>`;
 const id = 'd4565fa7-4d72-4749-b3d3-740edbf87770';
 const another = 'a5b2c3d4-0000-4000-8000-000000000001';
 
 /** `<authenticate/>` of Juliet, or of somebody else. */
 const asking = (more = '', name = 'juliet'): string =>
-  `<authenticate xmlns="${NS.sasl2}" mechanism="PLAIN"><initial-response>${btoa(`\0${name}\0secret`)}</initial-response>${more}</authenticate>`;
-const agent = (of = id): string => `<user-agent id="${of}"><software>Balcony</software><device>Her phone</device></user-agent>`;
-const bind = (tag?: string): string => `<bind xmlns="${NS.bind2}">${tag === undefined ? '' : `<tag>${tag}</tag>`}</bind>`;
+  `<authenticate xmlns="${NS.sasl2}" mechanism="PLAIN">`
+  + `<initial-response>${btoa(`\0${name}\0secret`)}</initial-response>${more}</authenticate>`;
+const agent = (of = id): string =>
+  `<user-agent id="${of}"><software>Balcony</software><device>Her phone</device></user-agent>`;
+const bind = (tag?: string): string =>
+  `<bind xmlns="${NS.bind2}">${tag === undefined ? '' : `<tag>${tag}</tag>`}</bind>`;
 
 let world: InProcess;
 
@@ -33,7 +44,15 @@ let streams = 0;
 /** A stream that is open, with its features. */
 async function opened(over = overTls, from?: string): Promise<{ readonly client: Client; readonly features: Element }> {
   // The world draws what can't be predicted from the name.
-  const client = world.client(world.open(over, String(streams += 1).padStart(4, '0').repeat(8)), 'somebody');
+  const client = world.client(
+    world.open(
+      over,
+      String((streams += 1))
+        .padStart(4, '0')
+        .repeat(8),
+    ),
+    'somebody',
+  );
   client.send(header(from));
   return { client, features: await element(client) };
 }
@@ -58,7 +77,10 @@ describe('SASL2: what is offered', () => {
     const offer = features.getChild('authentication', NS.sasl2);
     expect(offer?.getChildren('mechanism').map((each) => each.getText())).toEqual(['PLAIN']);
     expect(offer?.getChild('inline')?.children.map(String)).toEqual([
-      `<bind xmlns="${NS.bind2}"><inline><feature var="${NS.clientState}"/><feature var="${NS.streamManagement}"/><feature var="${NS.carbons}"/></inline></bind>`, `<sm xmlns="${NS.streamManagement}"/>`, `<fast xmlns="${NS.fast}"><mechanism>HT-SHA-256-NONE</mechanism></fast>`,
+      `<bind xmlns="${NS.bind2}"><inline><feature var="${NS.clientState}"/>`
+        + `<feature var="${NS.streamManagement}"/><feature var="${NS.carbons}"/></inline></bind>`,
+      `<sm xmlns="${NS.streamManagement}"/>`,
+      `<fast xmlns="${NS.fast}"><mechanism>HT-SHA-256-NONE</mechanism></fast>`,
     ]);
     expect(features.getChild('mechanisms', NS.sasl)).toBeDefined();
   });
@@ -86,13 +108,17 @@ describe('SASL2: one round trip', () => {
     const { client, answer } = await answerTo(asking(agent() + bind('Balcony')));
     expect(jidIn(answer)).toMatch(/^juliet@localhost\/Balcony\/[\da-f]{16}$/);
     expect(answer.getChild('bound', NS.bind2)).toBeDefined();
-    expect((await element(client)).children.map((child) => typeof child !== 'string' && child.name)).not.toContain('bind');
+    expect((await element(client)).children.map((child) => typeof child !== 'string' && child.name)).not.toContain(
+      'bind',
+    );
     client.send(`<message to="${jidIn(answer)}"><body>O me!</body></message>`);
     expect((await element(client)).getChildText('body')).toBe('O me!');
   });
 
   test('nobody may look at a client from the beginning: what can wait does (XEP-0386 §3.2, XEP-0352)', async () => {
-    const { client, answer } = await answerTo(asking(`${agent()}<bind xmlns="${NS.bind2}"><inactive xmlns="${NS.clientState}"/></bind>`));
+    const { client, answer } = await answerTo(
+      asking(`${agent()}<bind xmlns="${NS.bind2}"><inactive xmlns="${NS.clientState}"/></bind>`),
+    );
     await element(client);
     const romeo = await world.connect('romeo', 'orchard');
     romeo.send(`<message to="${jidIn(answer)}" type="chat"><composing xmlns="${NS.chatStates}"/></message>`);
@@ -108,7 +134,9 @@ describe('SASL2: one round trip', () => {
   });
 
   test('what a client sends right behind its request waits for the answer', async () => {
-    const { client, answer } = await answerTo(`${asking(agent() + bind())}<iq id="p" type="get"><ping xmlns="urn:xmpp:ping"/></iq>`);
+    const { client, answer } = await answerTo(
+      `${asking(agent() + bind())}<iq id="p" type="get"><ping xmlns="urn:xmpp:ping"/></iq>`,
+    );
     expect(answer.name).toBe('success');
     expect((await element(client)).name).toBe('stream:features');
     expect((await element(client)).attrs).toMatchObject({ id: 'p', type: 'result' });
@@ -127,8 +155,10 @@ describe('SASL2: one round trip', () => {
 
 describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
   const enabling = `<bind xmlns="${NS.bind2}"><enable xmlns="${NS.streamManagement}" resume="true"/></bind>`;
-  const resume = (previd: string, h = 0): string => `<resume xmlns="${NS.streamManagement}" previd="${previd}" h="${h}"/>`;
-  const namesIn = ({ children }: Element): readonly unknown[] => children.map((child) => typeof child !== 'string' && child.name);
+  const resume = (previd: string, h = 0): string =>
+    `<resume xmlns="${NS.streamManagement}" previd="${previd}" h="${h}"/>`;
+  const namesIn = ({ children }: Element): readonly unknown[] =>
+    children.map((child) => typeof child !== 'string' && child.name);
 
   /** A session that can be resumed, and was lost; Romeo has written to it before and after that. */
   async function lost(): Promise<{ readonly jid: string; readonly id: string }> {
@@ -145,17 +175,50 @@ describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
   }
 
   test.each<readonly [string, string, string, boolean, readonly string[], readonly string[] | undefined]>([
-    ['it is there: it goes on, and neither binds nor has features', 'id', enabling, true, ['authorization-identifier', 'resumed'], undefined],
-    ['it is not, and the client binds: both is said, and features without them', 'x', enabling, false, ['authorization-identifier', 'failed', 'bound'], ['sub', 'ver', 'csi']],
-    ['it is not, and the client does not bind: it may do so yet', 'x', '', false, ['authorization-identifier', 'failed'], ['bind', 'sub', 'ver', 'sm', 'csi']],
-    ['it is not, and the client binds without being counted: it may ask for that yet', 'x', bind(), false, ['authorization-identifier', 'failed', 'bound'], ['sub', 'ver', 'sm', 'csi']],
+    [
+      'it is there: it goes on, and neither binds nor has features',
+      'id',
+      enabling,
+      true,
+      ['authorization-identifier', 'resumed'],
+      undefined,
+    ],
+    [
+      'it is not, and the client binds: both is said, and features without them',
+      'x',
+      enabling,
+      false,
+      ['authorization-identifier', 'failed', 'bound'],
+      ['sub', 'ver', 'csi'],
+    ],
+    [
+      'it is not, and the client does not bind: it may do so yet',
+      'x',
+      '',
+      false,
+      ['authorization-identifier', 'failed'],
+      ['bind', 'sub', 'ver', 'sm', 'csi'],
+    ],
+    [
+      'it is not, and the client binds without being counted: it may ask for that yet',
+      'x',
+      bind(),
+      false,
+      ['authorization-identifier', 'failed', 'bound'],
+      ['sub', 'ver', 'sm', 'csi'],
+    ],
   ])('%s (XEP-0198 §9.2)', async (_case, previd, more, isThere, said, offered) => {
     const { jid, id: known } = await lost();
     const { client, answer } = await answerTo(asking(agent() + resume(previd === 'id' ? known : previd) + more));
     expect(namesIn(answer)).toEqual(said);
     if (isThere) {
-      expect([jidIn(answer), answer.getChild('resumed')?.attrs]).toEqual([jid, { xmlns: NS.streamManagement, previd: known, h: '0' }]);
-      const heard = [await element(client), await element(client), await element(client)].filter(({ name }) => name === 'message');
+      expect([jidIn(answer), answer.getChild('resumed')?.attrs]).toEqual([
+        jid,
+        { xmlns: NS.streamManagement, previd: known, h: '0' },
+      ]);
+      const heard = [await element(client), await element(client), await element(client)].filter(
+        ({ name }) => name === 'message',
+      );
       expect(heard.map((each) => each.getChildText('body'))).toEqual(['before', 'after']);
     } else {
       expect(namesIn(answer.getChild('failed') ?? answer)).toEqual(['item-not-found']);
@@ -169,7 +232,9 @@ describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
     expect(jidIn(answer)).toBe(jid);
     await element(client);
     client.send('<presence/>');
-    const heard = [await element(client), await element(client), await element(client)].filter(({ name }) => name === 'message');
+    const heard = [await element(client), await element(client), await element(client)].filter(
+      ({ name }) => name === 'message',
+    );
     expect(heard.map((each) => each.getChildText('body'))).toEqual(['before', 'after']);
     expect(world.core.census()).toMatchObject({ resources: 2 });
   });
@@ -185,7 +250,7 @@ describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
     expect((await element(client)).attrs).toMatchObject({ h: '1' });
   });
 
-  test('somebody else\'s is as unknown as one that never was, and goes on (XEP-0198 §5)', async () => {
+  test("somebody else's is as unknown as one that never was, and goes on (XEP-0198 §5)", async () => {
     const { client, answer } = await answerTo(asking(agent() + enabling));
     const theirs = answer.getChild('bound')?.getChild('enabled')?.attrs.id ?? '';
     const { answer: refusal } = await answerTo(asking(agent(another) + resume(theirs) + enabling, 'romeo'));
@@ -204,12 +269,21 @@ describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
 });
 
 describe('SASL2: the name of a resource (XEP-0386 §3.2.1)', () => {
-  const nameOf = async (more: string, name = 'juliet'): Promise<string> => jidIn((await answerTo(asking(more, name))).answer).split('/').slice(1).join('/');
+  const nameOf = async (more: string, name = 'juliet'): Promise<string> =>
+    jidIn((await answerTo(asking(more, name))).answer)
+      .split('/')
+      .slice(1)
+      .join('/');
 
   test('is the same for the same installation, and another for any other, account or tag', async () => {
     const first = await nameOf(agent() + bind('Balcony'));
     expect(await nameOf(agent(id.toUpperCase()) + bind('Balcony'))).toBe(first);
-    const others = [await nameOf(agent(another) + bind('Balcony')), await nameOf(agent() + bind('Orchard')), await nameOf(agent() + bind('Balcony'), 'romeo'), await nameOf(agent() + bind())];
+    const others = [
+      await nameOf(agent(another) + bind('Balcony')),
+      await nameOf(agent() + bind('Orchard')),
+      await nameOf(agent() + bind('Balcony'), 'romeo'),
+      await nameOf(agent() + bind()),
+    ];
     expect(new Set([first, ...others].map((name) => name.split('/').at(-1))).size).toBe(5);
   });
 
@@ -218,12 +292,18 @@ describe('SASL2: the name of a resource (XEP-0386 §3.2.1)', () => {
     expect(new Set(names).size).toBe(2);
   });
 
-  test.each([['too long', 'x'.repeat(1020)], ['forbidden', '\u0001'], ['blank', '']])('lacks a tag that is %s', async (_what, tag) => {
+  test.each([
+    ['too long', 'x'.repeat(1020)],
+    ['forbidden', '\u0001'],
+    ['blank', ''],
+  ])('lacks a tag that is %s', async (_what, tag) => {
     expect(await nameOf(agent() + bind(tag.replace('\u0001', '&#x9;')))).toMatch(/^[\da-f]{16}$/);
   });
 
   test('never has the identifier in it, nor has anything else that the server says or asks', async () => {
-    await answerTo(asking(`${agent()}${bind('Balcony')}<request-token xmlns="${NS.fast}" mechanism="HT-SHA-256-NONE"/>`));
+    await answerTo(
+      asking(`${agent()}${bind('Balcony')}<request-token xmlns="${NS.fast}" mechanism="HT-SHA-256-NONE"/>`),
+    );
     expect(JSON.stringify(world.effects)).not.toContain(id);
   });
 });
@@ -285,11 +365,16 @@ describe('SASL2: bad input has its answer', () => {
     world.feed({ type: 'sasl.challenged', stream, data: '' });
     await element(client);
     client.send(said);
-    expect((await element(client)).children.map((child) => typeof child !== 'string' && child.name)).toContain(condition);
+    expect((await element(client)).children.map((child) => typeof child !== 'string' && child.name)).toContain(
+      condition,
+    );
     expect(await client.next()).toBe('closed');
   });
 
-  test.each([['before a resource is bound', ''], ['afterwards', bind()]])('another request after success ends the stream, %s (§5.9)', async (_when, more) => {
+  test.each([
+    ['before a resource is bound', ''],
+    ['afterwards', bind()],
+  ])('another request after success ends the stream, %s (§5.9)', async (_when, more) => {
     const { client } = await answerTo(asking(more));
     await element(client);
     client.send(asking());
@@ -314,11 +399,19 @@ test('with the log-in a client has its carbons, and learns where its archive end
   world = new InProcess({ config: { secret: 'a secret of the tests, and of nobody else', archive: {} } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   const romeo = await world.connect('romeo', 'orchard');
-  for (const to of ['juliet@localhost', 'romeo@localhost/orchard']) romeo.send(`<message to="${to}" type="chat"><body>1</body></message>`);
+  for (const to of ['juliet@localhost', 'romeo@localhost/orchard'])
+    romeo.send(`<message to="${to}" type="chat"><body>1</body></message>`);
   await world.settle();
   const { client, answer } = await answerTo(asking(`<bind xmlns="${NS.bind2}"><enable xmlns="${NS.carbons}"/></bind>`));
-  const ends = answer.getChild('bound', NS.bind2)?.getChild('metadata', NS.archive)?.getChildElements().map(({ name, attrs }) => [name, attrs.timestamp]);
-  expect(ends).toEqual([['start', expect.any(String)], ['end', expect.any(String)]]);
+  const ends = answer
+    .getChild('bound', NS.bind2)
+    ?.getChild('metadata', NS.archive)
+    ?.getChildElements()
+    .map(({ name, attrs }) => [name, attrs.timestamp]);
+  expect(ends).toEqual([
+    ['start', expect.any(String)],
+    ['end', expect.any(String)],
+  ]);
   await element(client); // stream features
   const phone = await world.connect('juliet', 'phone');
   phone.send('<message to="romeo@localhost" type="chat"><body>2</body></message>');

@@ -1,4 +1,5 @@
-/** The live view where nobody is yet: simulated people at one click; and an inspector for programs without XMPP. @module */
+/** The live view where nobody is yet: simulated people at one click; and an inspector for programs without XMPP.
+ *  @module */
 import { createWebSocketInspector } from '@statelyai/inspect';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createActor, setup } from 'xstate';
@@ -15,7 +16,11 @@ describe.runIf(isInstalled)('a page on which nothing happens yet', () => {
   let server: Inspector;
   let listening: Inspector;
   beforeAll(async () => {
-    server = await startInspector({ recorder: new Recorder(createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures), { keepBodies: false }) });
+    server = await startInspector({
+      recorder: new Recorder(createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures), {
+        keepBodies: false,
+      }),
+    });
     listening = await startInspector({ actors: new Reported() });
   });
   afterAll(() => Promise.all([server.stop(), listening.stop()]));
@@ -35,9 +40,21 @@ describe.runIf(isInstalled)('a page on which nothing happens yet', () => {
   test('without a server the page speaks of actors only, and shows those that a program reports', async () => {
     const page = await open(listening.address);
     await page.getByText('createWebSocketInspector({ url').waitFor();
-    expect(await page.getByRole('group', { name: 'What is listed' }).getByRole('button').filter({ visible: true }).allTextContents()).toEqual([expect.stringMatching(/^Actors/)]);
-    const { inspect, stop } = createWebSocketInspector({ url: new URL(listening.address).origin.replace('http', 'ws') });
-    const machine = setup({}).createMachine({ id: 'lamp', initial: 'off', states: { off: { on: { PRESS: 'on' } }, on: {} } });
+    expect(
+      await page
+        .getByRole('group', { name: 'What is listed' })
+        .getByRole('button')
+        .filter({ visible: true })
+        .allTextContents(),
+    ).toEqual([expect.stringMatching(/^Actors/)]);
+    const { inspect, stop } = createWebSocketInspector({
+      url: new URL(listening.address).origin.replace('http', 'ws'),
+    });
+    const machine = setup({}).createMachine({
+      id: 'lamp',
+      initial: 'off',
+      states: { off: { on: { PRESS: 'on' } }, on: {} },
+    });
     const lamp = createActor(machine, { id: 'kitchen', inspect: inspect as Observer<InspectionEvent> }).start();
     lamp.send({ type: 'PRESS' });
     await page.locator('.row', { hasText: 'kitchen' }).locator('.chip', { hasText: 'on' }).first().waitFor();

@@ -3,12 +3,15 @@ import { existsSync } from 'node:fs';
 import { chromium } from 'playwright-core';
 import type { Browser } from 'playwright-core';
 
-/** The package chromium-headless-shell is the same engine, and takes half the time: it makes no window around each page. */
+/** The package chromium-headless-shell is the same engine, and takes half the time: it makes no window around each
+ *  page. */
 const shell = '/usr/lib/chromium/chromium-headless-shell';
 const executablePath = existsSync(shell) ? shell : '/usr/bin/chromium';
 
-/** Whether there is one; where WAYSTATE_REQUIRE_ALL is set it is a failure that there is none (browser.long.test.ts). */
+/** Whether there is one; where WAYSTATE_REQUIRE_ALL is set it is a failure that there is none
+ *  (browser.long.test.ts). */
 export const isInstalled = existsSync(executablePath);
 
 /** Starts it. */
-export const launch = (): Promise<Browser> => chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });
+export const launch = (): Promise<Browser> =>
+  chromium.launch({ executablePath, args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'] });

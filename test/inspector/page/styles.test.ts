@@ -1,5 +1,5 @@
-/** The styles of the views are loaded together: what one view calls a part of itself, no other may style by that name alone.
- *  @module */
+/** The styles of the views are loaded together: what one view calls a part of itself, no other may style by that name
+ *  alone. @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -16,9 +16,15 @@ function classesIn(sheet: string): ReadonlySet<string> {
 }
 
 test('no two views style the same class by its name alone', () => {
-  const sheets = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.css') && name !== 'style.css');
-  const owners = Map.groupBy(sheets.flatMap((sheet) => [...classesIn(sheet)].map((name) => ({ sheet, name }))), ({ name }) => name);
-  const twice = [...owners].filter(([name, all]) => all.length > 1 && !shared.has(name)).map(([name, all]) => `${name}: ${all.map(({ sheet }) => sheet).join(', ')}`);
+  const sheets = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => name.endsWith('.css') && name !== 'style.css',
+  );
+  const owners = Map.groupBy(
+    sheets.flatMap((sheet) => [...classesIn(sheet)].map((name) => ({ sheet, name }))),
+    ({ name }) => name,
+  );
+  const twice = [...owners]
+    .filter(([name, all]) => all.length > 1 && !shared.has(name))
+    .map(([name, all]) => `${name}: ${all.map(({ sheet }) => sheet).join(', ')}`);
   expect(twice).toEqual([]);
 });

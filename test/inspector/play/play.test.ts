@@ -1,5 +1,5 @@
-/** What can be played on the page, without the page: machines and a whole server; and what is kept of it comes true when it is
- *  run. @module */
+/** What can be played on the page, without the page: machines and a whole server; and what is kept of it comes true
+ *  when it is run. @module */
 import { describe, expect, test } from 'vitest';
 import * as machines from '../../../machines/index.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
@@ -13,7 +13,10 @@ import { InProcess } from '../../world/in-process.ts';
 
 const juliet = 'juliet/balcony';
 const romeo = 'romeo/orchard';
-const both: readonly Act[] = [{ do: 'connect', who: juliet, mayReturn: false }, { do: 'connect', who: romeo, mayReturn: true }];
+const both: readonly Act[] = [
+  { do: 'connect', who: juliet, mayReturn: false },
+  { do: 'connect', who: romeo, mayReturn: true },
+];
 const message = (to: string): string => `<message to="${to}" type="chat" id="m1"><body>Ay me!</body></message>`;
 
 async function played(acts: readonly Act[]): Promise<PlayServer> {
@@ -24,16 +27,46 @@ async function played(acts: readonly Act[]): Promise<PlayServer> {
 
 const ways: readonly (readonly [string, readonly Act[]])[] = [
   ['a message to somebody without presence', [{ do: 'send', who: juliet, xml: message('romeo@localhost') }]],
-  ['a room', [{ do: 'enter', who: juliet }, { do: 'enter', who: romeo }, { do: 'send', who: romeo, xml: '<message to="verona@rooms.localhost" type="groupchat"><body>Peace!</body></message>' }, { do: 'close', who: juliet }]],
-  ['a line that comes back', [{ do: 'cut', who: romeo }, { do: 'send', who: juliet, xml: message('romeo@localhost/orchard') }, { do: 'return', who: romeo }, { do: 'send', who: romeo, xml: message('juliet@localhost') }]],
-  ['presence, and a subscription', [
-    { do: 'send', who: juliet, xml: '<presence/>' }, { do: 'send', who: romeo, xml: '<presence/>' }, { do: 'send', who: juliet, xml: '<presence to="romeo@localhost" type="subscribe"/>' },
-    { do: 'send', who: romeo, xml: '<presence to="juliet@localhost" type="subscribed"/>' }, { do: 'close', who: romeo },
-  ]],
+  [
+    'a room',
+    [
+      { do: 'enter', who: juliet },
+      { do: 'enter', who: romeo },
+      {
+        do: 'send',
+        who: romeo,
+        xml: '<message to="verona@rooms.localhost" type="groupchat"><body>Peace!</body></message>',
+      },
+      { do: 'close', who: juliet },
+    ],
+  ],
+  [
+    'a line that comes back',
+    [
+      { do: 'cut', who: romeo },
+      { do: 'send', who: juliet, xml: message('romeo@localhost/orchard') },
+      { do: 'return', who: romeo },
+      { do: 'send', who: romeo, xml: message('juliet@localhost') },
+    ],
+  ],
+  [
+    'presence, and a subscription',
+    [
+      { do: 'send', who: juliet, xml: '<presence/>' },
+      { do: 'send', who: romeo, xml: '<presence/>' },
+      { do: 'send', who: juliet, xml: '<presence to="romeo@localhost" type="subscribe"/>' },
+      { do: 'send', who: romeo, xml: '<presence to="juliet@localhost" type="subscribed"/>' },
+      { do: 'close', who: romeo },
+    ],
+  ],
 ];
 
 describe('machines that are played by hand', () => {
-  const together = (): Play => new Play(joined.flatMap((name) => playables.find((each) => each.name === name) ?? []), binding);
+  const together = (): Play =>
+    new Play(
+      joined.flatMap((name) => playables.find((each) => each.name === name) ?? []),
+      binding,
+    );
 
   test('the test that is kept of it comes true', () => {
     const play = together();
@@ -42,7 +75,8 @@ describe('machines that are played by hand', () => {
     play.send('stream', { type: 'stream.lost' });
     play.send('session', { type: 'xstate.after.resumptionTimeout.session.detached' });
     play.send('route', { type: 'drain.begun' });
-    const [, imports = '', body = ''] = /import \{ ([^}]*) \} from 'waystate\/machines';([\s\S]*)/.exec(testOf(play)) ?? [];
+    const [, imports = '', body = ''] =
+      /import \{ ([^}]*) \} from 'waystate\/machines';([\s\S]*)/.exec(testOf(play)) ?? [];
     const names = imports.split(', ');
     let checks = 0;
     const counted = (value: unknown): unknown => {
@@ -50,7 +84,11 @@ describe('machines that are played by hand', () => {
       return expect(value);
     };
     const run = (_title: string, deed: () => void): void => deed();
-    new Function('expect', 'test', ...names, body)(counted, run, ...names.map((name) => machines[name as keyof typeof machines]));
+    new Function('expect', 'test', ...names, body)(
+      counted,
+      run,
+      ...names.map((name) => machines[name as keyof typeof machines]),
+    );
     expect(checks).toBeGreaterThan(20);
   });
 
@@ -70,18 +108,30 @@ describe('machines that are played by hand', () => {
 });
 
 test('the clock stands still; a session is over once it has gone on for as long as a client may be away (XEP-0198 §5)', async () => {
-  const server = await played([{ do: 'cut', who: romeo }, { do: 'return', who: romeo }, { do: 'cut', who: romeo }]);
+  const server = await played([
+    { do: 'cut', who: romeo },
+    { do: 'return', who: romeo },
+    { do: 'cut', who: romeo },
+  ]);
   expect([server.now, server.clients[1]?.lines.at(-1)?.xml]).toEqual([0, expect.stringMatching(/^<resumed /)]);
   await server.act({ do: 'wait', ms: 600_000 });
   await server.act({ do: 'return', who: romeo });
   expect([server.now, server.clients[1]?.isHere]).toEqual([600_000, true]);
-  expect(server.clients[1]?.lines.slice(-3).map(({ xml }) => xml.split(' ', 1)[0])).toEqual(['<failed', '<enable', '<enabled']);
+  expect(server.clients[1]?.lines.slice(-3).map(({ xml }) => xml.split(' ', 1)[0])).toEqual([
+    '<failed',
+    '<enable',
+    '<enabled',
+  ]);
 });
 
-test('a client that can\'t act is refused in a sentence', async () => {
+test("a client that can't act is refused in a sentence", async () => {
   const server = await played([{ do: 'close', who: juliet }]);
-  await expect(server.act({ do: 'send', who: juliet, xml: '<presence/>' })).rejects.toThrow('juliet/balcony is not connected.');
-  await expect(server.act({ do: 'connect', who: 'juliet', mayReturn: false })).rejects.toThrow('Write one such as juliet/balcony.');
+  await expect(server.act({ do: 'send', who: juliet, xml: '<presence/>' })).rejects.toThrow(
+    'juliet/balcony is not connected.',
+  );
+  await expect(server.act({ do: 'connect', who: 'juliet', mayReturn: false })).rejects.toThrow(
+    'Write one such as juliet/balcony.',
+  );
 });
 
 describe.each(ways)('a whole server that is played by hand: %s', (_name, acts) => {

@@ -1,5 +1,5 @@
-/** Actors of other programs in the inspector, told of by the package that XState's users have: who they are, where they stand, and that nothing a program
- *  says harms another. Spec: the messages of @statelyai/inspect 0.7. @module */
+/** Actors of other programs in the inspector, told of by the package that XState's users have: who they are, where they
+ *  stand, and that nothing a program says harms another. Spec: the messages of @statelyai/inspect 0.7. @module */
 import { once } from 'node:events';
 import { createWebSocketInspector } from '@statelyai/inspect';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -26,32 +26,59 @@ function looking(source: Source): { readonly recorder: Recorder; readonly list: 
 
 const child = setup({}).createMachine({ id: 'bell', initial: 'rings', states: { rings: {} } });
 const door = setup({ actors: { child } }).createMachine({
-  id: 'door', initial: 'closed',
-  states: { closed: { on: { KNOCK: 'opened' } }, opened: { description: 'Come in!', invoke: { src: 'child', id: 'front' }, on: { LEAVE: 'left' } }, left: { type: 'final' } },
+  id: 'door',
+  initial: 'closed',
+  states: {
+    closed: { on: { KNOCK: 'opened' } },
+    opened: { description: 'Come in!', invoke: { src: 'child', id: 'front' }, on: { LEAVE: 'left' } },
+    left: { type: 'final' },
+  },
 });
 
 describe('actors of one connection', () => {
   test('are one line, by their ids up to the slash, and it is over when all of them are', () => {
     const actors = new Actors(() => 7);
     const { list, recorder } = looking(actors);
-    const [juliet] = ['juliet', 'romeo'].map((id) => createConnection({ say() {}, tellOthers() {}, keep() {}, closed() {} }, { id, inspect: actors.inspect, resumptionTimeout: 1_000 }));
+    const [juliet] = ['juliet', 'romeo'].map((id) =>
+      createConnection(
+        { say() {}, tellOthers() {}, keep() {}, closed() {} },
+        { id, inspect: actors.inspect, resumptionTimeout: 1_000 },
+      ),
+    );
     juliet?.show(true);
     expect(Object.fromEntries(list().rows.map(({ name, states }) => [name, states]))).toEqual({
-      juliet: { presence: 'available', route: 'open', session: 'resumable' }, romeo: { presence: 'connected', route: 'open', session: 'resumable' },
+      juliet: { presence: 'available', route: 'open', session: 'resumable' },
+      romeo: { presence: 'connected', route: 'open', session: 'resumable' },
     });
     juliet?.end();
-    expect(list().rows.map(({ name, isOver }) => [name, isOver]).sort()).toEqual([['juliet', true], ['romeo', false]]);
-    const opened = openedOf(recorder, 'actor juliet/', 0);
-    expect(opened?.entries.flatMap((entry) => ('machine' in entry && entry.from !== entry.to ? [`${entry.machine} ${entry.to}`] : []))).toEqual([
-      'session resumable', 'presence available', 'presence ended', 'route closed', 'session ended',
+    expect(
+      list()
+        .rows.map(({ name, isOver }) => [name, isOver])
+        .sort(),
+    ).toEqual([
+      ['juliet', true],
+      ['romeo', false],
     ]);
+    const opened = openedOf(recorder, 'actor juliet/', 0);
+    expect(
+      opened?.entries.flatMap((entry) =>
+        'machine' in entry && entry.from !== entry.to ? [`${entry.machine} ${entry.to}`] : [],
+      ),
+    ).toEqual(['session resumable', 'presence available', 'presence ended', 'route closed', 'session ended']);
   });
 
   test('or by a function of the program', () => {
-    const actors = new Actors(() => 7, (id) => id.split(':')[1]);
+    const actors = new Actors(
+      () => 7,
+      (id) => id.split(':')[1],
+    );
     const { list } = looking(actors);
     for (const id of ['a:1', 'b:1', 'c:2']) createActor(door, { id, inspect: actors.inspect }).start();
-    expect(list().rows.map(({ name }) => name).sort()).toEqual(['1', '2']);
+    expect(
+      list()
+        .rows.map(({ name }) => name)
+        .sort(),
+    ).toEqual(['1', '2']);
   });
 });
 
@@ -74,8 +101,14 @@ describe('actors of other programs', () => {
     await expect.poll(() => list().rows[0]?.states).toEqual({ door: 'opened', 'bell front': 'rings' });
     const [row] = list().rows;
     const opened = openedOf(recorder, row?.key ?? '', 0);
-    expect(opened?.entries.flatMap((entry) => ('machine' in entry ? [[entry.event.type, entry.from, entry.to]] : []))).toContainEqual(['KNOCK', 'closed', 'opened']);
-    expect(opened?.described?.machines.find(({ name }) => name === 'door')?.states.map(({ path, description }) => [path, description])).toContainEqual(['opened', 'Come in!']);
+    expect(
+      opened?.entries.flatMap((entry) => ('machine' in entry ? [[entry.event.type, entry.from, entry.to]] : [])),
+    ).toContainEqual(['KNOCK', 'closed', 'opened']);
+    expect(
+      opened?.described?.machines
+        .find(({ name }) => name === 'door')
+        ?.states.map(({ path, description }) => [path, description]),
+    ).toContainEqual(['opened', 'Come in!']);
     actor.send({ type: 'LEAVE' });
     await expect.poll(() => list().rows[0]?.isOver).toBe(true);
     stop();
@@ -86,16 +119,34 @@ describe('actors of other programs', () => {
     const socket = new WebSocket(url);
     await once(socket, 'open');
     const deep = `${'{"a":'.repeat(50_000)}1${'}'.repeat(50_000)}`;
-    for (const text of ['', '7', 'null', '{"type":"@xstate.event"}', '{"type":"@xstate.actor","sessionId":{}}', `{"type":"@xstate.actor","sessionId":"x","snapshot":{"value":${deep}}}`, '{"type":"@xstate.actor","sessionId":"y","definition":"{\\"states\\":7}"}']) socket.send(text);
-    socket.send(JSON.stringify({ type: '@xstate.actor', sessionId: 'z', name: '<b>juliet', snapshot: { value: 'here' } }));
+    for (const text of [
+      '',
+      '7',
+      'null',
+      '{"type":"@xstate.event"}',
+      '{"type":"@xstate.actor","sessionId":{}}',
+      `{"type":"@xstate.actor","sessionId":"x","snapshot":{"value":${deep}}}`,
+      '{"type":"@xstate.actor","sessionId":"y","definition":"{\\"states\\":7}"}',
+    ])
+      socket.send(text);
+    socket.send(
+      JSON.stringify({ type: '@xstate.actor', sessionId: 'z', name: '<b>juliet', snapshot: { value: 'here' } }),
+    );
     await expect.poll(() => list().rows.map(({ name }) => name)).toContain('<b>juliet');
     socket.close();
     await expect.poll(() => list().rows.every(({ isOver }) => isOver)).toBe(true);
   });
 
-  test.each([['http://localhost:5173', 101], ['http://10.0.2.2:8081', 101], ['https://example.org', 403]])('a page of %s is answered with %i', async (origin, status) => {
+  test.each([
+    ['http://localhost:5173', 101],
+    ['http://10.0.2.2:8081', 101],
+    ['https://example.org', 403],
+  ])('a page of %s is answered with %i', async (origin, status) => {
     const socket = new WebSocket(url, { origin });
-    const answered = await Promise.race([once(socket, 'upgrade'), once(socket, 'unexpected-response').then(([, response]) => [response as unknown])]) as [{ readonly statusCode: number }];
+    const answered = (await Promise.race([
+      once(socket, 'upgrade'),
+      once(socket, 'unexpected-response').then(([, response]) => [response as unknown]),
+    ])) as [{ readonly statusCode: number }];
     expect(answered[0].statusCode).toBe(status);
     socket.on('error', () => {}).terminate();
   });

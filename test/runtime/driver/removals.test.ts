@@ -1,4 +1,5 @@
-/** Removing accounts from the program around a server. XEP-0077 §3.2. Not here: what that leads to (test/core/sessions/removal.test.ts). @module */
+/** Removing accounts from the program around a server. XEP-0077 §3.2. Not here: what that leads to
+ *  (test/core/sessions/removal.test.ts). @module */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { createCore, defaultConfig, standardFeatures } from '../../../src/core/index.ts';
@@ -16,9 +17,18 @@ let store: Store;
 let server: RunningServer;
 let connection: Connection;
 
-async function serve(core: ServerOptions['core'] = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures)): Promise<void> {
+async function serve(
+  core: ServerOptions['core'] = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures),
+): Promise<void> {
   server = await startServer({
-    core, store, deriveCredentials, authenticator: saslAuthenticator({ store }), domain: 'localhost', log: quiet, insecurePlain: true, stopTimeoutMs: 20,
+    core,
+    store,
+    deriveCredentials,
+    authenticator: saslAuthenticator({ store }),
+    domain: 'localhost',
+    log: quiet,
+    insecurePlain: true,
+    stopTimeoutMs: 20,
     listeners: [{ kind: 'c2s', host: '127.0.0.1', port: 0 }],
   });
 }
@@ -49,8 +59,11 @@ test('endSessions is for those who know the old password (RFC 6120 §4.9.3.16)',
 
 test('removeAccount fails with the store, and the account is there', async () => {
   const { perform } = store;
-  store.perform = (request) => (request.op === 'account.remove' ? Promise.reject(new Error('the disk is full')) : perform(request));
-  await expect(server.removeAccount(juliet)).rejects.toThrow('the store has failed; the account juliet@localhost has not been removed');
+  store.perform = (request) =>
+    request.op === 'account.remove' ? Promise.reject(new Error('the disk is full')) : perform(request);
+  await expect(server.removeAccount(juliet)).rejects.toThrow(
+    'the store has failed; the account juliet@localhost has not been removed',
+  );
   store.perform = perform;
   expect(await server.removeAccount(juliet)).toBe(true);
 });
@@ -66,5 +79,5 @@ test('a core that takes no orders removes nothing, and says so', async () => {
   await server.stop();
   const { step } = createCore({ domain: 'localhost', ...defaultConfig }, standardFeatures);
   await serve({ step });
-  await expect(server.removeAccount(juliet)).rejects.toThrow('this core can\'t remove accounts');
+  await expect(server.removeAccount(juliet)).rejects.toThrow("this core can't remove accounts");
 });

@@ -87,7 +87,15 @@ test('shares: who has had little time waits for nobody who had much, nor for tho
       return false;
     },
   });
-  for (const [name, paidUntil] of [['a', 0], ['b', 0], ['c', 0], ['flood', 1e6], ['gone', Infinity], ['question', 0]] as const) shares.take(sharer(name, paidUntil));
+  for (const [name, paidUntil] of [
+    ['a', 0],
+    ['b', 0],
+    ['c', 0],
+    ['flood', 1e6],
+    ['gone', Infinity],
+    ['question', 0],
+  ] as const)
+    shares.take(sharer(name, paidUntil));
   while (did.length < 6) await turn();
   expect(did).toEqual(['a', 'b', 'c', 'question', 'flood', 'gone']);
 });
@@ -95,9 +103,10 @@ test('shares: who has had little time waits for nobody who had much, nor for tho
 test('intake: all comes in its order, whoever holds it back and when; then it is idle', async () => {
   const events: string[] = [];
   const taker: Taker = {
-    parse: (bytes) => [...bytes.toString()].map((letter) => ({ type: 'error', condition: 'bad-format', text: letter }) as const),
+    parse: (bytes) =>
+      [...bytes.toString()].map((letter) => ({ type: 'error', condition: 'bad-format', text: letter }) as const),
     receive(event) {
-      events.push(event.type === 'error' ? event.text ?? '' : '');
+      events.push(event.type === 'error' ? (event.text ?? '') : '');
       if (events.length === 3) intake.hold();
       // What is held back while it works, and let go again, goes on.
       if (events.length === 5) {

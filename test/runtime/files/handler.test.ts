@@ -1,5 +1,5 @@
-/** Files over HTTP, on the server's own ports and on a program's own. Spec: XEP-0363 §7, §8, §9.1, RFC 9110. Not here: slots
- *  (test/core/features/upload.test.ts), storages (storage.test.ts). @module */
+/** Files over HTTP, on the server's own ports and on a program's own. Spec: XEP-0363 §7, §8, §9.1, RFC 9110. Not here:
+ *  slots (test/core/features/upload.test.ts), storages (storage.test.ts). @module */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { request as requestSecurely } from 'node:https';
@@ -35,25 +35,52 @@ beforeEach(async () => {
   store = memoryStore();
   storage = memoryFiles(1_000_000);
   metrics = new Metrics({ census: () => ({}) as never, observe: () => () => {} });
-  await store.perform({ op: 'account.create', account: juliet, credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys } });
+  await store.perform({
+    op: 'account.create',
+    account: juliet,
+    credentials: { 'SCRAM-SHA-1': keys, 'SCRAM-SHA-256': keys },
+  });
   server = await running(undefined, { store, metrics, files: { storage, secret, accountBytes: 1_000_000 } }, ['http']);
 });
 
 function slotOf(facts: Partial<Slot> = {}): Slot & { readonly path: string; readonly token: string } {
   const type = facts.type ?? 'image/png';
-  const slot = { id: tokens.nameFor(type, Date.now(), String(slots += 1)), name: 'rose.png', size: 6, type, account: juliet, until: Date.now() + 60_000, ...facts };
+  const slot = {
+    id: tokens.nameFor(type, Date.now(), String((slots += 1))),
+    name: 'rose.png',
+    size: 6,
+    type,
+    account: juliet,
+    until: Date.now() + 60_000,
+    ...facts,
+  };
   return { ...slot, path: `/files/${slot.id}/${slot.name}`, token: tokens.tokenFor(slot) };
 }
 const at = (path: string): string => `http://127.0.0.1:${server.port('http')}${path}`;
-const put = ({ path, token }: { readonly path: string; readonly token: string }, body: string | ReadableStream = 'a rose', headers: Readonly<Record<string, string>> = {}): Promise<Response> =>
-  fetch(at(path), { method: 'PUT', body, duplex: 'half', headers: { Authorization: `Bearer ${token}`, ...headers } } as RequestInit);
+const put = (
+  { path, token }: { readonly path: string; readonly token: string },
+  body: string | ReadableStream = 'a rose',
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Response> =>
+  fetch(at(path), {
+    method: 'PUT',
+    body,
+    duplex: 'half',
+    headers: { Authorization: `Bearer ${token}`, ...headers },
+  } as RequestInit);
 const usage = (): Promise<string | null> => store.perform({ op: 'document.read', account: juliet, ...usageDocument });
-const piecemeal = (...texts: readonly string[]): ReadableStream => ReadableStream.from(texts.map((text) => new TextEncoder().encode(text)));
+const piecemeal = (...texts: readonly string[]): ReadableStream =>
+  ReadableStream.from(texts.map((text) => new TextEncoder().encode(text)));
 
 /** Begins an upload, and waits until it counts: the rest does not come. */
-async function putHalf({ path, token }: { readonly path: string; readonly token: string }, port = server.port('http')): Promise<Peer> {
+async function putHalf(
+  { path, token }: { readonly path: string; readonly token: string },
+  port = server.port('http'),
+): Promise<Peer> {
   const peer = await Peer.connect(port);
-  peer.send(`PUT ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${token}\r\nContent-Length: 6\r\n\r\na n`);
+  peer.send(
+    `PUT ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer ${token}\r\nContent-Length: 6\r\n\r\na n`,
+  );
   await expect.poll(usage).toContain('bytes="6"');
   return peer;
 }
@@ -70,7 +97,11 @@ describe('files over HTTP: an upload (§7)', () => {
     const slot = slotOf();
     expect((await put(slot)).status).toBe(201);
     const response = await fetch(at(slot.path));
-    expect([response.status, await response.text(), response.headers.get('content-type')]).toEqual([200, 'a rose', 'image/png']);
+    expect([response.status, await response.text(), response.headers.get('content-type')]).toEqual([
+      200,
+      'a rose',
+      'image/png',
+    ]);
     expect(await usage()).toContain('bytes="6"');
     expect(metrics.text()).toContain('waystate_files_uploaded_total{outcome="kept"} 1\n');
     expect(metrics.text()).toContain('waystate_file_bytes_total{direction="received"} 6\n');
@@ -95,7 +126,7 @@ describe('files over HTTP: an upload (§7)', () => {
     expect([response.status, response.headers.get('access-control-allow-origin')]).toEqual([status, '*']);
     expect(await response.text()).toMatch(/^[A-Z].*\.\n$/);
     expect((await fetch(at(slot.path))).status).toBe(404);
-    expect(await usage() ?? 'bytes="0"').toContain('bytes="0"');
+    expect((await usage()) ?? 'bytes="0"').toContain('bytes="0"');
   });
 
   test('in chunks is as good as one whose length is known, and an empty file is one', async () => {
@@ -109,7 +140,7 @@ describe('files over HTTP: an upload (§7)', () => {
     expect((await fetch(at(slot.path))).headers.get('content-type')).toBe('image/jpeg');
   });
 
-  test('can\'t be made twice', async () => {
+  test("can't be made twice", async () => {
     const slot = slotOf();
     await put(slot);
     const again = await put(slot, 'a nose');
@@ -122,12 +153,17 @@ describe('files over HTTP: an upload (§7)', () => {
     const peer = await putHalf(slot);
     expect((await put(slot)).status).toBe(201);
     await peer.ended;
-    expect([await (await fetch(at(slot.path))).text(), (await usage())?.match(/bytes="\d+"/g)]).toEqual(['a rose', ['bytes="6"']]);
+    expect([await (await fetch(at(slot.path))).text(), (await usage())?.match(/bytes="\d+"/g)]).toEqual([
+      'a rose',
+      ['bytes="6"'],
+    ]);
   });
 
-  test('that is refused needn\'t be sent, where the client asks first (RFC 9110 §10.1.1)', async () => {
+  test("that is refused needn't be sent, where the client asks first (RFC 9110 §10.1.1)", async () => {
     const { path, token } = slotOf();
-    const request = (authorization: string): string => `PUT ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: ${authorization}\r\nContent-Length: 6\r\nExpect: 100-continue\r\n\r\n`;
+    const request = (authorization: string): string =>
+      `PUT ${path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: `
+      + `${authorization}\r\nContent-Length: 6\r\nExpect: 100-continue\r\n\r\n`;
     expect(await said(request('Bearer none'))).toMatch(/^HTTP\/1\.1 401 /);
     const peer = await Peer.connect(server.port('http'));
     await peer.send(request(`Bearer ${token}`)).hears('HTTP/1.1 100 Continue\r\n\r\n');
@@ -139,7 +175,9 @@ describe('files over HTTP: an upload (§7)', () => {
     const slot = slotOf();
     expect((await put(slot)).status).toBe(507);
     vi.mocked(storage.room!).mockResolvedValue(6);
-    vi.spyOn(storage, 'write').mockRejectedValueOnce(Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }));
+    vi.spyOn(storage, 'write').mockRejectedValueOnce(
+      Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }),
+    );
     expect((await put(slot)).status).toBe(507);
     expect(server.log.lines.map(({ level }) => level)).toEqual(['warn', 'warn']);
     expect((await put(slot)).status).toBe(201);
@@ -180,7 +218,11 @@ describe('files over HTTP: a download', () => {
     ['something in another unit', 'roses=0-1', 200, 'a rose', null],
   ])('gives %s (RFC 9110 §14)', async (_, range, status, text, contentRange) => {
     const response = await fetch(at(slot.path), { headers: range === undefined ? {} : { Range: range } });
-    expect([response.status, await response.text(), response.headers.get('content-range')]).toEqual([status, text, contentRange]);
+    expect([response.status, await response.text(), response.headers.get('content-range')]).toEqual([
+      status,
+      text,
+      contentRange,
+    ]);
   });
 
   test('HEAD tells the length and the type, without a body (RFC 9110 §9.3.2)', async () => {
@@ -194,15 +236,25 @@ describe('files over HTTP: a download', () => {
     const tag = headers.get('etag') ?? '';
     expect(headers.get('cache-control')).toMatch(/^public, max-age=\d{7}, immutable$/);
     expect((await fetch(at(slot.path), { headers: { 'If-None-Match': tag } })).status).toBe(304);
-    const part = (only: string): Promise<number> => fetch(at(slot.path), { headers: { 'Range': 'bytes=0-1', 'If-Range': only } }).then(({ status }) => status);
+    const part = (only: string): Promise<number> =>
+      fetch(at(slot.path), { headers: { Range: 'bytes=0-1', 'If-Range': only } }).then(({ status }) => status);
     expect([await part(tag), await part('"another"')]).toEqual([206, 200]);
   });
 
-  test.each([['image/png', 'image/png', 'inline'], ['text/plain', 'text/plain; charset=utf-8', 'inline'], ['text/html', 'application/octet-stream', 'attachment'], ['image/svg+xml', 'application/octet-stream', 'attachment']])('%s is %s to a browser, %s, and runs nothing (XEP-0363 §9.1)', async (type, told, disposition) => {
+  test.each([
+    ['image/png', 'image/png', 'inline'],
+    ['text/plain', 'text/plain; charset=utf-8', 'inline'],
+    ['text/html', 'application/octet-stream', 'attachment'],
+    ['image/svg+xml', 'application/octet-stream', 'attachment'],
+  ])('%s is %s to a browser, %s, and runs nothing (XEP-0363 §9.1)', async (type, told, disposition) => {
     const file = slotOf({ type });
     await put(file);
     const { headers } = await fetch(at(file.path));
-    expect([headers.get('content-type'), headers.get('content-disposition'), headers.get('x-content-type-options')]).toEqual([told, disposition, 'nosniff']);
+    expect([
+      headers.get('content-type'),
+      headers.get('content-disposition'),
+      headers.get('x-content-type-options'),
+    ]).toEqual([told, disposition, 'nosniff']);
     expect(headers.get('content-security-policy')).toMatch(/^default-src 'none';.* sandbox$/);
   });
 
@@ -221,28 +273,58 @@ describe('files over HTTP: a download', () => {
 });
 
 test('files over HTTP: a browser may ask first, without a token (Fetch §3.2)', async () => {
-  const response = await fetch(at(slotOf().path), { method: 'OPTIONS', headers: { 'Origin': 'https://chat.example', 'Access-Control-Request-Method': 'PUT' } });
-  expect([response.status, response.headers.get('access-control-allow-origin'), response.headers.get('access-control-allow-credentials')]).toEqual([204, '*', null]);
+  const response = await fetch(at(slotOf().path), {
+    method: 'OPTIONS',
+    headers: { Origin: 'https://chat.example', 'Access-Control-Request-Method': 'PUT' },
+  });
+  expect([
+    response.status,
+    response.headers.get('access-control-allow-origin'),
+    response.headers.get('access-control-allow-credentials'),
+  ]).toEqual([204, '*', null]);
   expect(response.headers.get('access-control-allow-methods')).toContain('PUT');
   expect(response.headers.get('access-control-allow-headers')).toContain('Authorization, Content-Type');
 });
 
 describe('files over HTTP: elsewhere', () => {
   test('over HTTPS', async () => {
-    const secure = await running(undefined, { store, tls: await certificate(), files: { storage: memoryFiles(), secret } }, ['https']);
+    const secure = await running(
+      undefined,
+      { store, tls: await certificate(), files: { storage: memoryFiles(), secret } },
+      ['https'],
+    );
     const slot = slotOf({ size: 3_000_000 });
-    const ask = (method: string, body?: Buffer): Promise<{ readonly status: number | undefined; readonly body: Buffer }> => new Promise((resolve, reject) => {
-      const request = requestSecurely({ host: '127.0.0.1', port: secure.port('https'), path: slot.path, method, rejectUnauthorized: false, headers: { Authorization: `Bearer ${slot.token}` } }, (response) => {
-        void response.toArray().then((pieces) => resolve({ status: response.statusCode, body: Buffer.concat(pieces as Buffer[]) }), reject);
+    const ask = (
+      method: string,
+      body?: Buffer,
+    ): Promise<{ readonly status: number | undefined; readonly body: Buffer }> =>
+      new Promise((resolve, reject) => {
+        const request = requestSecurely(
+          {
+            host: '127.0.0.1',
+            port: secure.port('https'),
+            path: slot.path,
+            method,
+            rejectUnauthorized: false,
+            headers: { Authorization: `Bearer ${slot.token}` },
+          },
+          (response) => {
+            void response
+              .toArray()
+              .then(
+                (pieces) => resolve({ status: response.statusCode, body: Buffer.concat(pieces as Buffer[]) }),
+                reject,
+              );
+          },
+        );
+        request.on('error', reject).end(body);
       });
-      request.on('error', reject).end(body);
-    });
     const body = Buffer.alloc(3_000_000, 'a rose is ');
     expect((await ask('PUT', body)).status).toBe(201);
     expect((await ask('GET')).body.equals(body)).toBe(true);
   });
 
-  test('on an HTTP server of the program\'s own, whose middleware changes how bodies are written', async () => {
+  test("on an HTTP server of the program's own, whose middleware changes how bodies are written", async () => {
     const http = createServer((request, response) => {
       const write = response.write.bind(response) as (piece: unknown) => boolean;
       response.write = (piece: unknown) => write(piece);
@@ -252,7 +334,9 @@ describe('files over HTTP: elsewhere', () => {
     const slot = slotOf({ size: 500_000 });
     const url = `http://127.0.0.1:${(http.address() as AddressInfo).port}${slot.path}`;
     const body = Buffer.alloc(500_000, 'a rose is ');
-    expect((await fetch(url, { method: 'PUT', body, headers: { Authorization: `Bearer ${slot.token}` } })).status).toBe(201);
+    expect((await fetch(url, { method: 'PUT', body, headers: { Authorization: `Bearer ${slot.token}` } })).status).toBe(
+      201,
+    );
     expect(Buffer.from(await (await fetch(url)).arrayBuffer()).equals(body)).toBe(true);
     http.close();
   });
@@ -261,7 +345,11 @@ describe('files over HTTP: elsewhere', () => {
     const slot = slotOf();
     await put(slot);
     // The system takes this host for 127.0.0.1, and the server does not: nobody else can connect.
-    const open = await running(undefined, { store, files: { storage, secret }, listeners: [{ kind: 'http', host: '127.1', port: 0 }] });
+    const open = await running(undefined, {
+      store,
+      files: { storage, secret },
+      listeners: [{ kind: 'http', host: '127.1', port: 0 }],
+    });
     const there = await fetch(`http://127.0.0.1:${open.port('http')}${slot.path}`);
     expect([there.status, (await fetch(at(slot.path))).status]).toEqual([404, 200]);
   });
@@ -272,7 +360,10 @@ describe('files over HTTP: the end', () => {
 
   test('an account that is removed takes its files along, and what is on its way', async () => {
     const handler = new FileHandler({ storage, secret }, { ...means, store });
-    const http = createServer((request, response) => void handler.answer(request, response, request.url ?? '')).listen(0, '127.0.0.1');
+    const http = createServer((request, response) => void handler.answer(request, response, request.url ?? '')).listen(
+      0,
+      '127.0.0.1',
+    );
     await once(http, 'listening');
     const peer = await putHalf(slotOf(), (http.address() as AddressInfo).port);
     const slot = slotOf();
@@ -290,7 +381,10 @@ describe('files over HTTP: the end', () => {
     const handler = new FileHandler({ storage, secret, time: day }, { ...means, store, clock: () => now });
     const slot = slotOf();
     await put(slot);
-    for (const [later, status] of [[day, 200], [2 * day, 404]] as const) {
+    for (const [later, status] of [
+      [day, 200],
+      [2 * day, 404],
+    ] as const) {
       now = Date.now() + later;
       await handler.tidy();
       expect((await fetch(at(slot.path))).status).toBe(status);
@@ -307,11 +401,13 @@ describe('files over HTTP: the end', () => {
     expect(await usage()).toContain('bytes="0"');
   });
 
-  test('a server that can\'t listen leaves nobody behind who watches its core', async () => {
+  test("a server that can't listen leaves nobody behind who watches its core", async () => {
     const leave = vi.fn();
     const core = Object.assign(new ScriptedCore(), { observe: () => leave });
     const taken = { kind: 'http', host: '127.0.0.1', port: server.port('http') } as const;
-    await expect(running(undefined, { core, store, files: { storage, secret }, listeners: [taken] })).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    await expect(
+      running(undefined, { core, store, files: { storage, secret }, listeners: [taken] }),
+    ).rejects.toMatchObject({ code: 'EADDRINUSE' });
     expect(leave).toHaveBeenCalledOnce();
   });
 });

@@ -1,4 +1,5 @@
-/** What every storage of files does, and what the one on a disk does beside. Spec: src/runtime/files/storage.ts. @module */
+/** What every storage of files does, and what the one on a disk does beside. Spec: src/runtime/files/storage.ts.
+ *  @module */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +22,11 @@ async function* pieces(...texts: readonly (string | Error)[]): AsyncGenerator<Ui
     yield new TextEncoder().encode(text);
   }
 }
-async function textOf(file: KeptFile | undefined, first = 0, last = (file?.size ?? 0) - 1): Promise<string | undefined> {
+async function textOf(
+  file: KeptFile | undefined,
+  first = 0,
+  last = (file?.size ?? 0) - 1,
+): Promise<string | undefined> {
   let text = '';
   for await (const piece of file?.read(first, last) ?? []) text += Buffer.from(piece).toString();
   return file && text;
@@ -35,7 +40,7 @@ describe.each<[string, () => FileStorage]>([
 ])('files %s', (_, make) => {
   let storage: FileStorage;
   beforeEach(() => {
-    folder = join(directory, String(made += 1));
+    folder = join(directory, String((made += 1)));
     storage = make();
   });
 
@@ -43,7 +48,12 @@ describe.each<[string, () => FileStorage]>([
     expect(await storage.find('a', 1)).toBeUndefined();
     await storage.write(fileOf('a'), pieces('wherefore', '', ' art thou'));
     const file = await storage.find('a', 1);
-    expect([file?.size, await textOf(file), await textOf(file, 2, 4), await textOf(file, 3, 2)]).toEqual([18, 'wherefore art thou', 'ere', '']);
+    expect([file?.size, await textOf(file), await textOf(file, 2, 4), await textOf(file, 3, 2)]).toEqual([
+      18,
+      'wherefore art thou',
+      'ere',
+      '',
+    ]);
   });
 
   test('an empty file is one', async () => {
@@ -59,16 +69,29 @@ describe.each<[string, () => FileStorage]>([
     expect(await textOf(await storage.find('a', 1))).toBe('again');
   });
 
-  test('an account takes its files along, and nobody else\'s', async () => {
-    for (const [id, day, account] of [['a', 1, juliet], ['b', 2, juliet], ['c', 2, romeo]] as const) await storage.write(fileOf(id, day, account), pieces(id));
+  test("an account takes its files along, and nobody else's", async () => {
+    for (const [id, day, account] of [
+      ['a', 1, juliet],
+      ['b', 2, juliet],
+      ['c', 2, romeo],
+    ] as const)
+      await storage.write(fileOf(id, day, account), pieces(id));
     await storage.forget(juliet);
-    expect([await storage.find('a', 1), await storage.find('b', 2), await textOf(await storage.find('c', 2))]).toEqual([undefined, undefined, 'c']);
+    expect([await storage.find('a', 1), await storage.find('b', 2), await textOf(await storage.find('c', 2))]).toEqual([
+      undefined,
+      undefined,
+      'c',
+    ]);
   });
 
   test('the files of a day go with those of the days before it', async () => {
     for (const day of [1, 2, 10]) await storage.write(fileOf(`of ${day}`, day), pieces('a'));
     await storage.tidy(2);
-    expect([await storage.find('of 1', 1), await storage.find('of 2', 2), (await storage.find('of 10', 10))?.size]).toEqual([undefined, undefined, 1]);
+    expect([
+      await storage.find('of 1', 1),
+      await storage.find('of 2', 2),
+      (await storage.find('of 10', 10))?.size,
+    ]).toEqual([undefined, undefined, 1]);
   });
 
   test('it says how much room there is', async () => {
@@ -96,13 +119,18 @@ describe('files on a disk', () => {
     mkdirSync(join(place, 'unfinished'), { recursive: true });
     writeFileSync(join(place, 'unfinished', 'of a server that was killed'), '');
     await diskFiles({ directory: place }).write(fileOf('a'), pieces('a rose'));
-    expect(readdirSync(place, { recursive: true, encoding: 'utf8' }).sort()).toEqual(['1', '1/a', '1/owners', 'unfinished']);
+    expect(readdirSync(place, { recursive: true, encoding: 'utf8' }).sort()).toEqual([
+      '1',
+      '1/a',
+      '1/owners',
+      'unfinished',
+    ]);
     expect(readFileSync(join(place, '1', 'a'), 'utf8')).toBe('a rose');
     for (const name of ['1', '1/a', '1/owners', 'unfinished']) expect(statSync(join(place, name)).mode & 0o077).toBe(0);
   });
 
   test('leave room to others', async () => {
-    const all = await diskFiles({ directory, reserveBytes: 0 }).room?.() ?? 0;
+    const all = (await diskFiles({ directory, reserveBytes: 0 }).room?.()) ?? 0;
     expect(await diskFiles({ directory, reserveBytes: all * 2 }).room?.()).toBeLessThan(0);
   });
 });

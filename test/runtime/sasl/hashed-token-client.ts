@@ -1,7 +1,9 @@
-/** The client's side of the mechanisms for tokens, written from draft-schmaus-kitten-sasl-ht-09 and not from the server's sources. @module */
+/** The client's side of the mechanisms for tokens, written from draft-schmaus-kitten-sasl-ht-09 and not from the
+ *  server's sources. @module */
 import { createHmac } from 'node:crypto';
 
-const hash = (token: string, side: string, binding: Uint8Array): Buffer => createHmac('sha256', token).update(side).update(binding).digest();
+const hash = (token: string, side: string, binding: Uint8Array): Buffer =>
+  createHmac('sha256', token).update(side).update(binding).digest();
 
 /** `initiator-msg`, in base64. */
 export const shown = (username: string, token: string, binding: Uint8Array = new Uint8Array()): string =>

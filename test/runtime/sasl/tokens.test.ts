@@ -1,5 +1,6 @@
-/** Tokens in the place of a password: who gets one, for what it is good, and when it ends. Spec: XEP-0484, draft-schmaus-kitten-sasl-ht-09.
- *  Not here: how client and server speak of them (test/runtime/sasl2.test.ts). @module */
+/** Tokens in the place of a password: who gets one, for what it is good, and when it ends. Spec: XEP-0484,
+ *  draft-schmaus-kitten-sasl-ht-09. Not here: how client and server speak of them (test/runtime/sasl2.test.ts).
+ *  @module */
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { UserAgent } from '../../../src/core/effect.ts';
@@ -18,7 +19,10 @@ const phone = { digest: 'her phone' };
 const day = 86_400_000;
 const [exporter, endPoint, none] = ['HT-SHA-256-EXPR', 'HT-SHA-256-ENDP', 'HT-SHA-256-NONE'];
 const expired: SaslOutcome = { type: 'failure', condition: 'credentials-expired' };
-const bindingFor = new Map([[exporter, 'tls-exporter'], [endPoint, 'tls-server-end-point']]);
+const bindingFor = new Map([
+  [exporter, 'tls-exporter'],
+  [endPoint, 'tls-server-end-point'],
+]);
 
 let store: Store;
 let now: number;
@@ -36,19 +40,43 @@ beforeEach(async () => {
   authenticator = authenticatorWith();
 });
 
-async function logIn(agent: UserAgent | undefined, password = 'old', channel = boundChannel): Promise<SaslOutcome | undefined> {
+async function logIn(
+  agent: UserAgent | undefined,
+  password = 'old',
+  channel = boundChannel,
+): Promise<SaslOutcome | undefined> {
   return authenticator.begin(channel, 'PLAIN', undefined, agent)?.respond(encode(`\0juliet\0${password}`));
 }
 
-const tokenIn = (outcome: SaslOutcome | undefined): LoginToken => (outcome?.type === 'success' && outcome.token) || expect.fail(`no token: ${JSON.stringify(outcome)}`);
+const tokenIn = (outcome: SaslOutcome | undefined): LoginToken =>
+  (outcome?.type === 'success' && outcome.token) || expect.fail(`no token: ${JSON.stringify(outcome)}`);
 
 /** The token that a client gets for its password. */
-const issued = async (mechanism = none, agent: UserAgent = phone): Promise<string> => tokenIn(await logIn({ ...agent, tokenFor: mechanism })).token;
+const issued = async (mechanism = none, agent: UserAgent = phone): Promise<string> =>
+  tokenIn(await logIn({ ...agent, tokenFor: mechanism })).token;
 
-async function show(token: string, { mechanism = none, made = mechanism, agent = phone, invalidate = false, channel = boundChannel, name = 'juliet' }:
-  { mechanism?: string; made?: string; agent?: UserAgent; invalidate?: boolean; channel?: SaslChannel; name?: string } = {}): Promise<SaslOutcome | undefined> {
+async function show(
+  token: string,
+  {
+    mechanism = none,
+    made = mechanism,
+    agent = phone,
+    invalidate = false,
+    channel = boundChannel,
+    name = 'juliet',
+  }: {
+    mechanism?: string;
+    made?: string;
+    agent?: UserAgent;
+    invalidate?: boolean;
+    channel?: SaslChannel;
+    name?: string;
+  } = {},
+): Promise<SaslOutcome | undefined> {
   const binding = channel.bindings.get(bindingFor.get(made) ?? '');
-  return authenticator.begin(channel, mechanism, undefined, { ...agent, fast: { invalidate } })?.respond(shown(name, token, binding));
+  return authenticator
+    .begin(channel, mechanism, undefined, { ...agent, fast: { invalidate } })
+    ?.respond(shown(name, token, binding));
 }
 
 const typeOf = async (outcome: Promise<SaslOutcome | undefined>): Promise<string | undefined> => {
@@ -66,26 +94,42 @@ describe('tokens: the mechanisms', () => {
     expect(authenticatorWith({ secret: undefined } as never).tokenMechanisms?.(channel)).toEqual([]);
   });
 
-  test.each([exporter, endPoint, none])('%s: client and server prove to each other that they know the token (draft §3)', async (mechanism) => {
-    const token = await issued(mechanism);
-    const outcome = await show(token, { mechanism });
-    expect(outcome).toMatchObject({ type: 'success', account: juliet });
-    expect(isAnswered(outcome?.type === 'success' ? outcome.data : undefined, token, boundChannel.bindings.get(bindingFor.get(mechanism) ?? ''))).toBe(true);
-  });
+  test.each([exporter, endPoint, none])(
+    '%s: client and server prove to each other that they know the token (draft §3)',
+    async (mechanism) => {
+      const token = await issued(mechanism);
+      const outcome = await show(token, { mechanism });
+      expect(outcome).toMatchObject({ type: 'success', account: juliet });
+      expect(
+        isAnswered(
+          outcome?.type === 'success' ? outcome.data : undefined,
+          token,
+          boundChannel.bindings.get(bindingFor.get(mechanism) ?? ''),
+        ),
+      ).toBe(true);
+    },
+  );
 
-  test.each([exporter, endPoint, none].flatMap((made) => [exporter, endPoint, none].filter((other) => other !== made).map((shownBy) => [made, shownBy] as const)))(
-    'a token for %s is none for %s (XEP-0484 §3.4)', async (made, mechanism) => {
-      const token = await issued(made);
-      expect(await show(token, { mechanism })).toEqual(expired);
-      expect(await show(token, { mechanism, made })).toEqual(expired);
-      expect(await typeOf(show(token, { mechanism: made }))).toBe('success');
-    });
+  test.each(
+    [exporter, endPoint, none].flatMap((made) =>
+      [exporter, endPoint, none].filter((other) => other !== made).map((shownBy) => [made, shownBy] as const),
+    ),
+  )('a token for %s is none for %s (XEP-0484 §3.4)', async (made, mechanism) => {
+    const token = await issued(made);
+    expect(await show(token, { mechanism })).toEqual(expired);
+    expect(await show(token, { mechanism, made })).toEqual(expired);
+    expect(await typeOf(show(token, { mechanism: made }))).toBe('success');
+  });
 
   test('what was overheard on one connection opens nothing on another, where it is bound to the connection (XEP-0484 §6)', async () => {
     const token = await issued(exporter);
     const overheard = shown('juliet', token, boundChannel.bindings.get('tls-exporter'));
     const elsewhere = { ...boundChannel, bindings: new Map([['tls-exporter', new Uint8Array(32)]]) };
-    expect(await authenticator.begin(elsewhere, exporter, undefined, { ...phone, fast: { invalidate: false } })?.respond(overheard)).toEqual(expired);
+    expect(
+      await authenticator
+        .begin(elsewhere, exporter, undefined, { ...phone, fast: { invalidate: false } })
+        ?.respond(overheard),
+    ).toEqual(expired);
   });
 
   test.each<readonly [string, string | undefined, string]>([
@@ -93,33 +137,50 @@ describe('tokens: the mechanisms', () => {
     ['no base64', '!', 'incorrect-encoding'],
     ['no name', encode(`\0${'x'.repeat(32)}`), 'malformed-request'],
     ['a name alone', encode('juliet'), 'malformed-request'],
-    ['a name that is no UTF-8', Buffer.concat([Buffer.of(0xff, 0), Buffer.alloc(32)]).toString('base64'), 'malformed-request'],
+    [
+      'a name that is no UTF-8',
+      Buffer.concat([Buffer.of(0xff, 0), Buffer.alloc(32)]).toString('base64'),
+      'malformed-request',
+    ],
     ['a hash of another length', encode('juliet\0short'), 'malformed-request'],
     ['the name of nobody', shown('tybalt', 'x'), 'credentials-expired'],
-    ['a name that can be nobody\'s', shown('a b@c', 'x'), 'credentials-expired'],
+    ["a name that can be nobody's", shown('a b@c', 'x'), 'credentials-expired'],
   ])('%s fails (RFC 6120 §6.5)', async (_what, data, condition) => {
-    expect(await authenticator.begin(boundChannel, none, undefined, { ...phone, fast: { invalidate: false } })?.respond(data)).toEqual({ type: 'failure', condition });
+    expect(
+      await authenticator
+        .begin(boundChannel, none, undefined, { ...phone, fast: { invalidate: false } })
+        ?.respond(data),
+    ).toEqual({ type: 'failure', condition });
   });
 
   test('they are for tokens only: without the word of the client that it shows one there is no such mechanism (XEP-0484 §3.4)', () => {
-    for (const agent of [undefined, phone]) expect(authenticator.begin(boundChannel, none, undefined, agent)).toBeUndefined();
+    for (const agent of [undefined, phone])
+      expect(authenticator.begin(boundChannel, none, undefined, agent)).toBeUndefined();
   });
 });
 
 describe('tokens: who gets one', () => {
   test('a client that has proved its password, and asks (XEP-0484 §3.3)', async () => {
-    expect(tokenIn(await logIn({ ...phone, tokenFor: none }))).toEqual({ token: expect.stringMatching(/^[\w-]{43}$/), expiry: now + 21 * day });
+    expect(tokenIn(await logIn({ ...phone, tokenFor: none }))).toEqual({
+      token: expect.stringMatching(/^[\w-]{43}$/),
+      expiry: now + 21 * day,
+    });
   });
 
   test.each<readonly [string, UserAgent | undefined, string]>([
-    ['does not ask', phone, 'old'], ['does not name itself', undefined, 'old'], ['asks for a mechanism that is not offered', { ...phone, tokenFor: 'HT-SHA-512-NONE' }, 'old'], ['has another password', { ...phone, tokenFor: none }, 'new'],
+    ['does not ask', phone, 'old'],
+    ['does not name itself', undefined, 'old'],
+    ['asks for a mechanism that is not offered', { ...phone, tokenFor: 'HT-SHA-512-NONE' }, 'old'],
+    ['has another password', { ...phone, tokenFor: none }, 'new'],
   ])('not one that %s', async (_what, agent, password) => {
     expect(await logIn(agent, password)).not.toHaveProperty('token');
   });
 
   test('nor an anonymous one', async () => {
     authenticator = authenticatorWith({ anonymous: true });
-    expect(await authenticator.begin(boundChannel, 'ANONYMOUS', undefined, { ...phone, tokenFor: none })?.respond(undefined)).not.toHaveProperty('token');
+    expect(
+      await authenticator.begin(boundChannel, 'ANONYMOUS', undefined, { ...phone, tokenFor: none })?.respond(undefined),
+    ).not.toHaveProperty('token');
   });
 
   test('what the store has is no token, and opens nothing without the secret of the server', async () => {
@@ -154,11 +215,17 @@ describe('tokens: how long they are good', () => {
   });
 
   test.each<readonly [string, () => Promise<unknown>]>([
-    ['the password is another', () => store.perform({ op: 'credentials.write', account: juliet, credentials: passwords.new })],
-    ['the account is no more, though the name is somebody else\'s', async () => {
-      await store.perform({ op: 'account.remove', account: juliet });
-      await store.perform({ op: 'account.create', account: juliet, credentials: passwords.old });
-    }],
+    [
+      'the password is another',
+      () => store.perform({ op: 'credentials.write', account: juliet, credentials: passwords.new }),
+    ],
+    [
+      "the account is no more, though the name is somebody else's",
+      async () => {
+        await store.perform({ op: 'account.remove', account: juliet });
+        await store.perform({ op: 'account.create', account: juliet, credentials: passwords.old });
+      },
+    ],
     ['the client says so (XEP-0484 §3.6)', () => show(tokens[0] ?? '', { invalidate: true })],
   ])('not when %s', async (_when, change) => {
     tokens = [await issued()];
@@ -174,7 +241,8 @@ describe('tokens: how long they are good', () => {
       ...store,
       async perform(request) {
         const reply = await store.perform(request);
-        if (request.op === 'credentials.read') await store.perform({ op: 'credentials.write', account: juliet, credentials: passwords.new });
+        if (request.op === 'credentials.read')
+          await store.perform({ op: 'credentials.write', account: juliet, credentials: passwords.new });
         return reply;
       },
     };
@@ -184,25 +252,34 @@ describe('tokens: how long they are good', () => {
     expect(await show(token)).toEqual(expired);
   });
 
-  test.each([[true, false], [false, true]])('who gives its token up leaves none behind, though it comes over two connections at once', async (...invalidate) => {
-    const token = await issued();
-    now += day;
-    const outcomes = await Promise.all(invalidate.map((isLast) => show(token, { invalidate: isLast })));
-    for (const outcome of outcomes) if (outcome?.type === 'success' && outcome.token) expect(await show(outcome.token.token)).toEqual(expired);
-    expect(await show(token)).toEqual(expired);
-  });
+  test.each([
+    [true, false],
+    [false, true],
+  ])(
+    'who gives its token up leaves none behind, though it comes over two connections at once',
+    async (...invalidate) => {
+      const token = await issued();
+      now += day;
+      const outcomes = await Promise.all(invalidate.map((isLast) => show(token, { invalidate: isLast })));
+      for (const outcome of outcomes)
+        if (outcome?.type === 'success' && outcome.token) expect(await show(outcome.token.token)).toEqual(expired);
+      expect(await show(token)).toEqual(expired);
+    },
+  );
 
   test('a last log-in gives no new one unless the client asks (XEP-0484 §3.6)', async () => {
     const [first, second] = [await issued(), await issued(none, { digest: 'her desk' })];
     now += day;
     expect(await show(first, { invalidate: true })).not.toHaveProperty('token');
-    const next = tokenIn(await show(second, { invalidate: true, agent: { digest: 'her desk', tokenFor: exporter } })).token;
+    const next = tokenIn(
+      await show(second, { invalidate: true, agent: { digest: 'her desk', tokenFor: exporter } }),
+    ).token;
     expect(await typeOf(show(next, { mechanism: exporter, agent: { digest: 'her desk' } }))).toBe('success');
   });
 });
 
 describe('tokens: several clients', () => {
-  test('one has no use of another\'s', async () => {
+  test("one has no use of another's", async () => {
     expect(await show(await issued(), { agent: { digest: 'her desk' } })).toEqual(expired);
   });
 
@@ -210,9 +287,14 @@ describe('tokens: several clients', () => {
     const agents = Array.from({ length: 10 }, (_, index) => ({ digest: `client ${index}` }));
     const tokens = await Promise.all(agents.map((agent) => issued(none, agent)));
     now += day;
-    const next = await Promise.all([...agents, ...agents].map(async (agent, index) => tokenIn(await show(tokens[index % 10] ?? '', { agent })).token));
+    const next = await Promise.all(
+      [...agents, ...agents].map(
+        async (agent, index) => tokenIn(await show(tokens[index % 10] ?? '', { agent })).token,
+      ),
+    );
     expect(next.slice(10)).toEqual(next.slice(0, 10));
-    for (const [index, agent] of agents.entries()) expect(await typeOf(show(next[index] ?? '', { agent }))).toBe('success');
+    for (const [index, agent] of agents.entries())
+      expect(await typeOf(show(next[index] ?? '', { agent }))).toBe('success');
   });
 
   test('an account has only so many, and the oldest gives its place', async () => {
@@ -223,6 +305,10 @@ describe('tokens: several clients', () => {
       tokens.push(await issued(none, agent));
       now += 1;
     }
-    expect(await Promise.all(clients.map((agent, index) => typeOf(show(tokens[index] ?? '', { agent }))))).toEqual(['credentials-expired', 'success', 'success']);
+    expect(await Promise.all(clients.map((agent, index) => typeOf(show(tokens[index] ?? '', { agent }))))).toEqual([
+      'credentials-expired',
+      'success',
+      'success',
+    ]);
   });
 });

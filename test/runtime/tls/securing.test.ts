@@ -20,13 +20,24 @@ afterEach(() => {
 /** A client's connection at both of its ends.
  *  @param amid called when the handshake has begun */
 async function secured(identity: Identity, amid = (): void => {}): Promise<Secured & { readonly client: TLSSocket }> {
-  const secure = securedForClients({ policy: { authenticator: politeAuthenticator, domain: 'localhost', tlsRequired: true, insecurePlain: false }, identity, timeoutMs: 5000 });
+  const secure = securedForClients({
+    policy: { authenticator: politeAuthenticator, domain: 'localhost', tlsRequired: true, insecurePlain: false },
+    identity,
+    timeoutMs: 5000,
+  });
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const accepted = once(server, 'connection') as Promise<[Socket]>;
-  const client = connectTls({ socket: connect((server.address() as AddressInfo).port, '127.0.0.1'), rejectUnauthorized: false });
+  const client = connectTls({
+    socket: connect((server.address() as AddressInfo).port, '127.0.0.1'),
+    rejectUnauthorized: false,
+  });
   const [plain] = await accepted;
-  ends.push(() => client.destroy(), () => plain.destroy(), () => server.close());
+  ends.push(
+    () => client.destroy(),
+    () => plain.destroy(),
+    () => server.close(),
+  );
   const securing = secure(plain);
   amid();
   return { ...(await securing), client };
@@ -43,8 +54,10 @@ test('securing: on one machine the answer to a client waits a moment, since @xmp
 test('securing: a connection is bound to the certificate that its client was shown, though there is another by the end of the handshake (RFC 5929 §4.1)', async () => {
   const [first, second] = [await certificate(), await certificate()];
   const identity = new Identity(first);
-  const endPointOf = ({ security }: Secured): Buffer => Buffer.from(security.sasl.bindings.get('tls-server-end-point') ?? []);
-  const shownTo = (client: TLSSocket): Buffer | undefined => serverEndPoint(client.getPeerX509Certificate()?.raw ?? Buffer.alloc(0));
+  const endPointOf = ({ security }: Secured): Buffer =>
+    Buffer.from(security.sasl.bindings.get('tls-server-end-point') ?? []);
+  const shownTo = (client: TLSSocket): Buffer | undefined =>
+    serverEndPoint(client.getPeerX509Certificate()?.raw ?? Buffer.alloc(0));
   const early = await secured(identity, () => identity.renew(second));
   const late = await secured(identity);
   expect(endPointOf(early)).toEqual(shownTo(early.client));

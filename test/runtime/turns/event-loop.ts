@@ -1,5 +1,6 @@
-/** An event loop with sockets, in simulated time: what src/runtime does with real ones, around its own intake and shares. Everybody else writes as much as
- *  the server will read; one client asks one question. Not here: what must hold (nobody-waits.ts). @module */
+/** An event loop with sockets, in simulated time: what src/runtime does with real ones, around its own intake and
+ *  shares. Everybody else writes as much as the server will read; one client asks one question. Not here: what must
+ *  hold (nobody-waits.ts). @module */
 import { Intake } from '../../../src/runtime/connection/intake.ts';
 import type { Loop, Sharing } from '../../../src/runtime/driver/shares.ts';
 
@@ -42,17 +43,22 @@ export function play({ writers, costs, askedIn }: Flood, makeShares: (loop: Loop
   let answeredAt = Infinity;
   const join = (left: number, costMs: number, answered?: () => void): Peer => {
     const peer: Peer = {
-      inside: 0, isPaused: false, left,
-      intake: new Intake({
-        parse: (bytes) => Array.from({ length: bytes.length }, () => ({ type: 'end' }) as const),
-        receive() {
-          now += costMs;
-          peer.inside -= 1;
-          answered?.();
+      inside: 0,
+      isPaused: false,
+      left,
+      intake: new Intake(
+        {
+          parse: (bytes) => Array.from({ length: bytes.length }, () => ({ type: 'end' }) as const),
+          receive() {
+            now += costMs;
+            peer.inside -= 1;
+            answered?.();
+          },
+          spent: () => {},
+          idle: () => void (peer.isPaused = false),
         },
-        spent: () => {},
-        idle: () => void (peer.isPaused = false),
-      }, shares),
+        shares,
+      ),
     };
     return peer;
   };
@@ -67,7 +73,10 @@ export function play({ writers, costs, askedIn }: Flood, makeShares: (loop: Loop
     }
     // Whoever asks is read last.
     for (const peer of [...others, asker]) read(peer);
-    mostInside = Math.max(mostInside, others.reduce((sum, { inside }) => sum + inside, 0));
+    mostInside = Math.max(
+      mostInside,
+      others.reduce((sum, { inside }) => sum + inside, 0),
+    );
     const due = later;
     later = [];
     for (const run of due) run();

@@ -7,6 +7,10 @@ test('a question is answered within a bound, whatever others send (THEOREMS T14)
 });
 
 test.each(Object.keys(wrongShares))('a server that shares its time so refutes it: %s', (name) => {
-  const found = checkNobodyWaits({ runs: 300, seed: 14, ...(wrongShares[name] && { makeShares: wrongShares[name].make }) });
+  const found = checkNobodyWaits({
+    runs: 300,
+    seed: 14,
+    ...(wrongShares[name] && { makeShares: wrongShares[name].make }),
+  });
   expect(found?.fault).toMatch(/waited/);
 });

@@ -1,4 +1,5 @@
-/** A PostgreSQL of one's own, from Debian's package: in a temporary directory, on a Unix socket there and on a loopback address. @module */
+/** A PostgreSQL of one's own, from Debian's package: in a temporary directory, on a Unix socket there and on a loopback
+ *  address. @module */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { randomInt } from 'node:crypto';
@@ -42,7 +43,18 @@ export class Cluster {
     if (!isInstalled) throw new Error('PostgreSQL is not installed: apt-get install postgresql');
     this.directory = mkdtempSync(join(tmpdir(), 'waystate-postgres-'));
     if (user) chownSync(this.directory, user.uid, user.gid);
-    const options = ['-D', 'data', '-U', 'admin', '-E', 'UTF8', '--no-locale', '--no-sync', '--auth-local=trust', '--auth-host=scram-sha-256'];
+    const options = [
+      '-D',
+      'data',
+      '-U',
+      'admin',
+      '-E',
+      'UTF8',
+      '--no-locale',
+      '--no-sync',
+      '--auth-local=trust',
+      '--auth-host=scram-sha-256',
+    ];
     await promisify(execFile)(join(programs, 'initdb'), options, { ...user, cwd: this.directory });
     process.on('exit', this.#abort);
     await this.start();
@@ -51,12 +63,27 @@ export class Cluster {
   }
 
   async start(...more: readonly string[]): Promise<void> {
-    const settings = [`listen_addresses=${this.host}`, `port=${this.port}`, `unix_socket_directories=${this.directory}`, ...this.#settings, ...more];
-    const child = spawn(join(programs, 'postgres'), ['-D', 'data', ...settings.map((each) => `--${each}`)], { ...user, cwd: this.directory, stdio: ['ignore', 'ignore', 'pipe'] });
+    const settings = [
+      `listen_addresses=${this.host}`,
+      `port=${this.port}`,
+      `unix_socket_directories=${this.directory}`,
+      ...this.#settings,
+      ...more,
+    ];
+    const child = spawn(join(programs, 'postgres'), ['-D', 'data', ...settings.map((each) => `--${each}`)], {
+      ...user,
+      cwd: this.directory,
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     this.#process = child;
     let log = '';
     await new Promise<void>((resolve, reject) => {
-      child.stderr.setEncoding('utf8').on('data', (text: string) => (log = log.slice(-2000) + text).includes('ready to accept connections') && resolve());
+      child.stderr
+        .setEncoding('utf8')
+        .on(
+          'data',
+          (text: string) => (log = log.slice(-2000) + text).includes('ready to accept connections') && resolve(),
+        );
       child.on('error', reject).on('close', () => reject(new Error(`PostgreSQL has not started: ${log}`)));
     });
   }
@@ -76,12 +103,24 @@ export class Cluster {
 
   /** Empties the store, which is far quicker than to make another. */
   async empty(): Promise<void> {
-    await this.sql(`${tables.toReversed().map((table) => `DELETE FROM ${table};`).join('')} INSERT INTO retired VALUES (0, 0, 0)`);
+    await this.sql(
+      `${tables
+        .toReversed()
+        .map((table) => `DELETE FROM ${table};`)
+        .join('')} INSERT INTO retired VALUES (0, 0, 0)`,
+    );
   }
 
   /** As the superuser. */
   async sql(text: string, database = 'waystate'): Promise<readonly Record<string, unknown>[]> {
-    const client = new pg.Client({ host: this.directory, port: this.port, user: 'admin', database, ssl: false, options: '-c search_path=waystate' });
+    const client = new pg.Client({
+      host: this.directory,
+      port: this.port,
+      user: 'admin',
+      database,
+      ssl: false,
+      options: '-c search_path=waystate',
+    });
     await client.connect();
     return (await client.query<Record<string, unknown>>(text).finally(() => client.end())).rows;
   }

@@ -8,7 +8,9 @@ import { password } from './cluster.ts';
 export class Line {
   url = '';
   #relay!: Relay;
-  #trap: { readonly word: string; readonly loses: 'question' | 'answer'; readonly sprung: (near: Socket) => void } | undefined;
+  #trap:
+    | { readonly word: string; readonly loses: 'question' | 'answer'; readonly sprung: (near: Socket) => void }
+    | undefined;
 
   /** It ends with the test. */
   static async to(target: Endpoint): Promise<Line> {
@@ -37,13 +39,15 @@ export class Line {
   #join(near: Socket, far: Socket): void {
     let isSilent = false;
     far.on('data', (data) => isSilent || near.write(data)).on('close', () => near.end());
-    near.on('close', () => isSilent || far.end()).on('data', (data) => {
-      const trap = this.#trap;
-      if (isSilent) return;
-      if (trap === undefined || !data.includes(trap.word)) return void far.write(data);
-      [isSilent, this.#trap] = [true, undefined];
-      if (trap.loses === 'question') trap.sprung(near);
-      else far.once('data', () => trap.sprung(near)).write(data);
-    });
+    near
+      .on('close', () => isSilent || far.end())
+      .on('data', (data) => {
+        const trap = this.#trap;
+        if (isSilent) return;
+        if (trap === undefined || !data.includes(trap.word)) return void far.write(data);
+        [isSilent, this.#trap] = [true, undefined];
+        if (trap.loses === 'question') trap.sprung(near);
+        else far.once('data', () => trap.sprung(near)).write(data);
+      });
   }
 }

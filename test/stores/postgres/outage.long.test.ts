@@ -1,4 +1,5 @@
-/** The way to the database: what breaks it, who else wants the database, and TLS. Nothing that was answered is lost, and nothing is done twice. @module */
+/** The way to the database: what breaks it, who else wants the database, and TLS. Nothing that was answered is lost,
+ *  and nothing is done twice. @module */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Store } from '../../../src/core/store/store.ts';
 import { silenceMs } from '../../../src/stores/postgres/connection.ts';
@@ -8,10 +9,12 @@ import { create, juliet } from '../fixtures.ts';
 import { Line } from './line.ts';
 import { withPostgres } from './suite.ts';
 
-const append = (store: Store, xml: string): Promise<string> => store.perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: Infinity });
+const append = (store: Store, xml: string): Promise<string> =>
+  store.perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: Infinity });
 
 withPostgres('postgres, the connection', (cluster, open) => {
-  const kept = async (): Promise<unknown[]> => (await cluster.sql('SELECT xml FROM offline ORDER BY sequence')).map(({ xml }) => xml);
+  const kept = async (): Promise<unknown[]> =>
+    (await cluster.sql('SELECT xml FROM offline ORDER BY sequence')).map(({ xml }) => xml);
 
   async function behindLine(options: Partial<PostgresStoreOptions> = {}) {
     const line = await Line.to(cluster);
@@ -21,15 +24,27 @@ withPostgres('postgres, the connection', (cluster, open) => {
     return { line, store, back: back.promise };
   }
 
-  test.each([['question', 'offline.append'], ['answer', 'offline.append'], ['question', 'COMMIT'], ['answer', 'COMMIT']] as const)(
-    'when the %s of %s is lost, a group is carried out once, and has its own replies', async (loses, word) => {
+  test.each([
+    ['question', 'offline.append'],
+    ['answer', 'offline.append'],
+    ['question', 'COMMIT'],
+    ['answer', 'COMMIT'],
+  ] as const)(
+    'when the %s of %s is lost, a group is carried out once, and has its own replies',
+    async (loses, word) => {
       const { line, store } = await behindLine();
       const lost = line.lose(loses, word);
       const group = [append(store, 'a'), store.perform({ op: 'account.read', account: juliet }), append(store, 'b')];
       (await lost).destroy();
-      expect(await Promise.all([...group, append(store, 'c')])).toEqual(['stored', { exists: true, offline: 1, aside: 0 }, 'stored', 'stored']);
+      expect(await Promise.all([...group, append(store, 'c')])).toEqual([
+        'stored',
+        { exists: true, offline: 1, aside: 0 },
+        'stored',
+        'stored',
+      ]);
       expect(await kept()).toEqual(['a', 'b', 'c']);
-    });
+    },
+  );
 
   test('a connection that falls silent is given up', async () => {
     const { line, store } = await behindLine();
@@ -63,7 +78,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
   test('a request that has waited too long is refused and not kept, and the store goes on when the database is back', async () => {
     const { line, store, back } = await behindLine({ patienceMs: 0 });
     line.down();
-    await expect(append(store, 'a')).rejects.toThrow('can\'t be reached');
+    await expect(append(store, 'a')).rejects.toThrow("can't be reached");
     line.up();
     await back;
     expect([await append(store, 'b'), await kept()]).toEqual(['stored', ['b']]);
@@ -86,17 +101,20 @@ withPostgres('postgres, the connection', (cluster, open) => {
     expect(await append(store, 'a')).toBe('stored');
   });
 
-  test.each(['is still there', 'has gone again'])('a store writes nothing after another took the database in its absence, which %s', async (how) => {
-    const { line, store } = await behindLine();
-    line.down();
-    const late = append(store, 'old').catch((error: Error) => error.message);
-    const other = await open();
-    await append(other, 'new');
-    if (how === 'has gone again') await other.close();
-    line.up();
-    expect([await late, await kept()]).toEqual([(await store.failure).message, ['new']]);
-    expect(await late).toContain('was taken over by process');
-  });
+  test.each(['is still there', 'has gone again'])(
+    'a store writes nothing after another took the database in its absence, which %s',
+    async (how) => {
+      const { line, store } = await behindLine();
+      line.down();
+      const late = append(store, 'old').catch((error: Error) => error.message);
+      const other = await open();
+      await append(other, 'new');
+      if (how === 'has gone again') await other.close();
+      line.up();
+      expect([await late, await kept()]).toEqual([(await store.failure).message, ['new']]);
+      expect(await late).toContain('was taken over by process');
+    },
+  );
 
   test('the epoch alone stops a store whose connection and lock are whole', async () => {
     const { store } = await behindLine();
@@ -116,7 +134,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
   test('a migration that is cut off leaves nothing half made', async () => {
     const [url, line] = [await cluster.database('waystate2'), await Line.to(cluster)];
     void line.lose('answer', 'UPDATE waystate_version').then(() => line.down());
-    await expect(open({ url: `${line.url}2` })).rejects.toThrow('can\'t be reached');
+    await expect(open({ url: `${line.url}2` })).rejects.toThrow("can't be reached");
     expect(await cluster.sql("SELECT FROM pg_tables WHERE schemaname = 'waystate'", 'waystate2')).toEqual([]);
     await open({ url });
   });
@@ -129,12 +147,18 @@ withPostgres('postgres, the connection', (cluster, open) => {
     const { key, cert } = await authority.issue(['localhost']);
     const ca = `sslrootcert=${cluster.file('ca', authority.cert)}`;
     await cluster.stop();
-    await cluster.start('ssl=on', `ssl_key_file=${cluster.file('key', key)}`, `ssl_cert_file=${cluster.file('cert', cert)}`);
+    await cluster.start(
+      'ssl=on',
+      `ssl_key_file=${cluster.file('key', key)}`,
+      `ssl_cert_file=${cluster.file('cert', cert)}`,
+    );
     await expect(open({ url: `${named}?sslmode=verify-full` })).rejects.toThrow('no trusted authority');
     await expect(open({ url: `${url}?${ca}` })).rejects.toThrow('for another name');
     for (const each of [`${named}?${ca}`, `${url}?sslmode=verify-ca&${ca}`, `${url}?sslmode=require`]) {
       const store = await open({ url: each });
-      expect(await cluster.sql("SELECT ssl FROM pg_stat_ssl JOIN pg_locks USING (pid) WHERE locktype = 'advisory'")).toEqual([{ ssl: true }]);
+      expect(
+        await cluster.sql("SELECT ssl FROM pg_stat_ssl JOIN pg_locks USING (pid) WHERE locktype = 'advisory'"),
+      ).toEqual([{ ssl: true }]);
       await store.close();
     }
   });

@@ -5,7 +5,8 @@ import { Queue } from '../../../src/stores/postgres/queue.ts';
 test('queue: what finds no room is refused, what is overdue makes room, and a big request is a group of its own', () => {
   const queue = new Queue();
   const refused: number[] = [];
-  const add = (at: number): void => queue.add({ text: 'x'.repeat(20 * 2 ** 20), writes: true, at, resolve: () => {}, reject: () => refused.push(at) });
+  const add = (at: number): void =>
+    queue.add({ text: 'x'.repeat(20 * 2 ** 20), writes: true, at, resolve: () => {}, reject: () => refused.push(at) });
   [1, 2, 3, 4].forEach(add);
   queue.expire(new Error('overdue'), 1);
   [5, 6].forEach(add);

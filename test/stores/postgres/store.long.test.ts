@@ -1,4 +1,5 @@
-/** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands (test/cli/data/postgres.long.test.ts). @module */
+/** PostgreSQL does what every store must. Not here: a database that goes away (outage.long.test.ts), the commands
+ *  (test/cli/data/postgres.long.test.ts). @module */
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
@@ -18,7 +19,9 @@ withPostgres('postgres', (cluster, open) => {
   durableContract(underContract);
 
   test('it replies as its whole history says', { timeout: 180_000 }, async () => {
-    expect((await checkStore(() => cluster.empty().then(() => open()), { runs: 40, seed: 5222 })).failure).toBeUndefined();
+    expect(
+      (await checkStore(() => cluster.empty().then(() => open()), { runs: 40, seed: 5222 })).failure,
+    ).toBeUndefined();
   });
 
   test('every write that a killed process was told of is there, in order', { timeout: 180_000 }, async () => {
@@ -28,7 +31,9 @@ withPostgres('postgres', (cluster, open) => {
   test('the requests of one turn share one commit, also when one of them is for nobody', async () => {
     const store = await open();
     await Promise.all([
-      ...Array.from({ length: 200 }, (_, index) => store.perform({ op: 'account.create', account: jid(`a${index}@d.example`), credentials: credentials() })),
+      ...Array.from({ length: 200 }, (_, index) =>
+        store.perform({ op: 'account.create', account: jid(`a${index}@d.example`), credentials: credentials() }),
+      ),
       expect(store.perform({ op: 'privacy.write', account: romeo, xml: null })).rejects.toThrow('has no account'),
     ]);
     expect(await cluster.sql('SELECT commits::integer FROM shard')).toEqual([{ commits: 1 }]);
@@ -37,9 +42,15 @@ withPostgres('postgres', (cluster, open) => {
   test('a request that PostgreSQL itself refuses fails alone', async () => {
     const store = await open();
     await create((request) => store.perform(request));
-    const results = await Promise.allSettled(['a', 'b', '\0', 'c', '\ud800'].map((xml) => store.perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: 9 })));
+    const results = await Promise.allSettled(
+      ['a', 'b', '\0', 'c', '\ud800'].map((xml) =>
+        store.perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: 9 }),
+      ),
+    );
     expect(results.map(({ status }) => status === 'fulfilled')).toEqual([true, true, false, true, true]);
-    expect((await store.perform({ op: 'offline.read', account: juliet, maxBytes: 99 })).messages.map(({ xml }) => xml)).toEqual(['a', 'b', 'c', '\ufffd']);
+    expect(
+      (await store.perform({ op: 'offline.read', account: juliet, maxBytes: 99 })).messages.map(({ xml }) => xml),
+    ).toEqual(['a', 'b', 'c', '\ufffd']);
   });
 
   test('names may be longer than an entry of an index', async () => {
@@ -51,25 +62,48 @@ withPostgres('postgres', (cluster, open) => {
     await store.perform({ op: 'node.write', owner: juliet, node: name, record: { options: {} }, most: 1 });
     await store.perform({ op: 'item.write', owner: juliet, node: name, item, most: 1 });
     expect(await store.perform({ op: 'document.read', account: juliet, space: name, key: name })).toBe('<a/>');
-    expect(await store.perform({ op: 'item.read', owner: juliet, node: name, ids: [name], isLast: false, limit: 1, maxLength: 1 })).toMatchObject({ items: [item] });
+    expect(
+      await store.perform({
+        op: 'item.read',
+        owner: juliet,
+        node: name,
+        ids: [name],
+        isLast: false,
+        limit: 1,
+        maxLength: 1,
+      }),
+    ).toMatchObject({ items: [item] });
   });
 
   test('a big archive of a removed account goes by itself, also after a restart', async () => {
     const store = await open();
     await create((request) => store.perform(request));
-    await store.perform({ op: 'archive.append', entries: Array.from({ length: 600 }, () => ({ owner: juliet, peer: romeo, at: 1, xml: '<a/>' })) });
+    await store.perform({
+      op: 'archive.append',
+      entries: Array.from({ length: 600 }, () => ({ owner: juliet, peer: romeo, at: 1, xml: '<a/>' })),
+    });
     await Promise.all([store.perform({ op: 'account.remove', account: juliet }), store.close()]);
     await open();
-    await expect.poll(() => cluster.sql('SELECT id FROM archive UNION SELECT id FROM peer UNION SELECT id FROM owner'), { timeout: 50_000 }).toEqual([]);
+    await expect
+      .poll(() => cluster.sql('SELECT id FROM archive UNION SELECT id FROM peer UNION SELECT id FROM owner'), {
+        timeout: 50_000,
+      })
+      .toEqual([]);
   });
 
   test('its tables have the columns of SQLite, as a copy needs', async () => {
     using sqlite = new DatabaseSync(':memory:');
     migrate(sqlite);
-    const theirs = sqlite.prepare("SELECT t.name || '.' || c.name AS name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c ORDER BY 1").all();
-    expect(await cluster.sql(`
+    const theirs = sqlite
+      .prepare(
+        "SELECT t.name || '.' || c.name AS name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c ORDER BY 1",
+      )
+      .all();
+    expect(
+      await cluster.sql(`
       SELECT table_name || '.' || column_name AS name FROM information_schema.columns
-      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version', 'life', 'fence', 'home', 'note', 'account_lock') ORDER BY 1`)).toEqual(theirs);
+      WHERE table_schema = 'waystate' AND table_name NOT IN ('shard', 'waystate_version', 'life', 'fence', 'home', 'note', 'account_lock') ORDER BY 1`),
+    ).toEqual(theirs);
   });
 
   test('the functions of another release are replaced', async () => {
@@ -81,7 +115,9 @@ withPostgres('postgres', (cluster, open) => {
     const state = 'SELECT * FROM shard, waystate_version';
     await cluster.sql('UPDATE waystate_version SET migrations = migrations + 1');
     const before = await cluster.sql(state);
-    await expect(open()).rejects.toThrow(/was written by a newer release of Waystate \(schema \d+; this release supports up to \d+\)\.$/);
+    await expect(open()).rejects.toThrow(
+      /was written by a newer release of Waystate \(schema \d+; this release supports up to \d+\)\.$/,
+    );
     expect(await cluster.sql(state)).toEqual(before);
     await cluster.sql('UPDATE waystate_version SET migrations = migrations - 1');
   });

@@ -1,4 +1,5 @@
-/** Kills a process in the middle of its work on a store, and looks for what it was told. Not here: the process (victim.ts). @module */
+/** Kills a process in the middle of its work on a store, and looks for what it was told. Not here: the process
+ *  (victim.ts). @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +24,8 @@ export async function killed(victim: Victim, lines: number, afterMs: number): Pr
   let complaint = '';
   victim.stderr.setEncoding('utf8').on('data', (text: string) => (complaint += text));
   const gone = once(victim, 'close');
-  while (told.split('\n').length <= lines && victim.stdout.readable) await Promise.race([once(victim.stdout, 'data'), gone]);
+  while (told.split('\n').length <= lines && victim.stdout.readable)
+    await Promise.race([once(victim.stdout, 'data'), gone]);
   await new Promise((resolve) => setTimeout(resolve, afterMs));
   victim.kill('SIGKILL');
   expect(await gone, complaint).toEqual([null, 'SIGKILL']);
@@ -33,7 +35,7 @@ export async function killed(victim: Victim, lines: number, afterMs: number): Pr
 
 /** The same pseudo-random numbers below 1 in every run (Park and Miller). */
 function* random(seed: number): Generator<number, never> {
-  for (let state = seed; ; ) yield (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647;
+  for (let state = seed; ;) yield (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647;
 }
 
 /** The places of one account as they must be: rounds in order, and of each round every third message
@@ -57,28 +59,59 @@ function assertNewest(owner: string, page: ItemPage | null, published: readonly 
 
 /** Kills a writer again and again.
  *  @returns how much there was to look for */
-export async function assertKillsLoseNothing(place: string, open: () => Promise<FullStore>, assertIntact = (): void => {}): Promise<Record<'acknowledged' | 'inArchives' | 'published', number>> {
+export async function assertKillsLoseNothing(
+  place: string,
+  open: () => Promise<FullStore>,
+  assertIntact = (): void => {},
+): Promise<Record<'acknowledged' | 'inArchives' | 'published', number>> {
   const numbers = random(20_260_101);
   const acknowledged: string[] = [];
   const published: string[] = [];
   let inArchives = 0;
   for (let round = 0; round < 10; round++) {
     const isEarly = round % 5 === 0;
-    const lines = await killed(start('write', place, round), isEarly ? 0 : numbers.next().value * 100, numbers.next().value * (isEarly ? 300 : 10));
+    const lines = await killed(
+      start('write', place, round),
+      isEarly ? 0 : numbers.next().value * 100,
+      numbers.next().value * (isEarly ? 300 : 10),
+    );
     acknowledged.push(...lines.filter((line) => line !== 'open' && !line.startsWith('item ')));
     published.push(...lines.filter((line) => line.startsWith('item ')));
     const store = await open();
     const kept: string[] = [];
     for (const account of await store.perform({ op: 'account.list', domain: 'd.example' })) {
       const { messages } = await store.perform({ op: 'offline.read', account, maxBytes: Infinity });
-      expect(await store.perform({ op: 'account.read', account })).toEqual({ exists: true, offline: messages.length, aside: 0 });
+      expect(await store.perform({ op: 'account.read', account })).toEqual({
+        exists: true,
+        offline: messages.length,
+        aside: 0,
+      });
       const places = messages.map(({ xml }) => xml.split(' ').map(Number) as [number, number]);
       expect(places).toEqual(withoutGaps(places));
       kept.push(...messages.map(({ xml }) => `${account} ${xml}`));
-      const archive = await store.perform({ op: 'archive.read', owner: account, isLast: false, limit: Infinity, maxLength: Infinity });
-      expect(archive?.messages.map(({ id, xml }) => [id, xml])).toEqual(messages.flatMap(({ archived, xml }) => (archived === undefined ? [] : [[archived, xml]])));
+      const archive = await store.perform({
+        op: 'archive.read',
+        owner: account,
+        isLast: false,
+        limit: Infinity,
+        maxLength: Infinity,
+      });
+      expect(archive?.messages.map(({ id, xml }) => [id, xml])).toEqual(
+        messages.flatMap(({ archived, xml }) => (archived === undefined ? [] : [[archived, xml]])),
+      );
       inArchives += archive?.messages.length ?? 0;
-      assertNewest(account, await store.perform({ op: 'item.read', owner: account, node: 'motto', isLast: false, limit: Infinity, maxLength: Infinity }), published);
+      assertNewest(
+        account,
+        await store.perform({
+          op: 'item.read',
+          owner: account,
+          node: 'motto',
+          isLast: false,
+          limit: Infinity,
+          maxLength: Infinity,
+        }),
+        published,
+      );
     }
     await store.close();
     const keptLines = new Set(kept);

@@ -32,7 +32,10 @@ async function open(options: Partial<SqliteStoreOptions> = { exclusive: true }):
 
 /** What the refusal says; it must be one of an owner. */
 async function refusal(options?: Partial<SqliteStoreOptions>): Promise<string> {
-  const error: unknown = await open(options).then(() => 'it was opened', (reason: unknown) => reason);
+  const error: unknown = await open(options).then(
+    () => 'it was opened',
+    (reason: unknown) => reason,
+  );
   expect(isOwned(error), String(error)).toBe(true);
   return (error as Error).message;
 }
@@ -41,14 +44,21 @@ async function refusal(options?: Partial<SqliteStoreOptions>): Promise<string> {
 async function owning(): Promise<{ readonly pid: number; kill(): Promise<unknown> }> {
   const script = `const { sqliteStore } = await import(${JSON.stringify(new URL('../../../src/stores/sqlite/sqlite.ts', import.meta.url).href)});
     await sqliteStore({ directory: ${JSON.stringify(directory)}, exclusive: true }); console.log('open'); setInterval(() => {}, 1000);`;
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', script], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', script], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   await once(child.stdout, 'data');
   return { pid: child.pid ?? 0, kill: () => (child.kill('SIGKILL'), once(child, 'exit')) };
 }
 
 test('owner: a second one is refused in one sentence that names the first, in this process and from another', async () => {
   const first = await open();
-  expect(await refusal()).toMatch(new RegExp(`^The data directory ${directory} is in use by process ${process.pid}, since \\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d UTC\\.$`));
+  expect(await refusal()).toMatch(
+    new RegExp(
+      `^The data directory ${directory} is in use by process ${process.pid}, `
+        + 'since \\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d UTC\\.$',
+    ),
+  );
   await first.close();
   const other = await owning();
   expect(await refusal()).toContain(`is in use by process ${other.pid}, since `);
@@ -65,7 +75,8 @@ test('owner: one that is killed owns nothing any more, whatever its files say', 
 
 test('owner: a store that does not ask to be alone is opened beside it, before and after', async () => {
   const stores = [await open({}), await open(), await open({})];
-  for (const [index, store] of stores.entries()) expect(await create((request) => store.perform(request))).toBe(index === 0);
+  for (const [index, store] of stores.entries())
+    expect(await create((request) => store.perform(request))).toBe(index === 0);
 });
 
 test('owner: the same directory by another name is the same', async () => {
@@ -98,6 +109,11 @@ test('owner: who can not open the store does not keep others from it', async () 
   await open();
 });
 
-test.skipIf(!existsSync('/proc/self/fdinfo'))('owner: a directory that nothing can be written to is named, with the reason', async () => {
-  await expect(open({ exclusive: true, directory: '/proc/self/fdinfo' })).rejects.toThrow(/^cannot open the store \/proc\/self\/fdinfo\/waystate\.db: /);
-});
+test.skipIf(!existsSync('/proc/self/fdinfo'))(
+  'owner: a directory that nothing can be written to is named, with the reason',
+  async () => {
+    await expect(open({ exclusive: true, directory: '/proc/self/fdinfo' })).rejects.toThrow(
+      /^cannot open the store \/proc\/self\/fdinfo\/waystate\.db: /,
+    );
+  },
+);

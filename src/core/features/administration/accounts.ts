@@ -1,5 +1,5 @@
-/** Administrators make accounts, remove them, give them other passwords, and end their sessions, as the operator does on the command line. Spec: XEP-0133 §4.1, §4.2, §4.5, §4.7.
- *  @module */
+/** Administrators make accounts, remove them, give them other passwords, and end their sessions, as the operator does
+ *  on the command line. Spec: XEP-0133 §4.1, §4.2, §4.5, §4.7. @module */
 import type { BareJid, StreamErrorContent } from '../../../../machines/vocabulary.ts';
 import { credentialsOf } from '../../accounts/passwords.ts';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
@@ -14,7 +14,16 @@ import type { FormField } from '../../stanzas/forms.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
-import { accountField, accountsField, accountsIn, addressesIn, adminCommand, formOf, noSuch, unknown } from './fields.ts';
+import {
+  accountField,
+  accountsField,
+  accountsIn,
+  addressesIn,
+  adminCommand,
+  formOf,
+  noSuch,
+  unknown,
+} from './fields.ts';
 
 const password: FormField = { var: 'password', type: 'text-private', label: 'Password', isRequired: true };
 const again: FormField = { var: 'password-verify', type: 'text-private', label: 'Repeat the password' };
@@ -27,8 +36,17 @@ type Outcome = Task<CommandResult | StanzaError>;
 export const accountCommands: readonly Command[] = [
   adminCommand('add-user', 'Add an account', { form: formOf(accountField, password, again), run: add }),
   adminCommand('delete-user', 'Remove accounts', { form: formOf(accountsField), run: remove }),
-  adminCommand('change-user-password', 'Change the password of an account', { form: formOf(accountField, password), run: changePassword }),
-  adminCommand('end-user-session', 'End sessions', { form: () => ({ instructions: 'The address of an account ends all its sessions, an address with a resource only that one.', fields: [accountsField] }), run: end }),
+  adminCommand('change-user-password', 'Change the password of an account', {
+    form: formOf(accountField, password),
+    run: changePassword,
+  }),
+  adminCommand('end-user-session', 'End sessions', {
+    form: () => ({
+      instructions: 'The address of an account ends all its sessions, an address with a resource only that one.',
+      fields: [accountsField],
+    }),
+    run: end,
+  }),
 ];
 
 function* add(host: Host, call: CommandCall): Outcome {
@@ -41,7 +59,9 @@ function* add(host: Host, call: CommandCall): Outcome {
   const credentials = yield* credentialsOf(chosen);
   if (credentials instanceof StanzaError) return credentials;
   const isNew = yield* createAccount(host, account, credentials);
-  return isNew ? { note: `Created the account ${account}.` } : new StanzaError('conflict', `The account ${account} already exists.`);
+  return isNew
+    ? { note: `Created the account ${account}.` }
+    : new StanzaError('conflict', `The account ${account} already exists.`);
 }
 
 function* changePassword(host: Host, call: CommandCall): Outcome {
@@ -52,7 +72,10 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
   if (credentials instanceof StanzaError) return credentials;
   const { home } = kernelOf(host);
   const note = `Changed the password of ${account}. Its sessions have ended.`;
-  if (home?.owns(account) === false) return (yield* home.askAt(account, { type: 'account.rekey', account, credentials })) ? { note } : unknown([account]);
+  if (home?.owns(account) === false)
+    return (yield* home.askAt(account, { type: 'account.rekey', account, credentials }))
+      ? { note }
+      : unknown([account]);
   if (!(yield* ask({ op: 'credentials.write', account, credentials }))) return unknown([account]);
   // An administrator who changes their own password keeps the current session (XEP-0077 §3.3).
   return { note, afterwards: () => endSessions(kernelOf(host), account, outdated, ownClient(call, account)?.stream) };
@@ -60,7 +83,7 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
 
 /** The client that runs the command, if it is one of this account's. */
 const ownClient = ({ resource }: CommandCall, account: BareJid): Resource | undefined =>
-  (resource?.account.jid === account ? resourceOf(resource) : undefined);
+  resource?.account.jid === account ? resourceOf(resource) : undefined;
 
 /** Removes the named accounts that exist, even if others don't. */
 function* remove(host: Host, call: CommandCall): Outcome {
@@ -79,7 +102,10 @@ function* remove(host: Host, call: CommandCall): Outcome {
     if (account !== call.from.bare) host.expel(account);
   }
   if (removed.length === 0) return unknown(accounts);
-  return { ...resultOf('Removed', removed, accounts), afterwards: () => void (removed.includes(call.from.bare) && host.expel(call.from.bare)) };
+  return {
+    ...resultOf('Removed', removed, accounts),
+    afterwards: () => void (removed.includes(call.from.bare) && host.expel(call.from.bare)),
+  };
 }
 
 function* end(host: Host, call: CommandCall): Outcome {
@@ -90,9 +116,15 @@ function* end(host: Host, call: CommandCall): Outcome {
   const nameOf = ({ full, bare }: Jid): string => full ?? bare;
   const there: Jid[] = [];
   for (const address of addresses) {
-    if (home?.has(address) === false ? yield* home.askAt(address.bare, { type: 'admin.dismiss', address: nameOf(address) }) : isThere(kernel, address)) there.push(address);
+    if (
+      home?.has(address) === false
+        ? yield* home.askAt(address.bare, { type: 'admin.dismiss', address: nameOf(address) })
+        : isThere(kernel, address)
+    )
+      there.push(address);
   }
-  if (there.length === 0) return new StanzaError('item-not-found', `No session of ${addresses.map(nameOf).join(', ')} is open.`);
+  if (there.length === 0)
+    return new StanzaError('item-not-found', `No session of ${addresses.map(nameOf).join(', ')} is open.`);
   const note = `Ended the sessions of ${there.map(nameOf).join(', ')}.`;
   return { note, afterwards: () => there.forEach((address) => dismiss(kernel, address)) };
 }

@@ -1,5 +1,5 @@
-/** The server is administered from any client that knows commands. Spec: XEP-0133. Not here: how a command is run (commands/commands.ts), the same from the command line
- *  (src/cli/commands/account.ts). @module */
+/** The server is administered from any client that knows commands. Spec: XEP-0133. Not here: how a command is run
+ *  (commands/commands.ts), the same from the command line (src/cli/commands/account.ts). @module */
 import type { CoreConfig } from '../../config.ts';
 import type { Feature } from '../../kernel/feature.ts';
 import { parseBare } from '../../stanzas/jid.ts';
@@ -13,5 +13,9 @@ export function administration({ admins = [], domain }: Pick<CoreConfig, 'admins
   const stranger = admins.find((admin) => parseBare(admin) !== admin || !admin.endsWith(`@${domain}`));
   if (stranger !== undefined) throw new Error(`'${stranger}' (admins) is not the address of an account at ${domain}`);
   const { passed, commands } = announcements();
-  return { name: 'administration', ...(passed && { passed }), commands: [...accountCommands, ...overviewCommands, ...commands] };
+  return {
+    name: 'administration',
+    ...(passed && { passed }),
+    commands: [...accountCommands, ...overviewCommands, ...commands],
+  };
 }

@@ -15,7 +15,15 @@ const motd: FormField = { var: 'motd', type: 'text-multi', label: 'Message of th
 const textIn = ({ values }: CommandCall, { var: name }: FormField): string => (values.get(name) ?? []).join('\n');
 
 /** Sends a headline to every session of an account, available or not. */
-function tell({ host, account, text }: { readonly host: Host; readonly account: Account; readonly text: string }): void {
+function tell({
+  host,
+  account,
+  text,
+}: {
+  readonly host: Host;
+  readonly account: Account;
+  readonly text: string;
+}): void {
   for (const { jid, isDraining } of [...account.resources.values()]) {
     if (!isDraining) host.submit(new Element('message', { to: jid, type: 'headline' }).c('body').t(text).root());
   }
@@ -55,10 +63,16 @@ export function announcements(): Pick<Feature, 'passed'> & { readonly commands: 
     commands: [
       adminCommand('announce', 'Send an announcement to all users online', {
         form: formOf(announcement),
-        run: (host, call) => ({ note: 'Sent the announcement.', afterwards: () => announce(kernelOf(host), textIn(call, announcement)) }),
+        run: (host, call) => ({
+          note: 'Sent the announcement.',
+          afterwards: () => announce(kernelOf(host), textIn(call, announcement)),
+        }),
       }),
       adminCommand('set-motd', 'Set the message of the day', {
-        form: () => ({ instructions: 'Users who are online get it at once, all others when they log in.', fields: [motd] }),
+        form: () => ({
+          instructions: 'Users who are online get it at once, all others when they log in.',
+          fields: [motd],
+        }),
         *run(host, call) {
           const kernel = kernelOf(host);
           yield* motdOf(host).set(kernel, call.from.bare, textIn(call, motd));
@@ -68,7 +82,10 @@ export function announcements(): Pick<Feature, 'passed'> & { readonly commands: 
       adminCommand('edit-motd', 'Edit the message of the day', {
         *form(host) {
           const text = yield* motdOf(host).read(host);
-          return { instructions: 'Users who have had the message don\'t get it again.', fields: [{ ...motd, values: text?.split('\n') ?? [] }] };
+          return {
+            instructions: "Users who have had the message don't get it again.",
+            fields: [{ ...motd, values: text?.split('\n') ?? [] }],
+          };
         },
         *run(host, call) {
           yield* motdOf(host).edit(kernelOf(host), call.from.bare, textIn(call, motd));

@@ -8,21 +8,33 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
 
 /** A command of the administration, by the end of its node. */
-export const adminCommand = (node: string, name: string, rest: Omit<Command, 'node' | 'name' | 'formType'>): Command => ({ node: `${NS.admin}#${node}`, name, formType: NS.admin, ...rest });
+export const adminCommand = (
+  node: string,
+  name: string,
+  rest: Omit<Command, 'node' | 'name' | 'formType'>,
+): Command => ({ node: `${NS.admin}#${node}`, name, formType: NS.admin, ...rest });
 
 export const accountField: FormField = { var: 'accountjid', type: 'jid-single', label: 'Account', isRequired: true };
 export const accountsField: FormField = { var: 'accountjids', type: 'jid-multi', label: 'Accounts', isRequired: true };
 
 /** A form for one or several accounts. */
-export const formOf = (...fields: FormField[]) => (): CommandForm => ({ fields });
+export const formOf =
+  (...fields: FormField[]) =>
+  (): CommandForm => ({ fields });
 
 /** The addresses that were filled in: of accounts of this server, or of their sessions. */
 export function addressesIn({ config: { domain } }: Host, { values }: CommandCall): readonly Jid[] | StanzaError {
-  const texts = [...(values.get('accountjid') ?? []), ...(values.get('accountjids') ?? [])].filter((text) => text !== '');
+  const texts = [...(values.get('accountjid') ?? []), ...(values.get('accountjids') ?? [])].filter(
+    (text) => text !== '',
+  );
   const found = new Map<string, Jid>();
   for (const text of texts) {
     const jid = parseJid(text);
-    if (jid?.local === undefined || jid.domain !== domain) return new StanzaError('bad-request', `${text} is not the address of an account at ${domain}.`, { name: 'bad-payload', xmlns: NS.commands });
+    if (jid?.local === undefined || jid.domain !== domain)
+      return new StanzaError('bad-request', `${text} is not the address of an account at ${domain}.`, {
+        name: 'bad-payload',
+        xmlns: NS.commands,
+      });
     found.set(jid.full ?? jid.bare, jid);
   }
   return [...found.values()];
@@ -37,5 +49,6 @@ export function accountsIn(host: Host, call: CommandCall): readonly [BareJid, ..
 }
 
 /** The error for accounts that don't exist. */
-export const unknown = (accounts: readonly string[]): StanzaError => new StanzaError('item-not-found', noSuch(accounts));
+export const unknown = (accounts: readonly string[]): StanzaError =>
+  new StanzaError('item-not-found', noSuch(accounts));
 export const noSuch = (accounts: readonly string[]): string => `There is no account ${accounts.join(', ')}.`;

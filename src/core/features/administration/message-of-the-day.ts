@@ -62,7 +62,8 @@ export class MessageOfTheDay {
 
   /** Sends the message to all connected users who have not received it. */
   sendToAll(kernel: Kernel): void {
-    for (const account of [...kernel.accounts.values()]) if (account.resources.size > 0) kernel.run(this.#send(kernel, account));
+    for (const account of [...kernel.accounts.values()])
+      if (account.resources.size > 0) kernel.run(this.#send(kernel, account));
   }
 
   *#send(host: Host, account: Account): Task {
@@ -76,7 +77,13 @@ export class MessageOfTheDay {
       if (exists === true) {
         const had = yield* ask({ op: 'document.read', account: jid, space: NS.admin, key: 'had' });
         if (had !== null && Number(parse(had).attrs.number) >= number) return;
-        yield* ask({ op: 'document.write', account: jid, space: NS.admin, key: 'had', xml: serialize(new Element('motd', { xmlns: NS.admin, number: String(number) })) });
+        yield* ask({
+          op: 'document.write',
+          account: jid,
+          space: NS.admin,
+          key: 'had',
+          xml: serialize(new Element('motd', { xmlns: NS.admin, number: String(number) })),
+        });
       }
       this.#tell(host, account, text);
     } finally {
@@ -98,7 +105,8 @@ export class MessageOfTheDay {
 
   *#write(kernel: Kernel, by: BareJid, written: Motd): Task {
     // The latest holds, and the clock of another home may be ahead.
-    const message = kernel.home === undefined ? written : { ...written, at: Math.max(written.at, (this.#message?.at ?? 0) + 1) };
+    const message =
+      kernel.home === undefined ? written : { ...written, at: Math.max(written.at, (this.#message?.at ?? 0) + 1) };
     yield* keep(by, message);
     yield* this.#copy(kernel, message, by);
     if (kernel.home !== undefined) yield* kernel.home.askOthers({ type: 'motd.keep', message });
@@ -107,7 +115,8 @@ export class MessageOfTheDay {
   /** Stores the message for the administrators of this core, except `by`, who has it already. */
   *#copy(kernel: Kernel, message: Motd, by?: BareJid): Task {
     this.#message = message;
-    for (const other of adminsOf(kernel)) if (other !== by && kernel.home?.owns(other) !== false) yield* unlessAbsent(keep(other, message));
+    for (const other of adminsOf(kernel))
+      if (other !== by && kernel.home?.owns(other) !== false) yield* unlessAbsent(keep(other, message));
   }
 }
 
@@ -125,6 +134,11 @@ function* unlessAbsent(task: Task<null>): Task {
   }
 }
 
-const adminsOf = ({ config: { admins = [] } }: Host): readonly BareJid[] => admins.flatMap((admin) => parseBare(admin) ?? []);
+const adminsOf = ({ config: { admins = [] } }: Host): readonly BareJid[] =>
+  admins.flatMap((admin) => parseBare(admin) ?? []);
 
-const messageIn = (element: Element): Motd => ({ number: Number(element.attrs.number), at: Number(element.attrs.at), text: element.getText() });
+const messageIn = (element: Element): Motd => ({
+  number: Number(element.attrs.number),
+  at: Number(element.attrs.at),
+  text: element.getText(),
+});

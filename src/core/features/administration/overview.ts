@@ -23,35 +23,57 @@ const mostListed = 1_000;
 type Outcome = Task<CommandResult | StanzaError>;
 
 export const overviewCommands: readonly Command[] = [
-  adminCommand('get-registered-users-num', 'Number of accounts', { run: function* (host) {
-    return { fields: [number('registeredusersnum', 'Accounts', (yield* registered(host)).length)] };
-  } }),
-  adminCommand('get-registered-users-list', 'List of accounts', { run: function* (host) {
-    return listOf('registereduserjids', 'Accounts', yield* registered(host));
-  } }),
-  adminCommand('get-online-users-num', 'Number of users online', { run: function* (host) {
-    return { fields: [number('onlineusersnum', 'Users online', (yield* online(host)).length)] };
-  } }),
-  adminCommand('get-online-users-list', 'List of users online', { run: function* (host) {
-    return listOf('onlineuserjids', 'Users online', yield* online(host));
-  } }),
+  adminCommand('get-registered-users-num', 'Number of accounts', {
+    run: function* (host) {
+      return { fields: [number('registeredusersnum', 'Accounts', (yield* registered(host)).length)] };
+    },
+  }),
+  adminCommand('get-registered-users-list', 'List of accounts', {
+    run: function* (host) {
+      return listOf('registereduserjids', 'Accounts', yield* registered(host));
+    },
+  }),
+  adminCommand('get-online-users-num', 'Number of users online', {
+    run: function* (host) {
+      return { fields: [number('onlineusersnum', 'Users online', (yield* online(host)).length)] };
+    },
+  }),
+  adminCommand('get-online-users-list', 'List of users online', {
+    run: function* (host) {
+      return listOf('onlineuserjids', 'Users online', yield* online(host));
+    },
+  }),
   adminCommand('get-user-lastlogin', 'Last login of accounts', { form: formOf(accountsField), run: lastLogins }),
   adminCommand('get-user-roster', 'Contacts of accounts', { form: formOf(accountsField), run: rosters }),
-  adminCommand('user-stats', 'Contacts and sessions of an account, in numbers', { form: formOf(accountField), run: statistics }),
+  adminCommand('user-stats', 'Contacts and sessions of an account, in numbers', {
+    form: formOf(accountField),
+    run: statistics,
+  }),
 ];
 
-const number = (name: string, label: string, value: number): FormField => ({ var: name, type: 'text-single', label, values: [String(value)] });
+const number = (name: string, label: string, value: number): FormField => ({
+  var: name,
+  type: 'text-single',
+  label,
+  values: [String(value)],
+});
 
 function listOf(name: string, label: string, accounts: readonly BareJid[]): CommandResult {
   const isLong = accounts.length > mostListed;
   const values = [...accounts].sort().slice(0, mostListed);
-  return { fields: [{ var: name, type: 'jid-multi', label, values }], ...(isLong && { note: `These are the first ${mostListed} of ${accounts.length}.`, isWarning: true }) };
+  return {
+    fields: [{ var: name, type: 'jid-multi', label, values }],
+    ...(isLong && { note: `These are the first ${mostListed} of ${accounts.length}.`, isWarning: true }),
+  };
 }
 
 const registered = ({ config: { domain } }: Host): Task<readonly BareJid[]> => ask({ op: 'account.list', domain });
 
 /** The accounts with a session at this core, available or not (§4.15). */
-export const onlineAt = (host: Host): readonly BareJid[] => [...kernelOf(host).accounts.values()].filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining)).map(({ jid }) => jid);
+export const onlineAt = (host: Host): readonly BareJid[] =>
+  [...kernelOf(host).accounts.values()]
+    .filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining))
+    .map(({ jid }) => jid);
 
 function* online(host: Host): Task<readonly BareJid[]> {
   const { home } = kernelOf(host);
@@ -60,12 +82,15 @@ function* online(host: Host): Task<readonly BareJid[]> {
 
 /** The profile of an account, from its home; null when there is no such account. */
 export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean): Task<Profile | null> {
-  if (kernel.home?.owns(jid) === false) return yield* kernel.home.askAt(jid, { type: 'admin.profile', account: jid, withContacts });
+  if (kernel.home?.owns(jid) === false)
+    return yield* kernel.home.askAt(jid, { type: 'admin.profile', account: jid, withContacts });
   const account = yield* acquire(kernel, jid);
   try {
     if (account.exists !== true) return null;
     const contacts = withContacts ? [...storedItems(yield* rosterOf(account))].map(pack) : [];
-    const resources = [...account.resources.values()].filter(({ isDraining }) => !isDraining).map(({ resourcepart }) => resourcepart);
+    const resources = [...account.resources.values()]
+      .filter(({ isDraining }) => !isDraining)
+      .map(({ resourcepart }) => resourcepart);
     return { lastLogin: kernel.lastLogin.get(jid), resources, contacts };
   } finally {
     release(kernel, account);
@@ -73,7 +98,12 @@ export function* profileOf(kernel: Kernel, jid: BareJid, withContacts: boolean):
 }
 
 /** Calls `work` with the profile of each named account; stops with an error at one that doesn't exist. */
-function* withAccounts(host: Host, call: CommandCall, { withContacts }: { readonly withContacts: boolean }, work: (jid: BareJid, profile: Profile) => void): Task<StanzaError | undefined> {
+function* withAccounts(
+  host: Host,
+  call: CommandCall,
+  { withContacts }: { readonly withContacts: boolean },
+  work: (jid: BareJid, profile: Profile) => void,
+): Task<StanzaError | undefined> {
   const accounts = accountsIn(host, call);
   if (accounts instanceof StanzaError) return accounts;
   for (const jid of accounts) {
@@ -94,8 +124,14 @@ function* lastLogins(host: Host, call: CommandCall): Outcome {
   });
   if (error !== undefined) return error;
   return {
-    fields: [{ ...accountsField, values: known.map(([jid]) => jid) }, { var: 'lastlogin', type: 'text-multi', label: 'Last login', values: known.map(([, at]) => at) }],
-    ...(others.length > 0 && { note: `The server knows no login of ${others.join(', ')}: it remembers logins only until it restarts.`, isWarning: true }),
+    fields: [
+      { ...accountsField, values: known.map(([jid]) => jid) },
+      { var: 'lastlogin', type: 'text-multi', label: 'Last login', values: known.map(([, at]) => at) },
+    ],
+    ...(others.length > 0 && {
+      note: `The server knows no login of ${others.join(', ')}: it remembers logins only until it restarts.`,
+      isWarning: true,
+    }),
   };
 }
 
@@ -107,19 +143,41 @@ function* rosters(host: Host, call: CommandCall): Outcome {
   const error = yield* withAccounts(host, call, { withContacts: true }, (jid, { contacts }) => {
     const query = new Element('query', { xmlns: NS.roster });
     for (const item of contacts.map((contact) => unpack(contact))) {
-      lines.push([`${jid}: ${item.attrs.jid}`, item.attrs.name, `subscription ${item.attrs.subscription}`, ...item.getChildren('group').map((group) => group.getText())].filter(Boolean).join(', '));
+      lines.push(
+        [
+          `${jid}: ${item.attrs.jid}`,
+          item.attrs.name,
+          `subscription ${item.attrs.subscription}`,
+          ...item.getChildren('group').map((group) => group.getText()),
+        ]
+          .filter(Boolean)
+          .join(', '),
+      );
       query.cnode(item);
     }
     accounts.push(jid);
     elements.push(query);
   });
-  return error ?? { fields: [{ ...accountsField, values: accounts }, { var: 'contacts', type: 'text-multi', label: 'Contacts', values: lines }], elements };
+  return (
+    error ?? {
+      fields: [
+        { ...accountsField, values: accounts },
+        { var: 'contacts', type: 'text-multi', label: 'Contacts', values: lines },
+      ],
+      elements,
+    }
+  );
 }
 
 function* statistics(host: Host, call: CommandCall): Outcome {
   const fields: FormField[] = [];
   const error = yield* withAccounts(host, call, { withContacts: true }, (jid, { contacts, resources }) => {
-    fields.push({ ...accountField, values: [jid] }, number('rostersize', 'Contacts', contacts.length), { var: 'onlineresources', type: 'text-multi', label: 'Sessions', values: resources });
+    fields.push({ ...accountField, values: [jid] }, number('rostersize', 'Contacts', contacts.length), {
+      var: 'onlineresources',
+      type: 'text-multi',
+      label: 'Sessions',
+      values: resources,
+    });
   });
   return error ?? { fields };
 }

@@ -2,7 +2,16 @@
  *  themselves, which are other extensions' (`Feature.commands`). @module */
 import { Element } from 'ltx';
 import { defaultRoomLimits } from '../../config.ts';
-import type { Command, CommandForm, CommandResult, Discovery, Feature, Host, IqAnswer, IqRequest } from '../../kernel/feature.ts';
+import type {
+  Command,
+  CommandForm,
+  CommandResult,
+  Discovery,
+  Feature,
+  Host,
+  IqAnswer,
+  IqRequest,
+} from '../../kernel/feature.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement, formIn, readFields } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
@@ -16,10 +25,14 @@ import { CommandSessions } from './sessions.ts';
 /** Whether somebody administers this server. */
 export const isAdmin = ({ config: { admins = [] } }: Host, { bare }: Jid): boolean => admins.includes(bare);
 
-const mayRun = (host: Host, command: Command, from: Jid): boolean => command.mayRun?.(host, from) ?? isAdmin(host, from);
+const mayRun = (host: Host, command: Command, from: Jid): boolean =>
+  command.mayRun?.(host, from) ?? isAdmin(host, from);
 
 /** A `bad-request` with one of the specific conditions of §4.4. */
-const refusal = (specific: 'malformed-action' | 'bad-action' | 'bad-payload' | 'bad-sessionid', text: string): StanzaError => new StanzaError('bad-request', text, { name: specific, xmlns: NS.commands });
+const refusal = (
+  specific: 'malformed-action' | 'bad-action' | 'bad-payload' | 'bad-sessionid',
+  text: string,
+): StanzaError => new StanzaError('bad-request', text, { name: specific, xmlns: NS.commands });
 
 /** Makes the commands of all extensions available.
  *  @throws Error when two have the same node */
@@ -39,7 +52,13 @@ export function commands(all: readonly Command[]): Feature {
 
   function discover(host: Host, { about, node, account, from }: Discovery): IqAnswer | undefined {
     if (account !== undefined || node === undefined) return undefined;
-    if (node === NS.commands) return about === 'info' ? listInfo() : list(host, all.filter((command) => mayRun(host, command, from)));
+    if (node === NS.commands)
+      return about === 'info'
+        ? listInfo()
+        : list(
+            host,
+            all.filter((command) => mayRun(host, command, from)),
+          );
     const command = byNode.has(node) ? commandFor(host, node, from) : undefined;
     if (command === undefined || command instanceof StanzaError) return command;
     return about === 'info' ? infoOf(command) : new Element('query', { xmlns: NS.discoItems, node });
@@ -50,7 +69,11 @@ export function commands(all: readonly Command[]): Feature {
     const given = yield* perform(host, request);
     if (!(given instanceof StanzaError)) return given;
     const { node, sessionid } = request.payload.attrs;
-    const about = new Element('command', { xmlns: NS.commands, ...(node !== undefined && { node }), ...(sessionid !== undefined && { sessionid }) });
+    const about = new Element('command', {
+      xmlns: NS.commands,
+      ...(node !== undefined && { node }),
+      ...(sessionid !== undefined && { sessionid }),
+    });
     return new StanzaError(given.condition, given.text, given.specific, given.type, about);
   }
 
@@ -58,20 +81,27 @@ export function commands(all: readonly Command[]): Feature {
     const { node, sessionid, action = 'execute' } = payload.attrs;
     const command = commandFor(host, node, from);
     if (command instanceof StanzaError) return command;
-    if (!['execute', 'cancel', 'prev', 'next', 'complete'].includes(action)) return refusal('malformed-action', `There is no action ${action}.`);
+    if (!['execute', 'cancel', 'prev', 'next', 'complete'].includes(action))
+      return refusal('malformed-action', `There is no action ${action}.`);
     if (sessionid !== undefined) {
       const found = sessions.find(sessionid, from, host.at);
-      if (found === undefined) return new StanzaError('not-allowed', 'The form is not open any more. Run the command again.', { name: 'session-expired', xmlns: NS.commands });
+      if (found === undefined)
+        return new StanzaError('not-allowed', 'The form is not open any more. Run the command again.', {
+          name: 'session-expired',
+          xmlns: NS.commands,
+        });
       if (found !== command.node) return refusal('bad-sessionid', 'The session belongs to another command.');
     }
     if (action === 'cancel' && sessionid !== undefined) {
       sessions.end(sessionid);
       return commandElement(command, sessionid, 'canceled');
     }
-    if (action !== 'execute' && (action !== 'complete' || sessionid === undefined)) return refusal('bad-action', `The action ${action} is not possible here.`);
+    if (action !== 'execute' && (action !== 'complete' || sessionid === undefined))
+      return refusal('bad-action', `The action ${action} is not possible here.`);
     const asked = command.form?.(host);
     const form = isTask(asked) ? yield* asked : asked;
-    if (form !== undefined && sessionid === undefined) return formResponse(command, sessions.begin(command.node, from, host.at), form);
+    if (form !== undefined && sessionid === undefined)
+      return formResponse(command, sessions.begin(command.node, from, host.at), form);
     const values = form === undefined ? new Map<string, readonly string[]>() : valuesOf(payload, form);
     if (values instanceof StanzaError) return values;
     const ran = command.run(host, { from, resource, values });
@@ -87,10 +117,16 @@ export function commands(all: readonly Command[]): Feature {
     name: 'commands',
     serverFeatures: [NS.commands],
     discover,
-    iq: [{
-      name: 'command', xmlns: NS.commands, types: ['set'], to: ['server'], answer,
-      afterwards: (_host, _request, given) => void (given instanceof Element && later.get(given)?.()),
-    }],
+    iq: [
+      {
+        name: 'command',
+        xmlns: NS.commands,
+        types: ['set'],
+        to: ['server'],
+        answer,
+        afterwards: (_host, _request, given) => void (given instanceof Element && later.get(given)?.()),
+      },
+    ],
   };
 }
 
@@ -100,21 +136,34 @@ function valuesOf(payload: Element, { fields }: CommandForm): Submitted | Stanza
   if (form === undefined) return refusal('bad-payload', 'Fill in the form.');
   const values = readFields(form, defaultRoomLimits);
   if (values instanceof StanzaError) return values;
-  const empty = fields.find(({ var: name, isRequired }) => isRequired === true && (values.get(name) ?? []).every((value) => value === ''));
+  const empty = fields.find(
+    ({ var: name, isRequired }) => isRequired === true && (values.get(name) ?? []).every((value) => value === ''),
+  );
   return empty === undefined ? values : refusal('bad-payload', `Fill in the field: ${empty.label ?? empty.var}`);
 }
 
-const commandElement = ({ node }: Command, sessionid: string, status: 'executing' | 'completed' | 'canceled'): Element =>
-  new Element('command', { xmlns: NS.commands, node, sessionid, status, 'xml:lang': 'en' });
+const commandElement = (
+  { node }: Command,
+  sessionid: string,
+  status: 'executing' | 'completed' | 'canceled',
+): Element => new Element('command', { xmlns: NS.commands, node, sessionid, status, 'xml:lang': 'en' });
 
 /** The response with the command's form. There is only one form, so the next action is `complete` (§3.4). */
-function formResponse(command: Command, sessionid: string, { title = command.name, instructions, fields }: CommandForm): Element {
+function formResponse(
+  command: Command,
+  sessionid: string,
+  { title = command.name, instructions, fields }: CommandForm,
+): Element {
   const element = commandElement(command, sessionid, 'executing');
   element.c('actions', { execute: 'complete' }).c('complete');
   return element.cnode(formElement('form', command.formType ?? command.node, fields, { title, instructions })).up();
 }
 
-function resultResponse(command: Command, sessionid: string, { note, isWarning = false, fields, elements = [] }: CommandResult): Element {
+function resultResponse(
+  command: Command,
+  sessionid: string,
+  { note, isWarning = false, fields, elements = [] }: CommandResult,
+): Element {
   const element = commandElement(command, sessionid, 'completed');
   if (note !== undefined) element.c('note', { type: isWarning ? 'warn' : 'info' }).t(note);
   if (fields === undefined) return element;
@@ -130,6 +179,8 @@ function list({ config: { domain } }: Host, shown: readonly Command[]): Element 
   return query;
 }
 
-const listInfo = (): Element => infoElement([{ category: 'automation', type: 'command-list', name: 'Commands' }], [], NS.commands);
+const listInfo = (): Element =>
+  infoElement([{ category: 'automation', type: 'command-list', name: 'Commands' }], [], NS.commands);
 
-const infoOf = ({ node, name }: Command): Element => infoElement([{ category: 'automation', type: 'command-node', name }], [NS.commands, NS.dataForms], node);
+const infoOf = ({ node, name }: Command): Element =>
+  infoElement([{ category: 'automation', type: 'command-node', name }], [NS.commands, NS.dataForms], node);

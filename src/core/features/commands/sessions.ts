@@ -1,4 +1,5 @@
-/** Commands whose forms people are filling in: each belongs to one client, and ends after some minutes. Spec: XEP-0050 §3.3. @module */
+/** Commands whose forms people are filling in: each belongs to one client, and ends after some minutes. Spec:
+ *  XEP-0050 §3.3. @module */
 import type { Jid } from '../../stanzas/jid.ts';
 
 /** The most open forms of one user, and of all. Beyond that the oldest is closed. */
@@ -26,7 +27,8 @@ export class CommandSessions {
   begin(node: string, from: Jid, at: number): string {
     this.#closeOld(at);
     const own = [...this.#open].filter(([, { user }]) => user === from.bare);
-    const oldest = own.length >= mostOfOne ? own[0]?.[0] : this.#open.size >= most ? this.#open.keys().next().value : undefined;
+    const oldest =
+      own.length >= mostOfOne ? own[0]?.[0] : this.#open.size >= most ? this.#open.keys().next().value : undefined;
     if (oldest !== undefined) this.#open.delete(oldest);
     const id = this.nextId(at);
     this.#open.set(id, { node, user: from.bare, client: clientOf(from), at });

@@ -66,7 +66,13 @@ export class AccountNodes {
       if (account.exists !== true || account.isLeaving) return yield* work(undefined);
       yield* rosterOf(account);
       const nodes = account.nodes?.nodes ?? (yield* readNodes(owner));
-      const collection = account.nodes ??= { owner, limits: this.#limits, nodes, named: 0, relationOf: (somebody) => relationIn(account, somebody) };
+      const collection = (account.nodes ??= {
+        owner,
+        limits: this.#limits,
+        nodes,
+        named: 0,
+        relationOf: (somebody) => relationIn(account, somebody),
+      });
       return yield* work({ account, collection });
     } finally {
       release(this.#kernel, account);
@@ -76,15 +82,18 @@ export class AccountNodes {
   /** Sends an event to those who are interested in a node and may read it.
    *  @param only the one address to tell */
   tell(account: Account, node: Node, event: Element, only?: string): void {
-    const wanting = only === undefined ? this.#recipientsOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
+    const wanting =
+      only === undefined ? this.#recipientsOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
     const recipients = wanting.filter((jid) => mayHear(this.#kernel, account, node, jid));
     const key = keyOf(account.jid, node.name);
-    if (this.#lastItemsReaders.size > 0 && event.getChild('item') !== undefined) for (const { full = '' } of recipients) this.#lastItemsReaders.get(full)?.told.add(key);
+    if (this.#lastItemsReaders.size > 0 && event.getChild('item') !== undefined)
+      for (const { full = '' } of recipients) this.#lastItemsReaders.get(full)?.told.add(key);
     const message = eventMessage(account.jid, node, event);
     const { home } = this.#kernel;
     if (home !== undefined && only === undefined) {
       const told = tellHomes(home, account, node, message, (jid) => mayHear(this.#kernel, account, node, jid));
-      if (event.getChild('item') !== undefined) for (const pending of this.#lastItemsReaders.values()) if (told.has(pending.reader.bare)) pending.told.add(key);
+      if (event.getChild('item') !== undefined)
+        for (const pending of this.#lastItemsReaders.values()) if (told.has(pending.reader.bare)) pending.told.add(key);
     }
     deliverCopies(this.#kernel, message, recipients);
   }
@@ -92,7 +101,8 @@ export class AccountNodes {
   /** @returns tells one account's clients of an event at another home */
   copier(request: ShardRequest<'node.tell'>): (recipients: readonly Jid[]) => Task | undefined {
     const copy = copier(this.#kernel, unpack(request.stanza), request.doubtedSince);
-    return (recipients) => copy(recipients.flatMap(({ bare }) => recipientsAmong(this.#audience.clientsOf(bare), bare, request)));
+    return (recipients) =>
+      copy(recipients.flatMap(({ bare }) => recipientsAmong(this.#audience.clientsOf(bare), bare, request)));
   }
 
   /** Sends a client's presence once more, with something else in it. */
@@ -104,16 +114,24 @@ export class AccountNodes {
   see(presence: PassedPresence): void {
     const { account, from } = presence;
     const resource = presence.resource && resourceOf(presence.resource);
-    if (resource !== undefined) this.#audience.noteLocal(presence, resource, (nodes) => this.#kernel.run(this.#sendLastItemsOfContacts(resource, from, nodes)));
-    else if (account !== undefined && !isOfDomain(this.#kernel, from)) this.#audience.noteRemote(presence, account, (nodes) => this.#kernel.run(this.sendLastItems(from, [account], nodes)));
+    if (resource !== undefined)
+      this.#audience.noteLocal(presence, resource, (nodes) =>
+        this.#kernel.run(this.#sendLastItemsOfContacts(resource, from, nodes)),
+      );
+    else if (account !== undefined && !isOfDomain(this.#kernel, from))
+      this.#audience.noteRemote(presence, account, (nodes) =>
+        this.#kernel.run(this.sendLastItems(from, [account], nodes)),
+      );
   }
 
   /** Handles a new presence subscription: the subscriber's available clients get the last items (§4.3.4). */
   meet({ seer, seen }: Meeting): void {
     if (!this.#isHere(seen)) return;
     const { home } = this.#kernel;
-    if (home?.owns(seer) === false && this.#isHere(seer)) return this.#kernel.run(home.askAt(seer, { type: 'node.meet', to: seer, seen }));
-    for (const { jid, interests } of this.#audience.clientsOf(seer)) this.#kernel.run(this.sendLastItems(jid, [seen], interests));
+    if (home?.owns(seer) === false && this.#isHere(seer))
+      return this.#kernel.run(home.askAt(seer, { type: 'node.meet', to: seer, seen }));
+    for (const { jid, interests } of this.#audience.clientsOf(seer))
+      this.#kernel.run(this.sendLastItems(jid, [seen], interests));
   }
 
   #isHere(account: BareJid): boolean {
@@ -163,7 +181,8 @@ export class AccountNodes {
     pending.count += 1;
     try {
       const unknown = new Set<BareJid>();
-      for (const last of yield* ask({ op: 'item.last', owners, nodes, reader: reader.bare })) if (!this.#tellLast(pending, last)) unknown.add(last.owner);
+      for (const last of yield* ask({ op: 'item.last', owners, nodes, reader: reader.bare }))
+        if (!this.#tellLast(pending, last)) unknown.add(last.owner);
       for (const owner of unknown) yield* this.#loadAndSendLastItems(pending, owner, nodes);
     } finally {
       pending.count -= 1;
@@ -186,15 +205,27 @@ export class AccountNodes {
   #tellLast({ reader, told }: LastItemsReader, { owner, node: name, record, item, standing }: LastItem): boolean {
     const account = this.#kernel.accounts.get(owner);
     const node = account?.nodes === undefined ? this.#asStored(record) : account.nodes.nodes.get(name);
-    if (node === undefined || optionOf(node.options, 'send_last_published_item') !== 'on_sub_and_presence' || !isOn(node.options, 'deliver_notifications')) return true;
+    if (
+      node === undefined
+      || optionOf(node.options, 'send_last_published_item') !== 'on_sub_and_presence'
+      || !isOn(node.options, 'deliver_notifications')
+    )
+      return true;
     const key = keyOf(owner, name);
     if (told.has(key) || account?.isLeaving === true) return true;
     const isLoaded = account?.exists !== undefined && account.roster !== undefined;
     if (!isLoaded && (standing === undefined || standing.isGuarded)) return false;
-    const mayRead = isLoaded ? mayHear(this.#kernel, account, node, reader) : readingRefusal(node, this.#relationTo(owner, standing?.contact, reader), reader) === undefined;
+    const mayRead = isLoaded
+      ? mayHear(this.#kernel, account, node, reader)
+      : readingRefusal(node, this.#relationTo(owner, standing?.contact, reader), reader) === undefined;
     if (!mayRead) return true;
     told.add(key);
-    deliverWritten(this.#kernel, new Element('message', { from: owner, type: typeOfEvents(node.options) }), reader, lastItemXml(owner, name, node.options, item));
+    deliverWritten(
+      this.#kernel,
+      new Element('message', { from: owner, type: typeOfEvents(node.options) }),
+      reader,
+      lastItemXml(owner, name, node.options, item),
+    );
     return true;
   }
 
@@ -203,7 +234,11 @@ export class AccountNodes {
   #relationTo(owner: BareJid, contact: ReaderStanding['contact'], { bare }: Jid): Relation {
     const isOwner = bare === owner;
     const shared = this.#kernel.groups.between(owner, bare);
-    return { isOwner, isSubscriber: isOwner || shared !== undefined || (contact !== undefined && hearsOfPresence(contact)), groups: [...contact?.groups ?? [], ...shared?.groups ?? []] };
+    return {
+      isOwner,
+      isSubscriber: isOwner || shared !== undefined || (contact !== undefined && hearsOfPresence(contact)),
+      groups: [...(contact?.groups ?? []), ...(shared?.groups ?? [])],
+    };
   }
 
   /** The node of a record, without its name. The last one is cached, since consecutive records are mostly the same. */
@@ -217,7 +252,8 @@ const all = new WeakMap<Host, AccountNodes>();
 
 /** The nodes of a core. */
 export function nodesOf(host: Host): AccountNodes {
-  const nodes = all.get(host) ?? new AccountNodes(kernelOf(host), { ...defaultPubsubLimits, ...host.config.pubsub?.limits });
+  const nodes =
+    all.get(host) ?? new AccountNodes(kernelOf(host), { ...defaultPubsubLimits, ...host.config.pubsub?.limits });
   all.set(host, nodes);
   return nodes;
 }
@@ -226,9 +262,14 @@ const keyOf = (owner: BareJid, node: string): string => `${owner} ${node}`;
 
 /** The relation of an address to a loaded account. */
 export function relationIn({ jid, roster }: Account, { bare }: Jid): Relation {
-  return { isOwner: bare === jid, isSubscriber: bare === jid || isSubscriber(roster, bare), groups: roster?.records.get(bare)?.groups ?? [] };
+  return {
+    isOwner: bare === jid,
+    isSubscriber: bare === jid || isSubscriber(roster, bare),
+    groups: roster?.records.get(bare)?.groups ?? [],
+  };
 }
 
 /** Whether a reader gets a node's events: it may read the node, and the owner has not blocked it (§4.3.3). */
 const mayHear = (kernel: Kernel, account: Account, node: Node, reader: Jid): boolean =>
-  readingRefusal(node, relationIn(account, reader), reader) === undefined && isAllowed(kernel, account, 'presence-out', reader);
+  readingRefusal(node, relationIn(account, reader), reader) === undefined
+  && isAllowed(kernel, account, 'presence-out', reader);

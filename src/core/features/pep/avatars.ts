@@ -28,7 +28,10 @@ interface Picture {
 
 function pictureIn(item: Pick<ItemRecord, 'xml'> | undefined): Picture | undefined {
   const metadata = item === undefined || item.xml === '' ? undefined : parse(item.xml);
-  const info = metadata === undefined ? undefined : ownChildren(metadata, 'info').find(({ attrs }) => attrs.url === undefined && attrs.id !== undefined);
+  const info =
+    metadata === undefined
+      ? undefined
+      : ownChildren(metadata, 'info').find(({ attrs }) => attrs.url === undefined && attrs.id !== undefined);
   return info === undefined ? undefined : { id: info.attrs.id ?? '', type: info.attrs.type ?? 'image/png' };
 }
 
@@ -44,10 +47,11 @@ export function* photoOf(account: Account): Task<Photo> {
   if (account.photo !== undefined) return account.photo;
   const last = yield* newestOf(account.jid);
   const node = account.nodes?.nodes.get(NS.avatarMetadata) ?? (last && restored(last.node, last.record));
-  return account.photo ??= { id: pictureIn(last?.item)?.id ?? '', node };
+  return (account.photo ??= { id: pictureIn(last?.item)?.id ?? '', node });
 }
 
-/** The hash that a presence shows: none where somebody may hear the presence, and not read the node. In a room that is everybody (THEOREMS T5).
+/** The hash that a presence shows: none where somebody may hear the presence, and not read the node. In a room that is
+ *  everybody (THEOREMS T5).
  *  @param to the one to whom it is directed; without it, all who are subscribed */
 export function photoFor(account: Account, { id, node }: Photo, to?: string): string {
   const reader = parseJid(to ?? '');
@@ -80,9 +84,20 @@ export function* withPicture({ account, collection }: Owned, vcard: Element, rea
   const shown = new Element('vCard', vcard.attrs);
   shown.children = vcard.children.filter((child) => typeof child === 'string' || child.name !== 'PHOTO');
   const picture = pictureIn(item);
-  const isHidden = (): boolean => [NS.avatarMetadata, NS.avatarData].some((name) => readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader) !== undefined);
+  const isHidden = (): boolean =>
+    [NS.avatarMetadata, NS.avatarData].some(
+      (name) => readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader) !== undefined,
+    );
   if (picture === undefined || isHidden()) return shown;
-  const page = yield* ask({ op: 'item.read', owner: account.jid, node: NS.avatarData, ids: [picture.id], isLast: true, limit: 1, maxLength: 0 });
+  const page = yield* ask({
+    op: 'item.read',
+    owner: account.jid,
+    node: NS.avatarData,
+    ids: [picture.id],
+    isLast: true,
+    limit: 1,
+    maxLength: 0,
+  });
   const [kept] = page?.items ?? [];
   if (kept === undefined || isHidden()) return shown;
   const photo = shown.c('PHOTO');
@@ -91,7 +106,8 @@ export function* withPicture({ account, collection }: Owned, vcard: Element, rea
   return shown;
 }
 
-/** Publishes the picture of a vCard that a client has saved, if it is another one (XEP-0398 §4.2): first its data. A vCard without one removes it. */
+/** Publishes the picture of a vCard that a client has saved, if it is another one (XEP-0398 §4.2): first its data. A
+ *  vCard without one removes it. */
 export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Element, at: number): Task {
   const { account, collection } = owned;
   const photo = photoIn(vcard);
@@ -104,7 +120,12 @@ export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Elemen
     yield* put(nodes, owned, NS.avatarData, { id, publisher: account.jid, at, xml: serialize(data) });
     metadata.c('info', { bytes: String(photo.size), id, type: photo.type });
   }
-  yield* put(nodes, owned, NS.avatarMetadata, { id: id === '' ? 'none' : id, publisher: account.jid, at, xml: serialize(metadata) });
+  yield* put(nodes, owned, NS.avatarMetadata, {
+    id: id === '' ? 'none' : id,
+    publisher: account.jid,
+    at,
+    xml: serialize(metadata),
+  });
   yield* changePhoto(nodes, account);
 }
 
@@ -112,7 +133,13 @@ export function* publishPicture(nodes: AccountNodes, owned: Owned, vcard: Elemen
 function* put(nodes: AccountNodes, { account, collection }: Owned, name: string, item: ItemRecord): Task {
   const node = collection.nodes.get(name) ?? newNode(collection, name, { access_model: ['open'] });
   if (!collection.nodes.has(name) && (yield* add(collection, node)) !== undefined) return;
-  yield* ask({ op: 'item.write', owner: account.jid, node: name, item, most: Math.max(1, mostItems(node.options, collection.limits)) });
+  yield* ask({
+    op: 'item.write',
+    owner: account.jid,
+    node: name,
+    item,
+    most: Math.max(1, mostItems(node.options, collection.limits)),
+  });
   nodes.tell(account, node, itemsEvent(node, item));
 }
 
@@ -124,7 +151,12 @@ export function* changePhoto(nodes: AccountNodes, account: Account): Task {
     const { lastPresence } = resource;
     if (lastPresence === undefined || resource.isDraining) continue;
     const presence = new Element('presence', lastPresence.attrs);
-    presence.children = lastPresence.children.filter((child) => typeof child === 'string' || child.attrs.xmlns !== NS.vcardUpdate || childElements(child).some((each) => each.getText() === ''));
+    presence.children = lastPresence.children.filter(
+      (child) =>
+        typeof child === 'string'
+        || child.attrs.xmlns !== NS.vcardUpdate
+        || childElements(child).some((each) => each.getText() === ''),
+    );
     showPhoto(presence, photo);
     if (hashIn(presence) !== hashIn(lastPresence)) nodes.showAgain(resource, presence);
   }

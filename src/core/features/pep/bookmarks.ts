@@ -1,5 +1,6 @@
-/** Bookmarks of rooms for older clients, which keep one list of all in private storage or at a node: both are views of the items that newer clients have, and say the same at any time.
- *  Spec: XEP-0402 §5, §6, XEP-0411. Not here: how a list is compared with the items (pubsub/bookmarks.ts). @module */
+/** Bookmarks of rooms for older clients, which keep one list of all in private storage or at a node: both are views of
+ *  the items that newer clients have, and say the same at any time. Spec: XEP-0402 §5, §6, XEP-0411. Not here: how a
+ *  list is compared with the items (pubsub/bookmarks.ts). @module */
 import { Element, parse } from 'ltx';
 import type { IqAnswer, PrivateDocument } from '../../kernel/feature.ts';
 import type { Asked } from '../../pubsub/asked.ts';
@@ -26,21 +27,36 @@ export const hasBookmarks = (node: string | undefined): boolean => node === NS.b
 
 /** The items, once what an older client has left in private storage is among them. */
 function* itemsOf({ account: { jid }, collection }: Owned): Task<readonly ItemRecord[]> {
-  const page = yield* ask({ op: 'item.read', owner: jid, node: NS.bookmarks, isLast: false, limit: collection.limits.items, maxLength: Number.MAX_SAFE_INTEGER });
+  const page = yield* ask({
+    op: 'item.read',
+    owner: jid,
+    node: NS.bookmarks,
+    isLast: false,
+    limit: collection.limits.items,
+    maxLength: Number.MAX_SAFE_INTEGER,
+  });
   return page?.items ?? [];
 }
 
 /** Converts the rooms in an older client's private storage to items, before either is read. An existing item is
  *  kept. */
 export function* mergeBookmarks(nodes: AccountNodes, owned: Owned, at: number): Task {
-  const { account: { jid }, collection } = owned;
+  const {
+    account: { jid },
+    collection,
+  } = owned;
   if (collection.isMerged === true) return;
   const kept = yield* ask({ op: 'document.read', account: jid, ...place });
   const storage = kept === null ? undefined : parse(kept);
   if (storage !== undefined && ownChildren(storage, 'conference').length > 0) {
     const items = yield* itemsOf(owned);
     const { published } = changesIn(storage, items);
-    yield* publishAll(nodes, owned, published.filter(({ id }) => items.every((item) => item.id !== id)), at);
+    yield* publishAll(
+      nodes,
+      owned,
+      published.filter(({ id }) => items.every((item) => item.id !== id)),
+      at,
+    );
     yield* keepOthers(jid, storage);
   }
   collection.isMerged = true;
@@ -58,12 +74,23 @@ function* nodeOf({ collection }: Owned): Task<Node> {
   return node;
 }
 
-function* publishAll(nodes: AccountNodes, owned: Owned, published: readonly Pick<ItemRecord, 'id' | 'xml'>[], at: number): Task {
+function* publishAll(
+  nodes: AccountNodes,
+  owned: Owned,
+  published: readonly Pick<ItemRecord, 'id' | 'xml'>[],
+  at: number,
+): Task {
   if (published.length === 0) return;
   const { account, collection } = owned;
   const node = yield* nodeOf(owned);
   for (const { id, xml } of published) {
-    yield* ask({ op: 'item.write', owner: account.jid, node: node.name, item: { id, publisher: account.jid, at, xml }, most: mostItems(node.options, collection.limits) });
+    yield* ask({
+      op: 'item.write',
+      owner: account.jid,
+      node: node.name,
+      item: { id, publisher: account.jid, at, xml },
+      most: mostItems(node.options, collection.limits),
+    });
     nodes.tell(account, node, itemsEvent(node, { id, xml }));
   }
 }
@@ -99,7 +126,11 @@ export function* tellList(nodes: AccountNodes, owned: Owned): Task {
 
 /** Answers a request to the legacy node with the list. The node exists once there are bookmarks; a client that finds
  *  none creates it. */
-export function* answerAsList(nodes: AccountNodes, owned: Owned, { element, payload, at }: Pick<Asked, 'element' | 'payload' | 'at'>): Task<IqAnswer> {
+export function* answerAsList(
+  nodes: AccountNodes,
+  owned: Owned,
+  { element, payload, at }: Pick<Asked, 'element' | 'payload' | 'at'>,
+): Task<IqAnswer> {
   const { name } = element;
   const node = NS.bookmarkStorage;
   const answer = new Element('pubsub', { xmlns: payload.attrs.xmlns });
@@ -111,7 +142,8 @@ export function* answerAsList(nodes: AccountNodes, owned: Owned, { element, payl
   }
   if (name === 'publish') {
     const storage = ownChildren(element, 'item')[0]?.getChild('storage', NS.bookmarkStorage);
-    if (storage === undefined) return new StanzaError('bad-request', undefined, { name: 'invalid-payload', xmlns: NS.pubsubErrors });
+    if (storage === undefined)
+      return new StanzaError('bad-request', undefined, { name: 'invalid-payload', xmlns: NS.pubsubErrors });
     yield* apply(nodes, owned, storage, at);
     answer.c('publish', { node }).c('item', { id: 'current' });
     return answer;
@@ -132,7 +164,12 @@ export function emptyNode(): Element {
 }
 
 /** Answers for the list in private storage (XEP-0049). */
-export function* answerDocument(nodes: AccountNodes, owned: Owned, { type, document }: PrivateDocument, at: number): Task<Element | null> {
+export function* answerDocument(
+  nodes: AccountNodes,
+  owned: Owned,
+  { type, document }: PrivateDocument,
+  at: number,
+): Task<Element | null> {
   yield* mergeBookmarks(nodes, owned, at);
   if (type === 'get') return yield* listIn(owned);
   yield* apply(nodes, owned, document, at);

@@ -26,21 +26,61 @@ const feature = (name: string): string => `${NS.pubsub}#${name}`;
 /** The features that clients check before they use PEP (§6.1, XEP-0060 §10, XEP-0402 §6). */
 const nodeFeatures = [
   NS.pubsub,
-  ...['access-open', 'access-presence', 'access-roster', 'access-whitelist', 'auto-create', 'auto-subscribe', 'config-node', 'config-node-max', 'create-and-configure', 'create-nodes', 'delete-items', 'delete-nodes',
-    'filtered-notifications', 'instant-nodes', 'item-ids', 'last-published', 'manage-subscriptions', 'member-affiliation', 'meta-data', 'modify-affiliations', 'multi-items', 'outcast-affiliation', 'persistent-items',
-    'presence-subscribe', 'publish', 'publish-only-affiliation', 'publish-options', 'publisher-affiliation', 'purge-nodes', 'retrieve-affiliations', 'retrieve-default', 'retrieve-items', 'retrieve-subscriptions', 'rsm', 'subscribe'].map(feature),
+  ...[
+    'access-open',
+    'access-presence',
+    'access-roster',
+    'access-whitelist',
+    'auto-create',
+    'auto-subscribe',
+    'config-node',
+    'config-node-max',
+    'create-and-configure',
+    'create-nodes',
+    'delete-items',
+    'delete-nodes',
+    'filtered-notifications',
+    'instant-nodes',
+    'item-ids',
+    'last-published',
+    'manage-subscriptions',
+    'member-affiliation',
+    'meta-data',
+    'modify-affiliations',
+    'multi-items',
+    'outcast-affiliation',
+    'persistent-items',
+    'presence-subscribe',
+    'publish',
+    'publish-only-affiliation',
+    'publish-options',
+    'publisher-affiliation',
+    'purge-nodes',
+    'retrieve-affiliations',
+    'retrieve-default',
+    'retrieve-items',
+    'retrieve-subscriptions',
+    'rsm',
+    'subscribe',
+  ].map(feature),
 ];
 const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
 const avatarFeatures = ['urn:xmpp:pep-vcard-conversion:0'];
 const identity = { category: 'pubsub', type: 'pep' } as const;
 /** The features of the public service, which has none that depend on presence. */
-const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter((name) => !/presence|roster|filtered|auto-subscribe/.test(name));
+const publicFeatures = [...nodeFeatures, feature('access-authorize')].filter(
+  (name) => !/presence|roster|filtered|auto-subscribe/.test(name),
+);
 
 const nobody: Relation = { isOwner: false, isSubscriber: false, groups: [] };
 
 /** The PEP extension; a core has it when its configuration has `pubsub`. */
 export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars = true }: PubsubConfig): Feature {
-  const accountFeatures = [...nodeFeatures, ...(convertsBookmarks ? bookmarkFeatures : []), ...(convertsAvatars ? avatarFeatures : [])];
+  const accountFeatures = [
+    ...nodeFeatures,
+    ...(convertsBookmarks ? bookmarkFeatures : []),
+    ...(convertsAvatars ? avatarFeatures : []),
+  ];
 
   function answer(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest): Task<IqAnswer> {
     const nodes = nodesOf(host);
@@ -48,16 +88,27 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     const node = element?.attrs.node;
     return nodes.with<IqAnswer>(owner, function* (owned) {
       const isOwn = owner === from.bare;
-      if (owned === undefined) return isOwn ? new StanzaError('not-allowed') : readingRefusal(undefined, nobody, from) ?? null;
+      if (owned === undefined)
+        return isOwn ? new StanzaError('not-allowed') : (readingRefusal(undefined, nobody, from) ?? null);
       const { account, collection } = owned;
-      const asked = { collection, from, relation: collection.relationOf(from), at: host.at, payload, tell: nodes.tell.bind(nodes, account) };
+      const asked = {
+        collection,
+        from,
+        relation: collection.relationOf(from),
+        at: host.at,
+        payload,
+        tell: nodes.tell.bind(nodes, account),
+      };
       if (convertsBookmarks && isOwn && hasBookmarks(node)) yield* mergeBookmarks(nodes, owned, host.at);
-      if (convertsBookmarks && isOwn && element !== undefined && node === NS.bookmarkStorage) return yield* answerAsList(nodes, owned, { ...asked, element });
-      if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node)) return emptyNode();
+      if (convertsBookmarks && isOwn && element !== undefined && node === NS.bookmarkStorage)
+        return yield* answerAsList(nodes, owned, { ...asked, element });
+      if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node))
+        return emptyNode();
       const given = answerPubsub(type, asked);
       const answered = isTask(given) ? yield* given : given;
       if (convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata) yield* changePhoto(nodes, account);
-      if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError)) yield* tellList(nodes, owned);
+      if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError))
+        yield* tellList(nodes, owned);
       return answered;
     });
   }
@@ -67,10 +118,21 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     const [publish] = childElements(payload);
     const account = kernelOf(host).accounts.get(from.bare);
     const { node = '' } = publish?.attrs ?? {};
-    return publish?.name === 'publish' && account?.exists === true && account.roster !== undefined && account.nodes?.nodes.has(node) === true && node !== NS.avatarMetadata && !hasBookmarks(node);
+    return (
+      publish?.name === 'publish'
+      && account?.exists === true
+      && account.roster !== undefined
+      && account.nodes?.nodes.has(node) === true
+      && node !== NS.avatarMetadata
+      && !hasBookmarks(node)
+    );
   }
 
-  function vcard(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> {
+  function vcard(
+    host: Host,
+    { type, payload, from, account: owner = from.bare }: IqRequest,
+    answered: Task<IqAnswer>,
+  ): Task<IqAnswer> {
     const nodes = nodesOf(host);
     return nodes.with<IqAnswer>(owner, function* (owned) {
       const given = yield* answered;
@@ -91,10 +153,15 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     return nodesOf(host).with<IqAnswer>(owner, function* (owned) {
       const relation = owned?.collection.relationOf(from) ?? nobody;
       if (node !== undefined) {
-        const answered = about === 'info' ? aboutNode(owned?.collection, node, relation, from) : yield* itemsOfNode(owned?.collection, node, relation, from);
+        const answered =
+          about === 'info'
+            ? aboutNode(owned?.collection, node, relation, from)
+            : yield* itemsOfNode(owned?.collection, node, relation, from);
         // To a stranger, a node that it may not read looks like one that doesn't exist (XEP-0030 §8).
         if (relation.isSubscriber || !(answered instanceof StanzaError)) return answered;
-        return about === 'info' ? new StanzaError('service-unavailable') : new Element('query', { xmlns: NS.discoItems, node });
+        return about === 'info'
+          ? new StanzaError('service-unavailable')
+          : new Element('query', { xmlns: NS.discoItems, node });
       }
       if (about === 'items') return listNodes(owned?.collection, relation, from);
       return relation.isSubscriber ? aboutAccount(accountFeatures) : new StanzaError('service-unavailable');
@@ -105,26 +172,44 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     vcard,
     complete(_, presence, resource) {
       const { account } = resourceOf(resource);
-      if (account.photo !== undefined) return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
-      return account.exists !== true ? undefined : (function* (): Task {
-        showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));
-      })();
+      if (account.photo !== undefined)
+        return showPhoto(presence, photoFor(account, account.photo, presence.attrs.to)) as undefined;
+      return account.exists !== true
+        ? undefined
+        : (function* (): Task {
+            showPhoto(presence, photoFor(account, yield* photoOf(account), presence.attrs.to));
+          })();
     },
   };
   const bookmarks: Pick<Feature, 'document'> = {
-    document: (host, request: PrivateDocument) => (request.document.attrs.xmlns !== NS.bookmarkStorage ? undefined : nodesOf(host).with(request.account, function* (owned) {
-      return owned === undefined ? new StanzaError('not-allowed') : yield* answerDocument(nodesOf(host), owned, request, host.at);
-    })),
+    document: (host, request: PrivateDocument) =>
+      request.document.attrs.xmlns !== NS.bookmarkStorage
+        ? undefined
+        : nodesOf(host).with(request.account, function* (owned) {
+            return owned === undefined
+              ? new StanzaError('not-allowed')
+              : yield* answerDocument(nodesOf(host), owned, request, host.at);
+          }),
   };
 
   return {
     name: 'pep',
-    ...(domain !== undefined && { service: (host: Host) => new PubsubService(kernelOf(host), domain, { ...defaultPubsubLimits, ...limits }, publicFeatures) }),
+    ...(domain !== undefined && {
+      service: (host: Host) =>
+        new PubsubService(kernelOf(host), domain, { ...defaultPubsubLimits, ...limits }, publicFeatures),
+    }),
     serverIdentities: [identity],
     serverFeatures: [feature('publish-options')],
     accountIdentities: [identity],
     accountFeatures,
-    iq: [NS.pubsub, NS.pubsubOwner].map((xmlns) => ({ name: 'pubsub', xmlns, types: ['get', 'set'], to: ['own', 'contact'], answer, isWrite })),
+    iq: [NS.pubsub, NS.pubsubOwner].map((xmlns) => ({
+      name: 'pubsub',
+      xmlns,
+      types: ['get', 'set'],
+      to: ['own', 'contact'],
+      answer,
+      isWrite,
+    })),
     discover,
     passed: (host, presence) => nodesOf(host).see(presence),
     met: (host, meeting) => nodesOf(host).meet(meeting),
@@ -134,4 +219,8 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
 }
 
 /** The disco#info result for a contact who is subscribed to the account's presence (§6.1). */
-const aboutAccount = (accountFeatures: readonly string[]): Element => infoElement([{ category: 'account', type: 'registered' }, identity], [NS.discoInfo, NS.discoItems, ...accountFeatures]);
+const aboutAccount = (accountFeatures: readonly string[]): Element =>
+  infoElement(
+    [{ category: 'account', type: 'registered' }, identity],
+    [NS.discoInfo, NS.discoItems, ...accountFeatures],
+  );

@@ -1,5 +1,5 @@
-/** Nodes that belong to nobody's account: a service with a domain of its own, where accounts of this server make nodes for everybody. Spec: XEP-0060. Not here: what can be asked of nodes
- *  (pubsub/requests.ts). @module */
+/** Nodes that belong to nobody's account: a service with a domain of its own, where accounts of this server make nodes
+ *  for everybody. Spec: XEP-0060. Not here: what can be asked of nodes (pubsub/requests.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { deliver } from '../../kernel/destination.ts';
@@ -45,14 +45,21 @@ export class PubsubService implements Service {
   }
 
   receive(stanza: Element, from: Jid, to: Jid): void {
-    const decision = stanza.name === 'message' && stanza.attrs.type !== 'error' && to.local === undefined ? decisionIn(stanza) : undefined;
-    if (decision === undefined) return answerForService(this.#kernel, stanza, from, to, (payload, type) => this.#answer(payload, type, from));
+    const decision =
+      stanza.name === 'message' && stanza.attrs.type !== 'error' && to.local === undefined
+        ? decisionIn(stanza)
+        : undefined;
+    if (decision === undefined)
+      return answerForService(this.#kernel, stanza, from, to, (payload, type) => this.#answer(payload, type, from));
     // A message has no result: its sender hears of errors only.
     const reply = (answer: IqAnswer): void => {
       const bounce = answer instanceof StanzaError ? bounceOf(stanza, answer) : undefined;
       if (bounce !== undefined) deliver(this.#kernel, bounce, from);
     };
-    if (decision instanceof Element) this.#kernel.run(this.#answer(decision, 'set', from), reply, () => reply(new StanzaError('internal-server-error')));
+    if (decision instanceof Element)
+      this.#kernel.run(this.#answer(decision, 'set', from), reply, () =>
+        reply(new StanzaError('internal-server-error')),
+      );
     else reply(decision);
   }
 
@@ -74,23 +81,52 @@ export class PubsubService implements Service {
     if (this.#collection !== undefined) return this.#collection;
     const owner = this.domain as BareJid;
     const nodes = yield* readNodes(owner);
-    return this.#collection ??= { owner, limits: this.#limits, nodes, named: 0, usual, models: ['open', 'whitelist', 'authorize'], relationOf: (somebody) => this.#relationOf(somebody) };
+    return (this.#collection ??= {
+      owner,
+      limits: this.#limits,
+      nodes,
+      named: 0,
+      usual,
+      models: ['open', 'whitelist', 'authorize'],
+      relationOf: (somebody) => this.#relationOf(somebody),
+    });
   }
 
   #relationOf({ domain, local }: Jid): Relation {
-    return { isOwner: false, isCreator: domain === this.#kernel.config.domain && local !== undefined, isSubscriber: true, groups: [] };
+    return {
+      isOwner: false,
+      isCreator: domain === this.#kernel.config.domain && local !== undefined,
+      isSubscriber: true,
+      groups: [],
+    };
   }
 
   *#answer(payload: Element, type: 'get' | 'set', from: Jid): Task<IqAnswer> {
     const { xmlns, node } = payload.attrs;
     const isGet = type === 'get';
-    if (xmlns === NS.discoInfo && node === undefined && isGet) return infoElement([{ category: 'pubsub', type: 'service', name: this.name }], [NS.discoInfo, NS.discoItems, NS.ping, ...this.#features]);
+    if (xmlns === NS.discoInfo && node === undefined && isGet)
+      return infoElement(
+        [{ category: 'pubsub', type: 'service', name: this.name }],
+        [NS.discoInfo, NS.discoItems, NS.ping, ...this.#features],
+      );
     const collection = yield* this.#load();
     const relation = this.#relationOf(from);
     if (xmlns === NS.discoInfo && node !== undefined && isGet) return aboutNode(collection, node, relation, from);
-    if (xmlns === NS.discoItems && isGet) return node === undefined ? listNodes(collection, relation, from) : yield* itemsOfNode(collection, node, relation, from);
-    if (payload.name !== 'pubsub' || (xmlns !== NS.pubsub && xmlns !== NS.pubsubOwner)) return new StanzaError('service-unavailable');
-    const answer = answerPubsub(type, { collection, from, relation, at: this.#kernel.at, payload, tell: (about, event, only) => this.#tell(about, event, only), send: (to, content) => this.#send(to, content) });
+    if (xmlns === NS.discoItems && isGet)
+      return node === undefined
+        ? listNodes(collection, relation, from)
+        : yield* itemsOfNode(collection, node, relation, from);
+    if (payload.name !== 'pubsub' || (xmlns !== NS.pubsub && xmlns !== NS.pubsubOwner))
+      return new StanzaError('service-unavailable');
+    const answer = answerPubsub(type, {
+      collection,
+      from,
+      relation,
+      at: this.#kernel.at,
+      payload,
+      tell: (about, event, only) => this.#tell(about, event, only),
+      send: (to, content) => this.#send(to, content),
+    });
     return isTask(answer) ? yield* answer : answer;
   }
 

@@ -63,7 +63,12 @@ export class PushServices {
 }
 
 const servicesIn = (xml: string): readonly Enabled[] =>
-  ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '' }, children }) => ({ jid, node, client, options: children.join('') }));
+  ownChildren(parse(xml), 'service').map(({ attrs: { jid = '', node = '', client = '' }, children }) => ({
+    jid,
+    node,
+    client,
+    options: children.join(''),
+  }));
 
 function documentOf(services: readonly Enabled[]): string {
   const document = new Element('services', { xmlns: NS.push });

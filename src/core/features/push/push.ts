@@ -41,8 +41,20 @@ export const push: Feature = (() => {
     name: 'push',
     accountFeatures: [NS.push],
     iq: [
-      { name: 'enable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (host, request) => notifierOf(host).enable(request) },
-      { name: 'disable', xmlns: NS.push, types: ['set'], to: ['own'], answer: (host, request) => notifierOf(host).disable(request) },
+      {
+        name: 'enable',
+        xmlns: NS.push,
+        types: ['set'],
+        to: ['own'],
+        answer: (host, request) => notifierOf(host).enable(request),
+      },
+      {
+        name: 'disable',
+        xmlns: NS.push,
+        types: ['set'],
+        to: ['own'],
+        answer: (host, request) => notifierOf(host).disable(request),
+      },
     ],
     reached: (host, reached) => notifierOf(host).consider(reached),
     removed: (host, account) => notifierOf(host).services.forget(account),
@@ -70,7 +82,12 @@ class Notifier {
     const options = form === undefined ? '' : serialize(form);
     if (node.length + options.length > MOST_CHARACTERS) return beyond(MOST_CHARACTERS, 'characters to send along');
     const account = resource.account.jid;
-    const enabled: Enabled = { jid: detached(jid.full ?? jid.bare), node: detached(node), client: nameOf(resource), options: detached(options) };
+    const enabled: Enabled = {
+      jid: detached(jid.full ?? jid.bare),
+      node: detached(node),
+      client: nameOf(resource),
+      options: detached(options),
+    };
     // The oldest may be of a device that is no more.
     yield* this.services.change(account, (all) => [...without(all, enabled), enabled].slice(-MOST_SERVICES));
     return null;
@@ -80,7 +97,9 @@ class Notifier {
   *disable({ payload, resource }: IqRequest): Task<IqAnswer> {
     const jid = parseJid(payload.attrs.jid ?? '');
     if (jid === undefined || resource === undefined) return new StanzaError('jid-malformed');
-    yield* this.services.change(resource.account.jid, (all) => without(all, { jid: jid.full ?? jid.bare, node: payload.attrs.node }));
+    yield* this.services.change(resource.account.jid, (all) =>
+      without(all, { jid: jid.full ?? jid.bare, node: payload.attrs.node }),
+    );
     return null;
   }
 
@@ -111,8 +130,11 @@ class Notifier {
   }
 
   #wake({ account, message, clients, only }: ReachedMessage, services: readonly Enabled[]): void {
-    const isThere = (name: string): boolean => [...clients].some((client) => nameOf(client) === name && !client.isDetached && !client.isDraining);
-    for (const service of services) if (!isThere(service.client) && (only === undefined || nameOf(only) === service.client)) this.#notify(account, service, message);
+    const isThere = (name: string): boolean =>
+      [...clients].some((client) => nameOf(client) === name && !client.isDetached && !client.isDraining);
+    for (const service of services)
+      if (!isThere(service.client) && (only === undefined || nameOf(only) === service.client))
+        this.#notify(account, service, message);
   }
 
   /** §7. */
@@ -129,7 +151,10 @@ class Notifier {
   /** Counts a service's refusals, and drops it after too many. Temporary errors and unreachable servers don't count. */
   #judge(account: BareJid, service: Enabled, error: Element | undefined): void {
     const key = `${account} ${service.jid} ${service.node}`;
-    const isOfService = error !== undefined && error.attrs.type !== 'wait' && !childElements(error).some(({ name }) => name.startsWith('remote-server-'));
+    const isOfService =
+      error !== undefined
+      && error.attrs.type !== 'wait'
+      && !childElements(error).some(({ name }) => name.startsWith('remote-server-'));
     if (!isOfService) return void (error === undefined && this.#refusals.take(key));
     const refusals = (this.#refusals.get(key) ?? 0) + 1;
     if (refusals < MOST_REFUSALS) return this.#refusals.set(key, refusals);
@@ -140,7 +165,8 @@ class Notifier {
   *#drop(account: BareJid, gone: Named): Task {
     const services = yield* this.services.read(account);
     // Anybody can send such a message, so the store is written only if a registration really goes.
-    if (without(services, gone).length < services.length) yield* this.services.change(account, (all) => without(all, gone));
+    if (without(services, gone).length < services.length)
+      yield* this.services.change(account, (all) => without(all, gone));
   }
 }
 
@@ -150,12 +176,15 @@ interface Named {
   readonly node: string | undefined;
 }
 
-const without = (services: readonly Enabled[], { jid, node }: Named): readonly Enabled[] => services.filter((each) => each.jid !== jid || (node !== undefined && each.node !== node));
+const without = (services: readonly Enabled[], { jid, node }: Named): readonly Enabled[] =>
+  services.filter((each) => each.jid !== jid || (node !== undefined && each.node !== node));
 
 /** The registration that a push service cancels with this message (§8). Other devices with the same app have other
  *  nodes. */
 function givenUpBy(message: Element): Named | undefined {
   const pubsub = childIn(message, 'pubsub', NS.pubsub);
-  const isNone = pubsub !== undefined && ownChildren(pubsub, 'affiliation').some(({ attrs: { affiliation } }) => affiliation === 'none');
+  const isNone =
+    pubsub !== undefined
+    && ownChildren(pubsub, 'affiliation').some(({ attrs: { affiliation } }) => affiliation === 'none');
   return isNone ? { jid: message.attrs.from ?? '', node: pubsub.attrs.node } : undefined;
 }

@@ -26,9 +26,38 @@ export interface Slot {
 /** The media types that browsers may display: nothing executable (XEP-0363 §9.1). A type's index is part of file ids,
  *  so new types go at the end. */
 const shownTypes: readonly string[] = [
-  'application/octet-stream', 'image/jpeg', 'image/png', 'image/gif', 'image/webp', 'image/avif', 'image/heic', 'image/heif', 'image/bmp', 'image/jxl', 'text/plain',
-  'audio/mpeg', 'audio/mp4', 'audio/x-m4a', 'audio/aac', 'audio/ogg', 'audio/opus', 'audio/webm', 'audio/wav', 'audio/x-wav', 'audio/flac', 'audio/x-flac', 'audio/amr', 'audio/3gpp',
-  'video/mp4', 'video/webm', 'video/ogg', 'video/quicktime', 'video/3gpp', 'video/x-matroska', 'video/mpeg', 'video/x-m4v',
+  'application/octet-stream',
+  'image/jpeg',
+  'image/png',
+  'image/gif',
+  'image/webp',
+  'image/avif',
+  'image/heic',
+  'image/heif',
+  'image/bmp',
+  'image/jxl',
+  'text/plain',
+  'audio/mpeg',
+  'audio/mp4',
+  'audio/x-m4a',
+  'audio/aac',
+  'audio/ogg',
+  'audio/opus',
+  'audio/webm',
+  'audio/wav',
+  'audio/x-wav',
+  'audio/flac',
+  'audio/x-flac',
+  'audio/amr',
+  'audio/3gpp',
+  'video/mp4',
+  'video/webm',
+  'video/ogg',
+  'video/quicktime',
+  'video/3gpp',
+  'video/x-matroska',
+  'video/mpeg',
+  'video/x-m4v',
 ];
 
 export const dayMs = 86_400_000;
@@ -39,7 +68,8 @@ export const essenceOf = (type: string): string => (type.split(';', 1)[0] ?? '')
 /** The day of a name, counted from the epoch; undefined when it is none.
  *  @example
  *  dayOf(new SlotTokens('known to nobody else').nameFor('image/png', 0, 'the first')); // 0 */
-export const dayOf = (id: string): number | undefined => (/^[\da-z]{4}[\da-f]{32}$/.test(id) ? Number.parseInt(id.slice(0, 3), 36) : undefined);
+export const dayOf = (id: string): number | undefined =>
+  /^[\da-z]{4}[\da-f]{32}$/.test(id) ? Number.parseInt(id.slice(0, 3), 36) : undefined;
 
 /** The type under which browsers get a file. */
 export const shownTypeOf = (id: string): string => shownTypes[Number.parseInt(id.charAt(3), 36)] ?? shownTypes[0]!;
@@ -47,7 +77,14 @@ export const shownTypeOf = (id: string): string => shownTypes[Number.parseInt(id
 /** Makes names and tokens, and knows its own tokens again.
  *  @example
  *  const tokens = new SlotTokens('known to nobody else');
- *  const slot = { id: tokens.nameFor('image/png', 0, 'the first'), name: 'rose.png', size: 7, type: 'image/png', account: parseBare('juliet@capulet.lit')!, until: 300_000 };
+ *  const slot = {
+ *    id: tokens.nameFor('image/png', 0, 'the first'),
+ *    name: 'rose.png',
+ *    size: 7,
+ *    type: 'image/png',
+ *    account: parseBare('juliet@capulet.lit')!,
+ *    until: 300_000,
+ *  };
  *  tokens.read(tokens.tokenFor(slot))?.size; // 7
  *  tokens.read('another'); // undefined */
 export class SlotTokens {
@@ -60,7 +97,9 @@ export class SlotTokens {
   /** A name that nobody can guess: it is all that is needed to read the file.
    *  @param seed the same for no two slots */
   nameFor(type: string, at: number, seed: string): string {
-    const day = Math.floor(at / dayMs).toString(36).padStart(3, '0');
+    const day = Math.floor(at / dayMs)
+      .toString(36)
+      .padStart(3, '0');
     const shown = Math.max(0, shownTypes.indexOf(essenceOf(type)));
     return `${day}${shown.toString(36)}${this.#mac(`name ${at} ${seed}`).slice(0, 32)}`;
   }
@@ -75,7 +114,14 @@ export class SlotTokens {
     const [text = '', mac = ''] = token.split('.');
     if (!isSame(mac, this.#mac(`token ${text}`))) return undefined;
     const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
-    const [id, name, size, type, jid, until] = JSON.parse(new TextDecoder().decode(bytes)) as [string, string, number, string, string, number];
+    const [id, name, size, type, jid, until] = JSON.parse(new TextDecoder().decode(bytes)) as [
+      string,
+      string,
+      number,
+      string,
+      string,
+      number,
+    ];
     const account = parseBare(jid);
     return account && { id, name, size, type, account, until };
   }

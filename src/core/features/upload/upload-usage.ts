@@ -1,5 +1,6 @@
-/** How many bytes an account has put on the server, by the day: a document of the account, which the HTTP side writes and the core reads when somebody wants
- *  a slot. A day's bytes count for as long as its files are kept. Not here: who counts them (src/runtime/files). @module */
+/** How many bytes an account has put on the server, by the day: a document of the account, which the HTTP side writes
+ *  and the core reads when somebody wants a slot. A day's bytes count for as long as its files are kept. Not here: who
+ *  counts them (src/runtime/files). @module */
 import { Element, parse } from 'ltx';
 import { ownChildren } from '../../stanzas/stanza.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -23,7 +24,10 @@ export interface Allowance {
 export const lastGoneDay = (at: number, time: number): number => Math.floor((at - time) / dayMs) - 1;
 
 function daysOf(document: string | null, at: number, time: number): Days {
-  const days = document === null ? [] : ownChildren(parse(document), 'day').map(({ attrs }) => [Number(attrs.n), Number(attrs.bytes)] as const);
+  const days =
+    document === null
+      ? []
+      : ownChildren(parse(document), 'day').map(({ attrs }) => [Number(attrs.n), Number(attrs.bytes)] as const);
   return days.filter(([day]) => day > lastGoneDay(at, time));
 }
 
@@ -50,6 +54,7 @@ export function withFile(document: string | null, size: number, day: number, at:
   const days = new Map(daysOf(document, at, time));
   days.set(day, Math.max(0, (days.get(day) ?? 0) + size));
   const used = new Element('used', { xmlns: NS.upload });
-  for (const [each, bytes] of [...days].sort(([one], [other]) => one - other)) used.c('day', { n: String(each), bytes: String(bytes) });
+  for (const [each, bytes] of [...days].sort(([one], [other]) => one - other))
+    used.c('day', { n: String(each), bytes: String(bytes) });
   return serialize(used);
 }

@@ -1,5 +1,5 @@
-/** The upload service: gives clients of this server an address to put a file at, and one to read it from. Spec: XEP-0363. Not here: the bytes
- *  (src/runtime/files). @module */
+/** The upload service: gives clients of this server an address to put a file at, and one to read it from. Spec:
+ *  XEP-0363. Not here: the bytes (src/runtime/files). @module */
 import { Element } from 'ltx';
 import { filesOf } from '../../config.ts';
 import type { FilesConfig } from '../../config.ts';
@@ -39,16 +39,23 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   let slots = 0;
 
   function answer(payload: Element, id: string, from: Jid): IqAnswer | Task<IqAnswer> {
-    const { name, attrs: { xmlns, node } } = payload;
+    const {
+      name,
+      attrs: { xmlns, node },
+    } = payload;
     if (name === 'query' && node !== undefined) return new StanzaError('item-not-found');
     if (xmlns === NS.discoInfo) return info(limits.maxBytes);
     if (xmlns === NS.discoItems) return new Element('query', { xmlns });
-    return name === 'request' && xmlns === NS.upload ? slotFor(payload, id, from) : new StanzaError('service-unavailable');
+    return name === 'request' && xmlns === NS.upload
+      ? slotFor(payload, id, from)
+      : new StanzaError('service-unavailable');
   }
 
   function* slotFor(request: Element, id: string, from: Jid): Task<IqAnswer> {
-    const resource = from.resource === undefined ? undefined : kernel.accounts.get(from.bare)?.resources.get(from.resource);
-    if (resource?.account.exists !== true) return new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
+    const resource =
+      from.resource === undefined ? undefined : kernel.accounts.get(from.bare)?.resources.get(from.resource);
+    if (resource?.account.exists !== true)
+      return new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
     const wanted = wantedBy(request);
     if (wanted instanceof StanzaError) return wanted;
     const { name, size, type } = wanted;
@@ -60,36 +67,53 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
     if (free > at) return overQuota(limits.accountBytes, free);
     slots += 1;
     const file = tokens.nameFor(type, at, `${slots} ${resource.stream.id} ${from.full} ${id}`);
-    return slotElement(`${baseOf(config, resource)}/${file}/${escaped(name)}`, tokens.tokenFor({ id: file, name, size, type, account, until: at + slotMs }));
+    return slotElement(
+      `${baseOf(config, resource)}/${file}/${escaped(name)}`,
+      tokens.tokenFor({ id: file, name, size, type, account, until: at + slotMs }),
+    );
   }
 
   return {
     domain,
     name: serviceName,
     receive(stanza, from, to) {
-      answerForService(kernel, stanza, from, to, (payload, type) => (type === 'get' ? answer(payload, stanza.attrs.id ?? '', from) : new StanzaError('service-unavailable')));
+      answerForService(kernel, stanza, from, to, (payload, type) =>
+        type === 'get' ? answer(payload, stanza.attrs.id ?? '', from) : new StanzaError('service-unavailable'),
+      );
     },
   };
 }
 
 /** The base URL for a client; it depends on TLS, because a client without TLS is on this machine. */
-const baseOf = ({ url }: FilesConfig, { stream }: Resource): string => (typeof url === 'function' ? url(stream.channel.secure) : url);
+const baseOf = ({ url }: FilesConfig, { stream }: Resource): string =>
+  typeof url === 'function' ? url(stream.channel.secure) : url;
 
 /** §3. */
 function info(maxBytes: number): Element {
-  const query = infoElement([{ category: 'store', type: 'file', name: serviceName }], [NS.discoInfo, NS.discoItems, NS.upload, `${NS.uploadPurpose}#message`, NS.ping]);
-  query.cnode(formElement('result', NS.upload, [{ var: 'max-file-size', type: 'text-single', values: [String(maxBytes)] }]));
+  const query = infoElement(
+    [{ category: 'store', type: 'file', name: serviceName }],
+    [NS.discoInfo, NS.discoItems, NS.upload, `${NS.uploadPurpose}#message`, NS.ping],
+  );
+  query.cnode(
+    formElement('result', NS.upload, [{ var: 'max-file-size', type: 'text-single', values: [String(maxBytes)] }]),
+  );
   return query;
 }
 
 /** Reads the name, size and type in a slot request (§4, §5). */
-function wantedBy(request: Element): { readonly name: string; readonly size: number; readonly type: string } | StanzaError {
+function wantedBy(
+  request: Element,
+): { readonly name: string; readonly size: number; readonly type: string } | StanzaError {
   const { filename = '', size = '', 'content-type': type = '' } = request.attrs;
   // eslint-disable-next-line no-control-regex -- they are what is looked for
-  if (/[/\u0000-\u001f\u007f-\u009f]|^\.{0,2}$/.test(filename)) return new StanzaError('bad-request', 'A file name has at least one character, no slash and no control character.');
+  if (/[/\u0000-\u001f\u007f-\u009f]|^\.{0,2}$/.test(filename))
+    return new StanzaError('bad-request', 'A file name has at least one character, no slash and no control character.');
   if (!/^\d{1,15}$/.test(size)) return new StanzaError('bad-request', 'The size of a file is a number of bytes.');
-  if (type.length > longestName) return new StanzaError('bad-request', `A content type has at most ${longestName} characters.`);
-  const isOther = childElements(request).some(({ name, attrs: { xmlns } }) => xmlns === NS.uploadPurpose && name !== 'message');
+  if (type.length > longestName)
+    return new StanzaError('bad-request', `A content type has at most ${longestName} characters.`);
+  const isOther = childElements(request).some(
+    ({ name, attrs: { xmlns } }) => xmlns === NS.uploadPurpose && name !== 'message',
+  );
   if (isOther) return new StanzaError('feature-not-implemented', 'Files are kept for messages only.');
   return { name: shortened(filename), size: Number(size), type };
 }
@@ -104,7 +128,11 @@ function shortened(name: string): string {
 }
 
 /** Escapes a file name for a URL, also the characters that would end a URL in running text (RFC 3986 §2.2). */
-const escaped = (name: string): string => encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\uFFFD')).replaceAll(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`);
+const escaped = (name: string): string =>
+  encodeURIComponent(name.replace(/\p{Surrogate}/gu, '\uFFFD')).replaceAll(
+    /[!'()*]/g,
+    (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
 
 /** Writes a slot (§4). The token goes in a header, since proxies log URLs. */
 function slotElement(url: string, token: string): Element {
@@ -116,7 +144,15 @@ function slotElement(url: string, token: string): Element {
 
 /** §6. */
 const tooLarge = (most: number): StanzaError =>
-  new StanzaError('not-acceptable', `The file is too large. The maximum is ${most} bytes.`, { name: 'file-too-large', xmlns: NS.upload, children: [new Element('max-file-size').t(String(most))] });
+  new StanzaError('not-acceptable', `The file is too large. The maximum is ${most} bytes.`, {
+    name: 'file-too-large',
+    xmlns: NS.upload,
+    children: [new Element('max-file-size').t(String(most))],
+  });
 
 const overQuota = (most: number, free: number): StanzaError =>
-  new StanzaError('resource-constraint', `Your files take up all the space that you have. The maximum is ${most} bytes.`, { name: 'retry', xmlns: NS.upload, attributes: { stamp: stampOf(free) } });
+  new StanzaError(
+    'resource-constraint',
+    `Your files take up all the space that you have. The maximum is ${most} bytes.`,
+    { name: 'retry', xmlns: NS.upload, attributes: { stamp: stampOf(free) } },
+  );

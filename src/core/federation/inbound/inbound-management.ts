@@ -67,7 +67,8 @@ export class InboundManagement {
   read(element: Element, id: string): void {
     const { name } = element;
     if (this.counts !== undefined && (name === 'r' || name === 'a')) this.counts.read(element);
-    else if (!this.#stream.isFree || (name !== 'enable' && name !== 'resume')) this.#stream.say(failedXml('unexpected-request'));
+    else if (!this.#stream.isFree || (name !== 'enable' && name !== 'resume'))
+      this.#stream.say(failedXml('unexpected-request'));
     else if (name === 'resume') this.#senders.resumptions.resume(this.#stream, element);
     else this.#enable(isTrue(element.attrs.resume) ? id : undefined);
   }
@@ -75,7 +76,10 @@ export class InboundManagement {
   #enable(id: string | undefined): void {
     const { delays } = this.#kernel.config;
     const seconds = Math.floor((delays.returnTimeout ?? defaultDelays.returnTimeout) / 1000);
-    this.#stream.say(`<enabled xmlns="${NS.streamManagement}"${id === undefined ? '' : ` id="${id}" resume="true" max="${seconds}"`}/>`);
+    this.#stream.say(
+      '<enabled '
+        + `xmlns="${NS.streamManagement}"${id === undefined ? '' : ` id="${id}" resume="true" max="${seconds}"`}/>`,
+    );
     const counts = new Acknowledgements(this.#kernel, this.#stream);
     counts.confirm(id);
     this.use(counts);
@@ -106,7 +110,8 @@ export class InboundManagement {
     this.#senders.tell(this.#stream.id, mayReturn ? 'stream.suspended' : 'stream.lost');
   }
 
-  /** The stream is over: the other server learns what was handled, and what it has not acknowledged goes out once more. */
+  /** The stream is over: the other server learns what was handled, and what it has not acknowledged goes out once
+   *  more. */
   release(): void {
     this.counts?.close();
     this.counts?.release();

@@ -35,15 +35,16 @@ export class LinkInbox {
     this.#inbox = new Inbox(kernel, stream, host.lanes);
   }
 
-  /** Takes a stanza. The other server may speak for the domain that the link leads to, and for no other, as on a stream that it has opened
-   *  itself (RFC 6120 §8.1.1.2, §8.1.2.2).
+  /** Takes a stanza. The other server may speak for the domain that the link leads to, and for no other, as on a stream
+   *  that it has opened itself (RFC 6120 §8.1.1.2, §8.1.2.2).
    *  @param lang of what does not say which
    *  @param handled told when this server answers for it
    *  @returns the fault that ends the stream, if there is one */
   take(stanza: Element, lang: string | undefined, handled: (() => void) | undefined): StreamErrorCondition | undefined {
     const from = domainOf(stanza.attrs.from ?? '');
     const to = domainOf(stanza.attrs.to ?? '');
-    if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq') return 'unsupported-stanza-type';
+    if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq')
+      return 'unsupported-stanza-type';
     if (from === undefined || to === undefined) return 'improper-addressing';
     if (from.domain !== this.#peer) return 'invalid-from';
     if (!this.#host.isHosted(to.domain)) return 'host-unknown';

@@ -29,7 +29,8 @@ export class LinkManagement {
 
   /** Notes what the other server offers. */
   readFeatures(features: Element): void {
-    this.#isOffered = this.#kernel.config.streamManagement !== false && features.getChild('sm', NS.streamManagement) !== undefined;
+    this.#isOffered =
+      this.#kernel.config.streamManagement !== false && features.getChild('sm', NS.streamManagement) !== undefined;
   }
 
   /** Whether the other server acknowledges stanzas if it is asked to. */
@@ -42,7 +43,13 @@ export class LinkManagement {
   request(): void {
     const lost = this.#lost;
     if (lost === undefined) return this.#enable();
-    lost.whenHandled(() => this.#stream.say(serialize(new Element('resume', { xmlns: NS.streamManagement, previd: lost.id ?? '', h: String(lost.handled) }))));
+    lost.whenHandled(() =>
+      this.#stream.say(
+        serialize(
+          new Element('resume', { xmlns: NS.streamManagement, previd: lost.id ?? '', h: String(lost.handled) }),
+        ),
+      ),
+    );
   }
 
   #enable(): void {
@@ -62,7 +69,8 @@ export class LinkManagement {
    *  @returns what the next one is to go on with; without it, what was on its way goes back to the link */
   leave(isExpected: boolean): Acknowledgements | undefined {
     const { counts } = this;
-    if (counts?.isWaiting === true && counts.id !== undefined && (isExpected || !counts.isAllAcknowledged)) return counts;
+    if (counts?.isWaiting === true && counts.id !== undefined && (isExpected || !counts.isAllAcknowledged))
+      return counts;
     counts?.release();
     return undefined;
   }
@@ -70,7 +78,10 @@ export class LinkManagement {
   /** Reads the other server's answers.
    *  @returns what they mean to the link, if anything */
   read(element: Element): LinkEvent | undefined {
-    const { name, attrs: { id, resume } } = element;
+    const {
+      name,
+      attrs: { id, resume },
+    } = element;
     const lost = this.#lost;
     if (lost !== undefined && name === 'resumed') return this.#resume(lost, countIn(element));
     if (lost !== undefined && name === 'failed') {

@@ -9,21 +9,35 @@ import { isRequest } from '../answers.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 
 /** Divides the unacknowledged stanzas of a lost stream.
- *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second time or asks for an answer that nobody can say
- *  whether it will come. Presence that newer presence makes void is in neither. */
-export function sortLost(lost: readonly OutboundStanza[]): { readonly again: readonly OutboundStanza[]; readonly failed: readonly OutboundStanza[] } {
+ *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second
+ *  time or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
+ *  neither. */
+export function sortLost(lost: readonly OutboundStanza[]): {
+  readonly again: readonly OutboundStanza[];
+  readonly failed: readonly OutboundStanza[];
+} {
   const isFailed = ({ stanza, isRepeated }: OutboundStanza): boolean => isRepeated === true || isRequest(stanza);
   const newer = new Set<string>();
-  const again = lost.filter((outbound) => !isFailed(outbound)).reverse().filter(({ stanza }) => {
-    if (!isAvailability(stanza)) return true;
-    const pair = `${stanza.attrs.from} ${stanza.attrs.to}`;
-    const isVoid = newer.has(pair) && !isOfRoom(stanza);
-    newer.add(pair);
-    return !isVoid;
-  });
-  return { again: again.reverse().map((outbound) => ({ ...outbound, isRepeated: true })), failed: lost.filter(isFailed) };
+  const again = lost
+    .filter((outbound) => !isFailed(outbound))
+    .reverse()
+    .filter(({ stanza }) => {
+      if (!isAvailability(stanza)) return true;
+      const pair = `${stanza.attrs.from} ${stanza.attrs.to}`;
+      const isVoid = newer.has(pair) && !isOfRoom(stanza);
+      newer.add(pair);
+      return !isVoid;
+    });
+  return {
+    again: again.reverse().map((outbound) => ({ ...outbound, isRepeated: true })),
+    failed: lost.filter(isFailed),
+  };
 }
 
-const isAvailability = ({ name, attrs: { type } }: Element): boolean => name === 'presence' && (type === undefined || type === 'unavailable');
+const isAvailability = ({ name, attrs: { type } }: Element): boolean =>
+  name === 'presence' && (type === undefined || type === 'unavailable');
 /** Whether presence is a join or comes from a room; later presence doesn't replace that (XEP-0045 §7.2). */
-const isOfRoom = (stanza: Element): boolean => childElements(stanza).some(({ name, attrs: { xmlns } }) => name === 'x' && (xmlns === NS.muc || xmlns === NS.mucUser));
+const isOfRoom = (stanza: Element): boolean =>
+  childElements(stanza).some(
+    ({ name, attrs: { xmlns } }) => name === 'x' && (xmlns === NS.muc || xmlns === NS.mucUser),
+  );

@@ -19,14 +19,23 @@ import { affiliationOf, everybody, occupantAt, occupantJid, roleOf } from '../st
 import type { Received, Room, Sent } from '../state/room.ts';
 
 /** Whether what is said in a room is archived. */
-export const isArchiving = ({ surroundings: { hasArchive = false }, configuration: { isPersistent, isArchived } }: Pick<Room, 'surroundings' | 'configuration'>): boolean => hasArchive && isPersistent && isArchived;
+export const isArchiving = ({
+  surroundings: { hasArchive = false },
+  configuration: { isPersistent, isArchived },
+}: Pick<Room, 'surroundings' | 'configuration'>): boolean => hasArchive && isPersistent && isArchived;
 
 /** Whether a message is archived: content that people write, and subjects. */
-export const isForArchive = (message: Element): boolean => isLasting(message) || ownChildren(message, 'subject').length > 0;
+export const isForArchive = (message: Element): boolean =>
+  isLasting(message) || ownChildren(message, 'subject').length > 0;
 
 /** The archive entry of a message that the room sends. */
-export const entryOf = (room: Room, { stanza, archive = room.jid.bare }: Sent, at: number): ArchiveEntry =>
-  ({ owner: room.jid.bare, peer: stanza.attrs.from ?? room.jid.bare, at, xml: serialize(stanza), sender: archive });
+export const entryOf = (room: Room, { stanza, archive = room.jid.bare }: Sent, at: number): ArchiveEntry => ({
+  owner: room.jid.bare,
+  peer: stanza.attrs.from ?? room.jid.bare,
+  at,
+  xml: serialize(stanza),
+  sender: archive,
+});
 
 /** The task for a request that needs the archive: a query, or a moderator's retraction. Undefined for any other
  *  stanza. */
@@ -34,7 +43,8 @@ export function answerLater(room: Room, received: Received): Task<readonly Sent[
   const { stanza, to } = received;
   if (stanza.name !== 'iq' || to.resource !== undefined || !isArchiving(room)) return undefined;
   const [payload] = childElements(stanza);
-  const handler = payload === undefined ? undefined : handlers[`${stanza.attrs.type} ${payload.attrs.xmlns} ${payload.name}`];
+  const handler =
+    payload === undefined ? undefined : handlers[`${stanza.attrs.type} ${payload.attrs.xmlns} ${payload.name}`];
   return payload && handler?.(room, received, payload);
 }
 
@@ -63,17 +73,27 @@ function reading(read: (room: Room) => Element | Task<Element>): Handler {
 }
 
 function* query(room: Room, received: Received, payload: Element): Task<readonly Sent[]> {
-  const { jid: { bare }, archiveIds: ids } = room;
+  const {
+    jid: { bare },
+    archiveIds: ids,
+  } = room;
   if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
   const parsed = parseQuery(payload, bare, ids, room.surroundings.pageLength);
   if (parsed instanceof StanzaError) return refuse(received, parsed);
   const read = yield* ask({ op: 'archive.read', ...parsed.query });
   const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
-  if (read === null) return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
+  if (read === null)
+    return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
   const seesAddresses = maySeeAddresses(room, received);
-  const shown = { ...read, messages: read.messages.map((message) => ({ ...message, xml: shownOf(message, seesAddresses) })) };
+  const shown = {
+    ...read,
+    messages: read.messages.map((message) => ({ ...message, xml: shownOf(message, seesAddresses) })),
+  };
   const { page, results } = writePage(shown, parsed, { from: bare, to: received.from.full ?? received.from.bare, ids });
-  return [...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })), ...answer(received, finOf(page, whole?.count, ids))];
+  return [
+    ...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })),
+    ...answer(received, finOf(page, whole?.count, ids)),
+  ];
 }
 
 /** Whether a reader is shown the real JIDs of senders: only one who may see them in the room now. The archived text has
@@ -81,7 +101,12 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
 function maySeeAddresses(room: Room, { from }: Received): boolean {
   const occupant = occupantAt(room, from);
   const affiliation = affiliationOf(room, from.bare);
-  return room.configuration.whois === 'anyone' || (occupant !== undefined && roleOf(occupant) === 'moderator') || affiliation === 'owner' || affiliation === 'admin';
+  return (
+    room.configuration.whois === 'anyone'
+    || (occupant !== undefined && roleOf(occupant) === 'moderator')
+    || affiliation === 'owner'
+    || affiliation === 'admin'
+  );
 }
 
 function shownOf({ xml, sender }: ArchivedMessage, seesAddresses: boolean): string {
@@ -101,8 +126,9 @@ function* moderate(room: Room, received: Received, payload: Element): Task<reado
   by.cnode(occupantIdElement(moderator.id));
   const reason = ownText(payload, 'reason');
   const about = reason === '' ? [by] : [by, new Element('reason').t(reason)];
-  const messageId = messageIdOf(received.at, room.identified += 1);
-  if (!(yield* replaceByTombstone(room, id, { retraction: messageId, at: received.at, about }))) return refuse(received, 'item-not-found');
+  const messageId = messageIdOf(received.at, (room.identified += 1));
+  if (!(yield* replaceByTombstone(room, id, { retraction: messageId, at: received.at, about })))
+    return refuse(received, 'item-not-found');
   const message = new Element('message', { from: room.jid.bare, type: 'groupchat', id: messageId });
   const retract = message.c('retract', { xmlns: NS.retraction, id });
   for (const each of about) retract.cnode(each);
@@ -121,7 +147,11 @@ interface Retraction {
 
 /** Replaces an archived message by a tombstone (XEP-0424 §4), and removes it from the room's history.
  *  @returns whether there is such a message */
-function* replaceByTombstone(room: Room, id: string, { retraction, at, about = [], sender }: Retraction): Task<boolean> {
+function* replaceByTombstone(
+  room: Room,
+  id: string,
+  { retraction, at, about = [], sender }: Retraction,
+): Task<boolean> {
   const number = room.archiveIds.numberOf(id);
   if (number === undefined) return false;
   const owner = room.jid.bare;
@@ -149,7 +179,13 @@ export function* loadHistory(room: Room): Task {
   if (!isArchiving(room)) return;
   const { history: limit, historyCharacters } = room.surroundings.limits;
   try {
-    const page = yield* ask({ op: 'archive.read', owner: room.jid.bare, isLast: true, limit, maxLength: historyCharacters });
+    const page = yield* ask({
+      op: 'archive.read',
+      owner: room.jid.bare,
+      isLast: true,
+      limit,
+      maxLength: historyCharacters,
+    });
     for (const { id, at, xml } of page?.messages ?? []) {
       const message = parse(xml);
       if (hasWords(message)) room.history.remember(message, { by: room.jid.bare, at, id: room.archiveIds.idOf(id) });

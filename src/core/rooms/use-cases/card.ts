@@ -1,4 +1,5 @@
-/** The picture of a room, in a vCard that its owners give it. Spec: XEP-0486, XEP-0054. Not here: pictures of users (features/pep/avatars.ts). @module */
+/** The picture of a room, in a vCard that its owners give it. Spec: XEP-0486, XEP-0054. Not here: pictures of users
+ *  (features/pep/avatars.ts). @module */
 import { Element, parse } from 'ltx';
 import { beyond } from '../../stanzas/error.ts';
 import { childElements } from '../../stanzas/stanza.ts';
@@ -19,12 +20,17 @@ export function receiveCard(room: Room, received: Received, payload: Element): r
   const { from, stanza } = received;
   const affiliation = affiliationOf(room, from.bare);
   if (stanza.attrs.type === 'get') {
-    const isHidden = affiliation === 'outcast' || (!room.configuration.isPublic && affiliation === 'none' && occupantAt(room, from) === undefined);
-    return isHidden ? refuse(received, 'item-not-found') : answer(received, room.card === undefined ? new Element('vCard', { xmlns: NS.vcardTemp }) : parse(room.card));
+    const isHidden =
+      affiliation === 'outcast'
+      || (!room.configuration.isPublic && affiliation === 'none' && occupantAt(room, from) === undefined);
+    return isHidden
+      ? refuse(received, 'item-not-found')
+      : answer(received, room.card === undefined ? new Element('vCard', { xmlns: NS.vcardTemp }) : parse(room.card));
   }
   if (affiliation !== 'owner') return refuse(received, 'forbidden');
   const xml = serialize(payload);
-  if (xml.length > MOST_CHARACTERS) return refuse(received, beyond(MOST_CHARACTERS, 'characters of a vCard, its picture included'));
+  if (xml.length > MOST_CHARACTERS)
+    return refuse(received, beyond(MOST_CHARACTERS, 'characters of a vCard, its picture included'));
   const before = hashIn(room);
   room.card = childElements(payload).length === 0 ? undefined : detached(xml);
   noteChange(room);

@@ -1,6 +1,6 @@
-/** A trace as one file of HTML, to be given to somebody: the server has the file with everything but the trace, which is put in
- *  here, so that a trace that the page has read itself can be shared too. Not here: what is in the file (src/inspector/http/bundle.ts).
- *  @module */
+/** A trace as one file of HTML, to be given to somebody: the server has the file with everything but the trace, which
+ *  is put in here, so that a trace that the page has read itself can be shared too. Not here: what is in the file
+ *  (src/inspector/http/bundle.ts). @module */
 import { ask } from './answers.js';
 import { h, setText } from './dom.js';
 
@@ -17,10 +17,17 @@ export function shareButton({ text, name }) {
 
   async function share() {
     const [trace, page] = await Promise.all([text(), pageWithout()]).catch(() => []);
-    if (trace === undefined || page === undefined) return setText(told, 'The server does not answer, or has dropped the trace.');
+    if (trace === undefined || page === undefined)
+      return setText(told, 'The server does not answer, or has dropped the trace.');
     const file = `${fileName(name())}.html`;
-    save(file, page.replace('"TRACE"', () => JSON.stringify(trace).replaceAll('<', '\\u003c')));
-    setText(told, `Saved as ${file}. It opens in any browser, without a network. Everything in the trace can be read in it.`);
+    save(
+      file,
+      page.replace('"TRACE"', () => JSON.stringify(trace).replaceAll('<', '\\u003c')),
+    );
+    setText(
+      told,
+      `Saved as ${file}. It opens in any browser, without a network. Everything in the trace can be read in it.`,
+    );
   }
 }
 

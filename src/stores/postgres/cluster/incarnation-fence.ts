@@ -15,7 +15,8 @@ export const silenceWithin = (leaseMs: number): number => Math.min(15_000, Math.
  *  give up on a lock ends a deadlock sooner than PostgreSQL looks for one.
  *  @internal */
 export const timeouts = (leaseMs: number): string =>
-  `SET idle_in_transaction_session_timeout = ${silenceWithin(leaseMs)}; SET lock_timeout = ${Math.min(250, Math.ceil(leaseMs / 5))}`;
+  `SET idle_in_transaction_session_timeout = ${silenceWithin(leaseMs)}; `
+  + `SET lock_timeout = ${Math.min(250, Math.ceil(leaseMs / 5))}`;
 
 /** @internal */
 export class IncarnationFence extends Fence {
@@ -31,9 +32,15 @@ export class IncarnationFence extends Fence {
   }
 
   protected override async recount(connection: Connection): Promise<number> {
-    const [fence] = await connection.withTimeout(connection.rows<{ commits: number }>('UPDATE fence SET commits = commits WHERE life = $1 RETURNING commits', this.#incarnation));
+    const [fence] = await connection.withTimeout(
+      connection.rows<{ commits: number }>(
+        'UPDATE fence SET commits = commits WHERE life = $1 RETURNING commits',
+        this.#incarnation,
+      ),
+    );
     if (fence === undefined) throw new DatabaseFailure(this.#url, 'has no lease of this node any more', 'content');
-    if (fence.commits < this.commits) throw new DatabaseFailure(this.#url, 'has lost writes that it had confirmed', 'content');
+    if (fence.commits < this.commits)
+      throw new DatabaseFailure(this.#url, 'has lost writes that it had confirmed', 'content');
     await connection.withTimeout(connection.run(timeouts(this.#leaseMs)));
     return fence.commits;
   }

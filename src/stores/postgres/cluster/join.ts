@@ -7,7 +7,16 @@ import { isContention } from '../failure.ts';
 import { connected } from '../fence.ts';
 import { migrate } from '../migrate.ts';
 import type { PostgresStoreOptions } from '../options.ts';
-import { connectionName, endIncarnations, hasLapsed, lock, lockKeys, now, raiseEpoch, thisProcess } from '../ownership.ts';
+import {
+  connectionName,
+  endIncarnations,
+  hasLapsed,
+  lock,
+  lockKeys,
+  now,
+  raiseEpoch,
+  thisProcess,
+} from '../ownership.ts';
 import { GroupedStore } from '../store.ts';
 import { digest, installFunctions } from './functions.ts';
 import { IncarnationFence, timeouts } from './incarnation-fence.ts';
@@ -44,25 +53,36 @@ const migrationMs = 600_000;
 /** @returns the store of the new incarnation; undefined where the node has not joined, and may try again
  *  @throws (rejects) DatabaseFailure
  *  @internal */
-export function join<Settings>(options: PostgresStoreOptions, request: JoinRequest<Settings>): Promise<GroupedStore | undefined> {
+export function join<Settings>(
+  options: PostgresStoreOptions,
+  request: JoinRequest<Settings>,
+): Promise<GroupedStore | undefined> {
   const { incarnation, leaseMs } = request;
   return connected(options, connectionName(incarnation, 'store'), async (connection) => {
     try {
-      await connection.withTimeout(connection.run(`${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`));
+      await connection.withTimeout(
+        connection.run(
+          `${timeouts(leaseMs)}; BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${Math.max(5_000, leaseMs)}`,
+        ),
+      );
       await lock(connection, options, 'xact_lock_shared');
-      await connection.withTimeout(connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`));
+      await connection.withTimeout(
+        connection.run(`SET LOCAL lock_timeout = 2000; SELECT pg_advisory_xact_lock(${lockKeys.joining})`),
+      );
       await connection.withTimeout(migrate(connection, options.url, false), migrationMs);
-      if (await connection.withTimeout(register(connection, request))) return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
+      if (await connection.withTimeout(register(connection, request)))
+        return new GroupedStore(new IncarnationFence(options, incarnation, leaseMs, connection), options);
     } catch (error) {
       if (!isContention(error)) throw error;
     }
-    return void await connection.close();
+    return void (await connection.close());
   });
 }
 
 async function register<Settings>(connection: Connection, request: JoinRequest<Settings>): Promise<boolean> {
   const { incarnation, node, run, shards, leaseMs, terms: settings } = request;
-  const others = (): Promise<OtherIncarnation<Settings>[]> => connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
+  const others = (): Promise<OtherIncarnation<Settings>[]> =>
+    connection.rows(`SELECT *, ${hasLapsed} AS "hasLapsed" FROM life WHERE run <> $1 ORDER BY node`, run);
   const aheadMs = await clockAhead(connection);
   if (!request.accepts(await others(), aheadMs)) return false;
   await endIncarnations(connection, `run = $1 OR ${hasLapsed}`, run);
@@ -71,9 +91,18 @@ async function register<Settings>(connection: Connection, request: JoinRequest<S
   if (!request.accepts(living, aheadMs)) return false;
   if (living.length === 0) await initializeCluster(connection, shards);
   await installFunctions(connection);
-  await connection.rows(`
+  await connection.rows(
+    `
     WITH made AS (INSERT INTO life (id, node, run, holder, terms, functions, lease, born, renewed) VALUES ($1, $2, $3, $4, $5, $6, $7, ${now}, ${now}) RETURNING id)
-    INSERT INTO fence (life, commits) SELECT id, 0 FROM made`, incarnation, node, run, thisProcess(), JSON.stringify(settings), digest, leaseMs);
+    INSERT INTO fence (life, commits) SELECT id, 0 FROM made`,
+    incarnation,
+    node,
+    run,
+    thisProcess(),
+    JSON.stringify(settings),
+    digest,
+    leaseMs,
+  );
   await connection.run('COMMIT');
   return true;
 }
@@ -88,13 +117,24 @@ async function clockAhead(connection: Connection): Promise<number> {
 async function initializeCluster(connection: Connection, shards: number): Promise<void> {
   await raiseEpoch(connection, 'the nodes of a cluster');
   await connection.run(startNumbers);
-  const had = await connection.row<{ shards: number; epoch: number }>('SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home');
+  const had = await connection.row<{ shards: number; epoch: number }>(
+    'SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home',
+  );
   if (had.shards === shards) return;
   await connection.run('DELETE FROM home');
-  await connection.rows('INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2', shards, had.epoch);
-  const owners = (await connection.rows<{ owner: string }>('SELECT DISTINCT owner FROM note')).map(({ owner }) => [owner, shardOf(owner, shards)]);
-  await connection.rows(`
+  await connection.rows(
+    'INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2',
+    shards,
+    had.epoch,
+  );
+  const owners = (await connection.rows<{ owner: string }>('SELECT DISTINCT owner FROM note')).map(({ owner }) => [
+    owner,
+    shardOf(owner, shards),
+  ]);
+  await connection.rows(
+    `
     WITH old AS (DELETE FROM note RETURNING *)
     INSERT INTO note (shard, owner, key, text) SELECT DISTINCT ON (owner, key) ($1::jsonb->owner)::integer, owner, key, text FROM old ORDER BY owner, key`,
-  JSON.stringify(Object.fromEntries(owners)));
+    JSON.stringify(Object.fromEntries(owners)),
+  );
 }

@@ -56,7 +56,12 @@ export class LeaseKeeper {
   /** @returns the table, which lacks this incarnation if another node has ended it */
   renew(state: IncarnationState, reach: number): Promise<MembershipTable> {
     return this.#with(async (connection) => {
-      const renewal = connection.rows(`UPDATE life SET renewed = ${now}, state = $2, reach = $3 WHERE id = $1`, this.#incarnation, state, reach);
+      const renewal = connection.rows(
+        `UPDATE life SET renewed = ${now}, state = $2, reach = $3 WHERE id = $1`,
+        this.#incarnation,
+        state,
+        reach,
+      );
       return (await Promise.all([renewal, connection.row<MembershipTable>(read)]))[1];
     });
   }
@@ -78,7 +83,11 @@ export class LeaseKeeper {
   async #with<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
     try {
       if (this.#connection === undefined) {
-        this.#connection = await Connection.open(this.#options, connectionName(this.#incarnation, 'lease'), silenceWithin(this.#leaseMs));
+        this.#connection = await Connection.open(
+          this.#options,
+          connectionName(this.#incarnation, 'lease'),
+          silenceWithin(this.#leaseMs),
+        );
         await this.#connection.withTimeout(this.#connection.run(timeouts(this.#leaseMs)));
       }
       return await this.#connection.withTimeout(work(this.#connection));

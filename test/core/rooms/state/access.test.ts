@@ -26,15 +26,26 @@ async function request(client: Client, type: string, payload: string) {
   return { outcome: answer.getChild('error')?.getChildElements()[0]?.name ?? 'result', text: heard.join('') };
 }
 
-const form = (type: string, fields: unknown[][]) => `<x xmlns="${NS.dataForms}" type="submit">${
-  [['FORM_TYPE', type], ...fields]
-    .map(([name, value]) => `<field var="${name}"><value>${value}</value></field>`).join('')}</x>`;
-const configure = (options: Fields) => request(juliet, 'set', `<query xmlns="${NS.mucOwner}">${
-  form(NS.mucRoomConfig, Object.entries(options).map(([name, value]) => [`muc#roomconfig_${name}`, value]))}</query>`);
-const administer = (item: string) =>
-  request(juliet, 'set', `<query xmlns="${NS.mucAdmin}"><item ${item}/></query>`);
-const register = (nick: string) => request(paris, 'set', `<query xmlns="${NS.register}">${
-  form(`${NS.muc}#register`, [['muc#register_roomnick', nick]])}</query>`);
+const form = (type: string, fields: unknown[][]) =>
+  `<x xmlns="${NS.dataForms}" type="submit">${[['FORM_TYPE', type], ...fields]
+    .map(([name, value]) => `<field var="${name}"><value>${value}</value></field>`)
+    .join('')}</x>`;
+const configure = (options: Fields) =>
+  request(
+    juliet,
+    'set',
+    `<query xmlns="${NS.mucOwner}">${form(
+      NS.mucRoomConfig,
+      Object.entries(options).map(([name, value]) => [`muc#roomconfig_${name}`, value]),
+    )}</query>`,
+  );
+const administer = (item: string) => request(juliet, 'set', `<query xmlns="${NS.mucAdmin}"><item ${item}/></query>`);
+const register = (nick: string) =>
+  request(
+    paris,
+    'set',
+    `<query xmlns="${NS.register}">${form(`${NS.muc}#register`, [['muc#register_roomnick', nick]])}</query>`,
+  );
 const readArchive = (client = paris) => request(client, 'set', `<query xmlns="${NS.archive}"/>`);
 const leave = () => exchange(paris, `<presence to="${room}/paris" type="unavailable"/>`);
 
@@ -66,17 +77,18 @@ const options: Record<string, Fields> = { password, moderated, members: { member
 const users = ['outcast', 'none', 'member', 'admin', 'owner'].flatMap((each) => [each, `${each} in`]);
 const table = {
   //                             outcast  none    member  admin   owner
-  'open':                       '.  .     RN RN   RN RN   RN RN   RN RN',
-  'moderated':                  '.  .     R  R    RN RN   RN RN   RN RN',
-  'members':                    '.  .     .  .    RN RN   RN RN   RN RN',
-  'members moderated':          '.  .     .  .    RN RN   RN RN   RN RN',
-  'password':                   '.  .     .  RN   .  RN   RN RN   RN RN',
-  'password moderated':         '.  .     .  R    .  RN   RN RN   RN RN',
-  'password members':           '.  .     .  .    .  RN   RN RN   RN RN',
+  open: '.  .     RN RN   RN RN   RN RN   RN RN',
+  moderated: '.  .     R  R    RN RN   RN RN   RN RN',
+  members: '.  .     .  .    RN RN   RN RN   RN RN',
+  'members moderated': '.  .     .  .    RN RN   RN RN   RN RN',
+  password: '.  .     .  RN   .  RN   RN RN   RN RN',
+  'password moderated': '.  .     .  R    .  RN   RN RN   RN RN',
+  'password members': '.  .     .  .    .  RN   RN RN   RN RN',
   'password members moderated': '.  .     .  .    .  RN   RN RN   RN RN',
 };
-const cells = Object.entries(table)
-  .flatMap(([kind, row]) => row.split(/ +/).map((rights, column) => ({ kind, user: users[column]!, rights })));
+const cells = Object.entries(table).flatMap(([kind, row]) =>
+  row.split(/ +/).map((rights, column) => ({ kind, user: users[column]!, rights })),
+);
 
 test.each(cells)('room: $kind; user: $user; rights: $rights', async ({ kind, user, rights }) => {
   const [affiliation, isIn] = user.split(' ');
@@ -95,7 +107,10 @@ test.each(cells)('room: $kind; user: $user; rights: $rights', async ({ kind, use
     registration: (await register('County')).outcome,
     archiveAfterwards: (await readArchive()).outcome,
   }).toEqual({
-    archive: reads, metadata: reads, subject: reads, members: reads && affiliation !== 'none',
+    archive: reads,
+    metadata: reads,
+    subject: reads,
+    members: reads && affiliation !== 'none',
     registration: rights.includes('N') ? 'result' : 'not-allowed',
     archiveAfterwards: reads ? 'result' : 'forbidden',
   });

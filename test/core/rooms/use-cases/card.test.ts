@@ -19,20 +19,40 @@ beforeEach(async () => {
   juliet = await world.connect('juliet', 'balcony');
   romeo = await world.connect('romeo', 'orchard');
   juliet.send(`<presence to="${room}/J"><x xmlns="${NS.muc}"/></presence>`);
-  await ask(juliet, 'set', `<query xmlns="${NS.mucOwner}"><x xmlns="jabber:x:data" type="submit"><field var="FORM_TYPE"><value>${NS.mucRoomConfig}</value></field><field var="muc#roomconfig_persistentroom"><value>1</value></field></x></query>`, room);
+  await ask(
+    juliet,
+    'set',
+    `<query xmlns="${NS.mucOwner}"><x xmlns="jabber:x:data" type="submit">`
+      + `<field var="FORM_TYPE"><value>${NS.mucRoomConfig}</value></field>`
+      + '<field var="muc#roomconfig_persistentroom"><value>1</value></field></x></query>',
+    room,
+  );
 });
 afterEach(() => world.dispose());
 
-const hashIn = async (client: Client): Promise<string | undefined> => (await ask(client, 'get', `<query xmlns="${NS.discoInfo}"/>`, room)).answer
-  .getChild('query')?.getChild('x')?.getChildren('field').find(({ attrs }) => attrs.var === 'muc#roominfo_avatarhash')?.getChildText('value') ?? undefined;
+const hashIn = async (client: Client): Promise<string | undefined> =>
+  (await ask(client, 'get', `<query xmlns="${NS.discoInfo}"/>`, room)).answer
+    .getChild('query')
+    ?.getChild('x')
+    ?.getChildren('field')
+    .find(({ attrs }) => attrs.var === 'muc#roominfo_avatarhash')
+    ?.getChildText('value') ?? undefined;
 
 test('its owner sets it, those who are there are told, and everybody finds it before he enters (§4, §5)', async () => {
   expect(await hashIn(romeo)).toBeUndefined();
   expect((await ask(romeo, 'set', card, room)).errors).toEqual(['forbidden']);
   const { errors, others } = await ask(juliet, 'set', card, room);
-  expect([errors, others.map((message) => message.getChild('x')?.getChild('status')?.attrs.code)]).toEqual([[], ['104']]);
+  expect([errors, others.map((message) => message.getChild('x')?.getChild('status')?.attrs.code)]).toEqual([
+    [],
+    ['104'],
+  ]);
   expect(await hashIn(romeo)).toBe(createHash('sha1').update('a balcony').digest('hex'));
-  expect((await ask(romeo, 'get', '<vCard xmlns="vcard-temp"/>', room)).answer.getChild('vCard')?.getChild('PHOTO')?.getChildText('BINVAL')).toBe(picture);
+  expect(
+    (await ask(romeo, 'get', '<vCard xmlns="vcard-temp"/>', room)).answer
+      .getChild('vCard')
+      ?.getChild('PHOTO')
+      ?.getChildText('BINVAL'),
+  ).toBe(picture);
 });
 
 test('a room keeps it when the server starts again, and an empty card takes it away', async () => {

@@ -1,5 +1,6 @@
-/** The page of a machine from the documentation, as text to read: headings, paragraphs, tables and blocks of code, which is all
- *  of Markdown that docs/tools/generate.ts writes there. Links to files lead to where the inspector shows them. @module */
+/** The page of a machine from the documentation, as text to read: headings, paragraphs, tables and blocks of code,
+ *  which is all of Markdown that docs/tools/generate.ts writes there. Links to files lead to where the inspector shows
+ *  them. @module */
 import { ask } from '../../shared/answers.js';
 import { cites, h } from '../../shared/dom.js';
 import { diagramOf } from '../../shared/sheets.js';
@@ -10,7 +11,11 @@ import { diagramOf } from '../../shared/sheets.js';
  *  @param {string} machine */
 export function referencePage(machine) {
   const place = h('div.reference', {});
-  load(machine).then((text) => place.append(...(text === undefined ? [h('p.hint', {}, 'The documentation is not installed here.')] : blocksOf(text, machine))));
+  load(machine).then((text) =>
+    place.append(
+      ...(text === undefined ? [h('p.hint', {}, 'The documentation is not installed here.')] : blocksOf(text, machine)),
+    ),
+  );
   return place;
 }
 
@@ -24,7 +29,9 @@ async function load(machine) {
  *  @param {string} machine */
 function blocksOf(text, machine) {
   // The title and the summary are shown above already, and a comment is for whoever edits the file.
-  const blocks = text.split(/^(```[^]*?^```)$|\n{2,}/m).filter((block) => block !== undefined && block.trim() !== '' && !/^\s*(# |<!--)|\. Specification: /.test(block));
+  const blocks = text
+    .split(/^(```[^]*?^```)$|\n{2,}/m)
+    .filter((block) => block !== undefined && block.trim() !== '' && !/^\s*(# |<!--)|\. Specification: /.test(block));
   return blocks.map((block) => blockOf(block.trim(), machine));
 }
 
@@ -48,14 +55,27 @@ function drawn(machine) {
 
 /** The cells of a row; a bar within one is written `\|`.
  *  @param {string} row */
-const cellsOf = (row) => row.slice(1, -1).split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll('\\|', '|'));
+const cellsOf = (row) =>
+  row
+    .slice(1, -1)
+    .split(/(?<!\\)\|/)
+    .map((cell) => cell.trim().replaceAll('\\|', '|'));
 
 /** @param {readonly (readonly string[])[]} rows the second only draws a line
  *  @param {string} machine */
 function table([head = [], , ...rows], machine) {
-  const cell = (/** @type {string} */ text, /** @type {number} */ index) => h('td', {}, ...(head[index] === 'Section' ? [cites(text)] : inline(text, machine)));
-  return h('div.wide', {}, h('table', {},
-    h('thead', {}, h('tr', {}, ...head.map((text) => h('th', { scope: 'col' }, text)))), h('tbody', {}, ...rows.map((row) => h('tr', {}, ...row.map(cell))))));
+  const cell = (/** @type {string} */ text, /** @type {number} */ index) =>
+    h('td', {}, ...(head[index] === 'Section' ? [cites(text)] : inline(text, machine)));
+  return h(
+    'div.wide',
+    {},
+    h(
+      'table',
+      {},
+      h('thead', {}, h('tr', {}, ...head.map((text) => h('th', { scope: 'col' }, text)))),
+      h('tbody', {}, ...rows.map((row) => h('tr', {}, ...row.map(cell)))),
+    ),
+  );
 }
 
 /** @param {string} text
@@ -65,6 +85,8 @@ function inline(text, machine) {
   return text.split(/(`[^`]+`|\[[^\]]*\]\([^)]*\))/).map((part) => {
     if (part.startsWith('`')) return h('code', {}, part.slice(1, -1));
     const [, label, address = ''] = /^\[([^\]]*)\]\(([^)]*)\)$/.exec(part) ?? [];
-    return label === undefined ? part : h('a', { href: `#/machines/${machine}/${address.endsWith('.ts') ? 'source' : 'matrix'}` }, label);
+    return label === undefined
+      ? part
+      : h('a', { href: `#/machines/${machine}/${address.endsWith('.ts') ? 'source' : 'matrix'}` }, label);
   });
 }

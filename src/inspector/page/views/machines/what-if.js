@@ -1,5 +1,5 @@
-/** What would happen if a transition were missing, or led elsewhere: the theorems that notice it, and the shortest way to
- *  what goes wrong. The mutants of the machine answer. Not here: all mutants of a machine (mutants.js). @module */
+/** What would happen if a transition were missing, or led elsewhere: the theorems that notice it, and the shortest way
+ *  to what goes wrong. The mutants of the machine answer. Not here: all mutants of a machine (mutants.js). @module */
 import { h } from '../../shared/dom.js';
 import { fateOf, opening, othersOf } from '../theorems/mutants.js';
 import { addressOf, mutants, plural, proofs } from '../../shared/proofs.js';
@@ -14,11 +14,14 @@ import { eventName } from '../../shared/sheets.js';
  *  @param {TransitionSheet} transition */
 export function whatIf({ name, transitions }, transition) {
   const element = h('section.what-if', { 'aria-label': 'What if this transition were wrong?' });
-  Promise.all([mutants(), proofs()]).then(([all, theorems]) => {
-    const places = placesOf(transition, transitions);
-    const own = all.filter(({ machine, where }) => machine === name && places.includes(where));
-    if (own.length > 0) element.append(...answerOf(own, transition, theorems));
-  }, () => {}); // A page that is one file has none.
+  Promise.all([mutants(), proofs()]).then(
+    ([all, theorems]) => {
+      const places = placesOf(transition, transitions);
+      const own = all.filter(({ machine, where }) => machine === name && places.includes(where));
+      if (own.length > 0) element.append(...answerOf(own, transition, theorems));
+    },
+    () => {},
+  ); // A page that is one file has none.
   return element;
 }
 
@@ -30,7 +33,10 @@ function placesOf({ id, source, event }, all) {
   const candidates = all.filter((each) => each.source === source && each.event === event);
   const number = candidates.length > 1 ? ` #${candidates.findIndex((each) => each.id === id) + 1}` : '';
   const name = eventName(event);
-  return [`${source} on ${name.replace(/^after /, '')}${number}`, ...(name.startsWith('after ') ? [`${source} ${name}`] : [])];
+  return [
+    `${source} on ${name.replace(/^after /, '')}${number}`,
+    ...(name.startsWith('after ') ? [`${source} ${name}`] : []),
+  ];
 }
 
 /** @param {readonly Mutant[]} own
@@ -44,8 +50,20 @@ function answerOf(own, { source }, theorems) {
   return [
     h('h3', {}, 'What if this transition were wrong?'),
     h('ul', {}, ...missing.map(row)),
-    elsewhere.length > 0 && h('details', { open: missing.length === 0 }, h('summary', {}, `If it led elsewhere (${elsewhere.length})`), h('ul', {}, ...elsewhere.map(row))),
-    others > 0 && h('p.hint', {}, h('a', { href: addressOf(`mutants/${own[0]?.machine}/${own[0]?.where}`) }, plural(others, 'other mistake')), ' in its guard, its effects or its order.'),
+    elsewhere.length > 0
+      && h(
+        'details',
+        { open: missing.length === 0 },
+        h('summary', {}, `If it led elsewhere (${elsewhere.length})`),
+        h('ul', {}, ...elsewhere.map(row)),
+      ),
+    others > 0
+      && h(
+        'p.hint',
+        {},
+        h('a', { href: addressOf(`mutants/${own[0]?.machine}/${own[0]?.where}`) }, plural(others, 'other mistake')),
+        ' in its guard, its effects or its order.',
+      ),
   ].filter((part) => part !== false);
 }
 
@@ -54,9 +72,25 @@ function answerOf(own, { source }, theorems) {
  *  @param {TheoremsSheet} theorems */
 function mutantItem(mutant, source, theorems) {
   const { name, operator, killer, others, steps } = mutant;
-  return h('li', {}, h('b', {}, mistakeOf(operator, source)), ' ',
-    ...(killer === undefined || steps === undefined ? [h('span', {}, 'No theorem notices it: ', fateOf(mutant, theorems.survivors))]
-      : [h('span', {}, h('a', { href: addressOf(killer) }, killer.slice(killer.indexOf(': ') + 2)), ' fails: ', statementOf(killer, theorems)), opening(`mutant:${name}`, steps, name), othersOf(others)]));
+  return h(
+    'li',
+    {},
+    h('b', {}, mistakeOf(operator, source)),
+    ' ',
+    ...(killer === undefined || steps === undefined
+      ? [h('span', {}, 'No theorem notices it: ', fateOf(mutant, theorems.survivors))]
+      : [
+          h(
+            'span',
+            {},
+            h('a', { href: addressOf(killer) }, killer.slice(killer.indexOf(': ') + 2)),
+            ' fails: ',
+            statementOf(killer, theorems),
+          ),
+          opening(`mutant:${name}`, steps, name),
+          othersOf(others),
+        ]),
+  );
 }
 
 /** @param {string} operator

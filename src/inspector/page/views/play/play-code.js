@@ -1,5 +1,5 @@
-/** The code that is played with: the machines and the core themselves, as the server's page has them under `code/`. Not here: how
- *  they become modules for a browser (src/inspector/http/code.ts). @module */
+/** The code that is played with: the machines and the core themselves, as the server's page has them under `code/`.
+ *  Not here: how they become modules for a browser (src/inspector/http/code.ts). @module */
 
 import { ask } from '../../shared/answers.js';
 
@@ -9,7 +9,8 @@ import { ask } from '../../shared/answers.js';
 const load = (path) => import(new URL(`../../code/${path}.js`, import.meta.url).href);
 
 /** Machines to play with. */
-export const machinesCode = () => /** @type {Promise<typeof import('../../../play/machines.ts')>} */ (load('src/inspector/play/machines'));
+export const machinesCode = () =>
+  /** @type {Promise<typeof import('../../../play/machines.ts')>} */ (load('src/inspector/play/machines'));
 
 /** A whole server to play with, and a store for it. */
 export async function serverCode() {
@@ -17,10 +18,12 @@ export async function serverCode() {
   return {
     .../** @type {typeof import('../../../play/server.ts')} */ (code),
     /** An empty store. */
-    memoryStore: /** @type {{ readonly memoryStore: () => import('../../../../core/store/store.ts').Store }} */ (stores).memoryStore,
+    memoryStore: /** @type {{ readonly memoryStore: () => import('../../../../core/store/store.ts').Store }} */ (stores)
+      .memoryStore,
   };
 }
 
 /** The machines that the program around the inspector has given; the page's first line says whether there are any.
  *  @returns {Promise<readonly import('../../../data/own.ts').OwnMachine[]>} */
-export const ownMachines = async () => (document.documentElement.dataset['own'] === undefined ? [] : (await ask('/own-machines.json')).json());
+export const ownMachines = async () =>
+  document.documentElement.dataset['own'] === undefined ? [] : (await ask('/own-machines.json')).json();

@@ -1,5 +1,6 @@
-/** The diagram of a machine that is played: it shows where the machine stands and which transition it took last, and a transition
- *  that is clicked is taken. Not here: the diagram by itself, where a click explains (machine-diagram.js). @module */
+/** The diagram of a machine that is played: it shows where the machine stands and which transition it took last, and a
+ *  transition that is clicked is taken. Not here: the diagram by itself, where a click explains (machine-diagram.js).
+ *  @module */
 import { h } from '../../shared/dom.js';
 import { diagramOf, light } from '../../shared/sheets.js';
 import { walkable } from '../../shared/walkable.js';
@@ -24,7 +25,8 @@ export function playDiagram(machine, choose) {
     if (drawn === undefined) return;
     const [path, transition] = shown;
     light(drawn, path);
-    for (const each of drawn.querySelectorAll('[data-transition]')) each.classList.toggle('lit', each.getAttribute('data-transition') === transition);
+    for (const each of drawn.querySelectorAll('[data-transition]'))
+      each.classList.toggle('lit', each.getAttribute('data-transition') === transition);
     reveal(drawn.querySelector(`[data-state="${CSS.escape(path)}"]`));
   }
 
@@ -32,8 +34,10 @@ export function playDiagram(machine, choose) {
   function reveal(state) {
     if (state === null) return;
     const [box, room] = [state.getBoundingClientRect(), element.getBoundingClientRect()];
-    if (box.left < room.left || box.right > room.right) element.scrollLeft += box.left + box.width / 2 - room.left - room.width / 2;
-    if (box.top < room.top || box.bottom > room.bottom) element.scrollTop += box.top + box.height / 2 - room.top - room.height / 2;
+    if (box.left < room.left || box.right > room.right)
+      element.scrollLeft += box.left + box.width / 2 - room.left - room.width / 2;
+    if (box.top < room.top || box.bottom > room.bottom)
+      element.scrollTop += box.top + box.height / 2 - room.top - room.height / 2;
   }
 
   return {

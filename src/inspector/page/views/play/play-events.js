@@ -1,5 +1,5 @@
-/** The events that a machine knows, to be sent by a click: pale where they mean nothing in its state, each with its parameters to be
- *  edited, and first the timers that run. @module */
+/** The events that a machine knows, to be sent by a click: pale where they mean nothing in its state, each with its
+ *  parameters to be edited, and first the timers that run. @module */
 import { h, hueOf } from '../../shared/dom.js';
 import { eventName } from '../../shared/sheets.js';
 
@@ -18,9 +18,17 @@ export function eventList(play, machine, send) {
   const rows = [...types].map(([type, variants]) => eventRow(type, variants));
   const isTimer = (/** @type {string} */ type) => type.startsWith('xstate.after.');
   const timers = rows.filter(({ type }) => isTimer(type));
-  const element = h('div', { class: `play-events ${hueOf(machine)}` },
-    h('ul', { 'aria-label': `Events of ${machine}` }, ...rows.filter(({ type }) => !isTimer(type)).map(({ item }) => item)),
-    timers.length > 0 && h('h4', {}, 'Timers'), h('ul', { 'aria-label': `Timers of ${machine}` }, ...timers.map(({ item }) => item)));
+  const element = h(
+    'div',
+    { class: `play-events ${hueOf(machine)}` },
+    h(
+      'ul',
+      { 'aria-label': `Events of ${machine}` },
+      ...rows.filter(({ type }) => !isTimer(type)).map(({ item }) => item),
+    ),
+    timers.length > 0 && h('h4', {}, 'Timers'),
+    h('ul', { 'aria-label': `Timers of ${machine}` }, ...timers.map(({ item }) => item)),
+  );
   return {
     element,
     /** Shows which events mean something now. */
@@ -33,8 +41,11 @@ export function eventList(play, machine, send) {
    *  @param {readonly Sent[]} variants */
   function eventRow(type, variants) {
     const names = [...new Set(variants.flatMap((each) => Object.keys(each)))].filter((name) => name !== 'type');
-    const fields = names.map((name) => fieldOf(name, [...new Set(variants.map((each) => each[name]).filter((value) => value !== undefined))], update));
-    const event = () => /** @type {Sent} */ ({ type, ...Object.fromEntries(fields.map(({ name, value }) => [name, value()])) });
+    const fields = names.map((name) =>
+      fieldOf(name, [...new Set(variants.map((each) => each[name]).filter((value) => value !== undefined))], update),
+    );
+    const event = () =>
+      /** @type {Sent} */ ({ type, ...Object.fromEntries(fields.map(({ name, value }) => [name, value()])) });
     const button = h('button', { type: 'button', click: () => send(event()) }, eventName(type));
     const item = h('li', {}, button, ...fields.map((field) => field.element));
     return { type, item, event, update };
@@ -60,8 +71,15 @@ function fieldOf(name, values, changed) {
     return { name, element: h('label', {}, box, name), value: () => box.checked };
   }
   const isNumber = typeof first === 'number';
-  const input = h('input', { type: isNumber ? 'number' : 'text', value: String(first), spellcheck: 'false', autocomplete: 'off', input: changed });
-  if (isNumber || values.length === 1) return { name, element: h('label', {}, name, input), value: () => (isNumber ? Number(input.value) : input.value) };
+  const input = h('input', {
+    type: isNumber ? 'number' : 'text',
+    value: String(first),
+    spellcheck: 'false',
+    autocomplete: 'off',
+    input: changed,
+  });
+  if (isNumber || values.length === 1)
+    return { name, element: h('label', {}, name, input), value: () => (isNumber ? Number(input.value) : input.value) };
   const choice = h('select', { change: changed }, ...values.map((value) => h('option', {}, String(value))));
   return { name, element: h('label', {}, name, choice), value: () => choice.value };
 }

@@ -1,5 +1,5 @@
-/** Machines that are played by hand: one, with its diagram, or all that the wires join, side by side. Not here: what they do
- *  (src/inspector/play/play.ts). @module */
+/** Machines that are played by hand: one, with its diagram, or all that the wires join, side by side. Not here: what
+ *  they do (src/inspector/play/play.ts). @module */
 import { h, hueOf, setText, cites } from '../../shared/dom.js';
 import { machinesCode, ownMachines } from './play-code.js';
 import { playDiagram } from './play-diagram.js';
@@ -19,23 +19,61 @@ export async function oneMachine(wanted) {
   const code = await machinesCode();
   const own = (await ownMachines()).map(code.playableOf);
   const foreign = own.find(({ name }) => `own/${name}` === wanted);
-  const machine = foreign ?? code.playables.find(({ name }) => name === wanted) ?? code.playables.find(({ name }) => name === 'route');
+  const machine =
+    foreign
+    ?? code.playables.find(({ name }) => name === wanted)
+    ?? code.playables.find(({ name }) => name === 'route');
   if (machine === undefined) throw new Error('There is no machine to play with.');
   const { name } = machine;
   const sheet = foreign === undefined ? code.sheets.get(name) : undefined;
   const play = new code.Play([machine]);
-  const choice = h('select', { 'aria-label': 'Machine', change: () => (location.hash = `#/play/${choice.value}`) }, ...code.playables.map((each) => h('option', { selected: each === machine }, each.name)),
-    own.length > 0 && h('optgroup', { label: 'Of your program' }, ...own.map((each) => h('option', { value: `own/${each.name}`, selected: each === machine }, each.name))));
+  const choice = h(
+    'select',
+    { 'aria-label': 'Machine', change: () => (location.hash = `#/play/${choice.value}`) },
+    ...code.playables.map((each) => h('option', { selected: each === machine }, each.name)),
+    own.length > 0
+      && h(
+        'optgroup',
+        { label: 'Of your program' },
+        ...own.map((each) => h('option', { value: `own/${each.name}`, selected: each === machine }, each.name)),
+      ),
+  );
   const state = stateView(play, name);
   const events = eventList(play, name, send);
-  const diagram = foreign !== undefined ? levelsOf(foreign) : playDiagram(name, (id) => {
-    const event = events.events().find((each) => play.wouldTake(name, each) === id);
-    if (event !== undefined) send(event);
-  });
+  const diagram =
+    foreign !== undefined
+      ? levelsOf(foreign)
+      : playDiagram(name, (id) => {
+          const event = events.events().find((each) => play.wouldTake(name, each) === id);
+          if (event !== undefined) send(event);
+        });
   const history = historyView(play, update, foreign === undefined ? () => code.testOf(play) : undefined, name);
-  const element = h('div', { class: `play-one ${foreign === undefined ? hueOf(name) : 'play-own'}` },
-    h('p.play-choice', {}, choice, ' ', ...(sheet === undefined ? ['A machine of your program. Its code does not run here: answer for its guards.'] : [sheet.about, ' ', h('a', { href: `#/machines/${name}` }, 'Read about it')])),
-    h('div.play-board', {}, diagram.element, h('section.play-side', { 'aria-label': 'Events' }, state.element, foreign && guardsOf(foreign, update), events.element), history.element));
+  const element = h(
+    'div',
+    { class: `play-one ${foreign === undefined ? hueOf(name) : 'play-own'}` },
+    h(
+      'p.play-choice',
+      {},
+      choice,
+      ' ',
+      ...(sheet === undefined
+        ? ['A machine of your program. Its code does not run here: answer for its guards.']
+        : [sheet.about, ' ', h('a', { href: `#/machines/${name}` }, 'Read about it')]),
+    ),
+    h(
+      'div.play-board',
+      {},
+      diagram.element,
+      h(
+        'section.play-side',
+        { 'aria-label': 'Events' },
+        state.element,
+        foreign && guardsOf(foreign, update),
+        events.element,
+      ),
+      history.element,
+    ),
+  );
   update();
   return { element };
 
@@ -58,27 +96,46 @@ export async function oneMachine(wanted) {
  *  @returns {Promise<Board>} */
 export async function machinesTogether() {
   const code = await machinesCode();
-  const play = new code.Play(code.joined.flatMap((name) => code.playables.find((each) => each.name === name) ?? []), code.binding);
+  const play = new code.Play(
+    code.joined.flatMap((name) => code.playables.find((each) => each.name === name) ?? []),
+    code.binding,
+  );
   const cards = code.joined.map((name) => {
     const state = stateView(play, name);
     const events = eventList(play, name, (event) => {
       play.send(name, event);
       update();
     });
-    const element = h('section', { class: `play-card ${hueOf(name)}`, 'aria-label': name }, h('h2', {}, h('a', { href: `#/play/${name}` }, name)), state.element, events.element);
+    const element = h(
+      'section',
+      { class: `play-card ${hueOf(name)}`, 'aria-label': name },
+      h('h2', {}, h('a', { href: `#/play/${name}` }, name)),
+      state.element,
+      events.element,
+    );
     return { name, state, events, element };
   });
   const all = h('input', { type: 'checkbox', change: () => element.classList.toggle('has-all', all.checked) });
   const history = historyView(play, update, () => code.testOf(play), 'together');
-  const element = h('div.play-together', {},
-    h('p.lead', {}, 'These are the machines of one client that has just bound its resource. Send an event to one of them. An effect of one machine can be an event of another: the list shows in which order they follow.'),
+  const element = h(
+    'div.play-together',
+    {},
+    h(
+      'p.lead',
+      {},
+      'These are the machines of one client that has just bound its resource. Send an event to one of them. '
+        + 'An effect of one machine can be an event of another: the list shows in which order they follow.',
+    ),
     h('label.hint', {}, all, ' Show also the events that mean nothing now'),
-    h('div.play-board', {}, h('div.play-cards', {}, ...cards.map((card) => card.element)), history.element));
+    h('div.play-board', {}, h('div.play-cards', {}, ...cards.map((card) => card.element)), history.element),
+  );
   update();
   return { element };
 
   function update() {
-    const moved = new Set(play.way.length === 0 ? [] : play.now.taken.filter(({ ignored }) => !ignored).map(({ machine }) => machine));
+    const moved = new Set(
+      play.way.length === 0 ? [] : play.now.taken.filter(({ ignored }) => !ignored).map(({ machine }) => machine),
+    );
     for (const { name, state, events, element } of cards) {
       state.update();
       events.update();
@@ -91,7 +148,11 @@ export async function machinesTogether() {
 /** The states of a machine that has no diagram.
  *  @param {OwnPlayable} machine */
 function levelsOf({ states = [] }) {
-  const element = h('ul.levels', { 'aria-label': 'States' }, ...states.map(({ path, description }) => h('li', { 'data-state': path, title: description }, path)));
+  const element = h(
+    'ul.levels',
+    { 'aria-label': 'States' },
+    ...states.map(({ path, description }) => h('li', { 'data-state': path, title: description }, path)),
+  );
   return { element, show: (/** @type {string} */ path) => light(element, path) };
 }
 
@@ -99,15 +160,24 @@ function levelsOf({ states = [] }) {
  *  @param {OwnPlayable} machine
  *  @param {() => void} changed */
 function guardsOf({ answers }, changed) {
-  return answers.size > 0 && h('fieldset.play-guards', {}, h('legend', {}, 'Guards that say yes'), ...[...answers.keys()].map((guard) => {
-    const box = h('input', {
-      type: 'checkbox', change: () => {
-        answers.set(guard, box.checked);
-        changed();
-      },
-    });
-    return h('label', {}, box, ' ', guard);
-  }));
+  return (
+    answers.size > 0
+    && h(
+      'fieldset.play-guards',
+      {},
+      h('legend', {}, 'Guards that say yes'),
+      ...[...answers.keys()].map((guard) => {
+        const box = h('input', {
+          type: 'checkbox',
+          change: () => {
+            answers.set(guard, box.checked);
+            changed();
+          },
+        });
+        return h('label', {}, box, ' ', guard);
+      }),
+    )
+  );
 }
 
 /** A machine's state, with its description.
@@ -149,7 +219,14 @@ function historyView(play, changed, test, name) {
   const steps = h('ol.play-steps', { 'aria-label': 'What happened, the last first' });
   const hint = h('p.hint', {}, 'Nothing has happened yet. Click an event.');
   return {
-    element: h('section.play-history', {}, h('div.tools', { role: 'group', 'aria-label': 'Steps' }, back, again, anew), save.element, hint, steps),
+    element: h(
+      'section.play-history',
+      {},
+      h('div.tools', { role: 'group', 'aria-label': 'Steps' }, back, again, anew),
+      save.element,
+      hint,
+      steps,
+    ),
     update() {
       back.disabled = anew.disabled = play.way.length === 0;
       again.disabled = !play.canGoOn;

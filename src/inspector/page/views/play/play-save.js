@@ -9,7 +9,13 @@ import { h, setText } from '../../shared/dom.js';
  *  @param {...HTMLElement} others */
 export function saving(savables, ...others) {
   const told = h('span.hint', { role: 'status' });
-  const shown = h('textarea.scenario', { readonly: true, rows: 14, hidden: true, spellcheck: 'false', 'aria-label': 'What was played' });
+  const shown = h('textarea.scenario', {
+    readonly: true,
+    rows: 14,
+    hidden: true,
+    spellcheck: 'false',
+    'aria-label': 'What was played',
+  });
   const buttons = savables.flatMap(({ title, file, text }) => [
     h('button', { type: 'button', click: () => copy(text()) }, `Copy as a ${title}`),
     h('button', { type: 'button', click: () => download(file(), text()) }, `Save as a ${title}`),

@@ -1,5 +1,6 @@
-/** A whole server on the page: its clients side by side, each with what it can do and what it has heard; what each act led to, and why
- *  each message went where it went. Not here: one client (play-client.js), the server (src/inspector/play/server.ts). @module */
+/** A whole server on the page: its clients side by side, each with what it can do and what it has heard; what each act
+ *  led to, and why each message went where it went. Not here: one client (play-client.js), the server
+ *  (src/inspector/play/server.ts). @module */
 import { h, setText } from '../../shared/dom.js';
 import { clientView } from './play-client.js';
 import { serverCode } from './play-code.js';
@@ -13,11 +14,23 @@ import { openTrace } from '../traces/traces.js';
 /** @import { Board } from '../../shared/view.js' */
 
 /** Who is there at the beginning: connected, and without presence. @type {readonly Act[]} */
-const beginning = [{ do: 'connect', who: 'juliet/balcony', mayReturn: false }, { do: 'connect', who: 'romeo/orchard', mayReturn: false }];
+const beginning = [
+  { do: 'connect', who: 'juliet/balcony', mayReturn: false },
+  { do: 'connect', who: 'romeo/orchard', mayReturn: false },
+];
 /** What the article has found, in words. */
-const found = 'Romeo is connected and has sent no presence. Juliet\'s message reaches him all the same: presence has no part in whether a message is delivered. The list gives the reasons.';
+const found =
+  "Romeo is connected and has sent no presence. Juliet's message reaches him all the same: "
+  + 'presence has no part in whether a message is delivered. The list gives the reasons.';
 /** The article's situation: somebody who has sent no presence gets a message. @type {readonly Act[]} */
-const finding = [...beginning, { do: 'send', who: 'juliet/balcony', xml: '<message to="romeo@localhost" type="chat" id="m1"><body>Wherefore art thou Romeo?</body></message>' }];
+const finding = [
+  ...beginning,
+  {
+    do: 'send',
+    who: 'juliet/balcony',
+    xml: '<message to="romeo@localhost" type="chat" id="m1"><body>Wherefore art thou Romeo?</body></message>',
+  },
+];
 
 /** Makes the board.
  *  @returns {Promise<Board>} */
@@ -33,36 +46,90 @@ export async function wholeServer() {
 
   const note = h('p.note', { role: 'status', hidden: true });
   const fault = h('p.fault', { role: 'alert', hidden: true });
-  const back = h('button', { type: 'button', click: () => replay(server.turns.slice(0, -1).map(({ act }) => act)) }, 'Step back');
-  const tools = h('div.tools', { role: 'group', 'aria-label': 'The way' },
-    h('button.primary', { type: 'button', title: 'Somebody without presence gets a message', click: () => replay(finding, found) }, 'The finding'),
-    back, h('button', { type: 'button', click: () => replay(beginning) }, 'Start again'));
+  const back = h(
+    'button',
+    { type: 'button', click: () => replay(server.turns.slice(0, -1).map(({ act }) => act)) },
+    'Step back',
+  );
+  const tools = h(
+    'div.tools',
+    { role: 'group', 'aria-label': 'The way' },
+    h(
+      'button.primary',
+      { type: 'button', title: 'Somebody without presence gets a message', click: () => replay(finding, found) },
+      'The finding',
+    ),
+    back,
+    h('button', { type: 'button', click: () => replay(beginning) }, 'Start again'),
+  );
   const time = h('output', {});
   const timer = h('button', { type: 'button', click: () => act({ do: 'wait', ms: server.nextTimer?.inMs ?? 0 }) });
-  const clock = h('div.tools.play-clock', { role: 'group', 'aria-label': 'The clock' }, h('span', {}, 'Clock ', time),
-    ...[1, 10, 600].map((seconds) => h('button', { type: 'button', click: () => act({ do: 'wait', ms: seconds * 1000 }) }, seconds < 60 ? `+${seconds} s` : `+${seconds / 60} min`)), timer);
-  const name = h('input', { value: 'nurse/chamber', 'aria-label': 'Name and resource', spellcheck: 'false', autocomplete: 'off' });
-  const joining = h('form.tools.play-join', {
-    submit: (/** @type {SubmitEvent} */ event) => {
-      event.preventDefault();
-      act({ do: 'connect', who: name.value.trim(), mayReturn: false });
+  const clock = h(
+    'div.tools.play-clock',
+    { role: 'group', 'aria-label': 'The clock' },
+    h('span', {}, 'Clock ', time),
+    ...[1, 10, 600].map((seconds) =>
+      h(
+        'button',
+        { type: 'button', click: () => act({ do: 'wait', ms: seconds * 1000 }) },
+        seconds < 60 ? `+${seconds} s` : `+${seconds / 60} min`,
+      ),
+    ),
+    timer,
+  );
+  const name = h('input', {
+    value: 'nurse/chamber',
+    'aria-label': 'Name and resource',
+    spellcheck: 'false',
+    autocomplete: 'off',
+  });
+  const joining = h(
+    'form.tools.play-join',
+    {
+      submit: (/** @type {SubmitEvent} */ event) => {
+        event.preventDefault();
+        act({ do: 'connect', who: name.value.trim(), mayReturn: false });
+      },
     },
-  }, name, h('button', {}, 'Connect another'));
+    name,
+    h('button', {}, 'Connect another'),
+  );
   const clients = h('div.play-clients', {});
   const turns = h('ol.play-turns', { 'aria-label': 'What happened, the last first' });
-  const save = saving([
-    { title: 'scenario', file: () => 'played.txt', text: () => server.scenario() }, { title: 'trace', file: () => 'played.jsonl', text: () => server.trace() },
-  ], h('button', { type: 'button', click: () => openTrace(new File([server.trace()], 'played.jsonl')) }, 'Open in the viewer'));
+  const save = saving(
+    [
+      { title: 'scenario', file: () => 'played.txt', text: () => server.scenario() },
+      { title: 'trace', file: () => 'played.jsonl', text: () => server.trace() },
+    ],
+    h(
+      'button',
+      { type: 'button', click: () => openTrace(new File([server.trace()], 'played.jsonl')) },
+      'Open in the viewer',
+    ),
+  );
 
   await replay(beginning);
-  return { element: h('div.play-server', {},
-    h('p.lead', {}, 'This is the server\'s core itself, with clients in memory. Both are connected, and neither has sent presence. The clock stands still until you move it.'),
-    h('div.play-bar', {}, tools, clock, joining), note, fault, h('div.play-board', {}, clients, h('section.play-history', {}, save.element, turns))) };
+  return {
+    element: h(
+      'div.play-server',
+      {},
+      h(
+        'p.lead',
+        {},
+        "This is the server's core itself, with clients in memory. "
+          + 'Both are connected, and neither has sent presence. The clock stands still until you move it.',
+      ),
+      h('div.play-bar', {}, tools, clock, joining),
+      note,
+      fault,
+      h('div.play-board', {}, clients, h('section.play-history', {}, save.element, turns)),
+    ),
+  };
 
   /** Queues an act behind the earlier ones.
    *  @param {Act} wanted */
   function act(wanted) {
-    return after(async () => void await server.act(wanted));
+    return after(async () => void (await server.act(wanted)));
   }
 
   /** Starts a new server, and plays the acts at once.
@@ -80,7 +147,13 @@ export async function wholeServer() {
 
   /** @param {() => Promise<void>} deed */
   function after(deed) {
-    busy = busy.then(deed).then(() => told(''), (/** @type {Error} */ error) => told(error.message)).then(show);
+    busy = busy
+      .then(deed)
+      .then(
+        () => told(''),
+        (/** @type {Error} */ error) => told(error.message),
+      )
+      .then(show);
     return busy;
   }
 
@@ -95,13 +168,20 @@ export async function wholeServer() {
     setText(time, new Date(server.now).toLocaleTimeString());
     const { nextTimer } = server;
     timer.hidden = nextTimer === undefined;
-    setText(timer, nextTimer === undefined ? '' : `To the next timer: ${nextTimer.name}, in ${nextTimer.inMs / 1000} s`);
+    setText(
+      timer,
+      nextTimer === undefined ? '' : `To the next timer: ${nextTimer.name}, in ${nextTimer.inMs / 1000} s`,
+    );
     const all = server.clients;
     const number = server.turns.length;
     for (const client of all) {
       const view = views.get(client.who) ?? clientView(client.who, { act, room: code.room, parse: code.parse });
       views.set(client.who, view);
-      view.update(client, all.map(({ who }) => who), number);
+      view.update(
+        client,
+        all.map(({ who }) => who),
+        number,
+      );
     }
     clients.replaceChildren(...[...views.values()].map(({ element }) => element));
     turns.replaceChildren(...server.turns.map((turn) => turnItem(turn, turn.number === number)).reverse());
@@ -114,26 +194,58 @@ export async function wholeServer() {
  *  @param {boolean} isLast */
 function turnItem({ number, act, taken, messages }, isLast) {
   const moved = taken.filter(({ ignored }) => !ignored);
-  return h('li.play-turn', {}, h('details', { open: isLast },
-    h('summary', {}, h('span.number', {}, number), ' ', h('b', {}, titleOf(act)), h('small', {}, moved.length === 0 ? ' no machine moves' : ` ${moved.length} ${moved.length === 1 ? 'transition' : 'transitions'}`)),
-    ...messages.map(messageItem),
-    h('ol', { 'aria-label': 'Transitions' }, ...taken.map(takenItem))));
+  return h(
+    'li.play-turn',
+    {},
+    h(
+      'details',
+      { open: isLast },
+      h(
+        'summary',
+        {},
+        h('span.number', {}, number),
+        ' ',
+        h('b', {}, titleOf(act)),
+        h(
+          'small',
+          {},
+          moved.length === 0
+            ? ' no machine moves'
+            : ` ${moved.length} ${moved.length === 1 ? 'transition' : 'transitions'}`,
+        ),
+      ),
+      ...messages.map(messageItem),
+      h('ol', { 'aria-label': 'Transitions' }, ...taken.map(takenItem)),
+    ),
+  );
 }
 
 /** @param {Explained} message */
-const messageItem = ({ from, to, fate, why }) => h('div.play-why', {},
-  h('p', {}, h('span.jid', {}, from), ' → ', h('span.jid', {}, to), ' ', h('span', { class: `fate ${fate}` }, fate)), reasonList(why));
+const messageItem = ({ from, to, fate, why }) =>
+  h(
+    'div.play-why',
+    {},
+    h('p', {}, h('span.jid', {}, from), ' → ', h('span.jid', {}, to), ' ', h('span', { class: `fate ${fate}` }, fate)),
+    reasonList(why),
+  );
 
 /** An act in words.
  *  @param {Act} act */
 function titleOf(act) {
   switch (act.do) {
-    case 'connect': return `${act.who} connects`;
-    case 'send': return `${act.who} sends ${act.xml.replace(/^\s*<([\w:]+)[\s\S]*$/, '$1')}`;
-    case 'enter': return `${act.who} enters the room`;
-    case 'close': return `${act.who} closes its stream`;
-    case 'cut': return `The line of ${act.who} breaks`;
-    case 'return': return `${act.who} comes back`;
-    case 'wait': return `${act.ms / 1000} s pass`;
+    case 'connect':
+      return `${act.who} connects`;
+    case 'send':
+      return `${act.who} sends ${act.xml.replace(/^\s*<([\w:]+)[\s\S]*$/, '$1')}`;
+    case 'enter':
+      return `${act.who} enters the room`;
+    case 'close':
+      return `${act.who} closes its stream`;
+    case 'cut':
+      return `The line of ${act.who} breaks`;
+    case 'return':
+      return `${act.who} comes back`;
+    case 'wait':
+      return `${act.ms / 1000} s pass`;
   }
 }

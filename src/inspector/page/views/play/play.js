@@ -1,11 +1,15 @@
-/** The view Play: events that somebody sends by hand, to one machine, to several that are joined, or to a whole server. All of it
- *  runs on the page. The address says which: `#/play/route`, `#/play/together`, `#/play/server`. Not here: the code that is played
- *  with, which is loaded only now (src/inspector/http/code.ts). @module */
+/** The view Play: events that somebody sends by hand, to one machine, to several that are joined, or to a whole server.
+ *  All of it runs on the page. The address says which: `#/play/route`, `#/play/together`, `#/play/server`. Not here:
+ *  the code that is played with, which is loaded only now (src/inspector/http/code.ts). @module */
 import { h } from '../../shared/dom.js';
 
 /** @import { Board, View } from '../../shared/view.js' */
 
-const boards = /** @type {const} */ ([['', 'One machine'], ['together', 'Machines together'], ['server', 'The whole server']]);
+const boards = /** @type {const} */ ([
+  ['', 'One machine'],
+  ['together', 'Machines together'],
+  ['server', 'The whole server'],
+]);
 
 /** Shows one of the boards.
  *  @type {View} */
@@ -16,9 +20,20 @@ export function showPlay(main, part) {
   let board;
   const links = boards.map(([name, title]) => h('a', { href: `#/play${name === '' ? '' : `/${name}`}` }, title));
   const place = h('div', {});
-  main.append(h('div.play-view', {}, h('h1', {}, 'Play'),
-    h('p.lead', {}, 'Send events by hand, and see what the machines do. All of it happens on this page: no server hears of it.'),
-    h('nav.pages', { 'aria-label': 'What to play with' }, ...links), place));
+  main.append(
+    h(
+      'div.play-view',
+      {},
+      h('h1', {}, 'Play'),
+      h(
+        'p.lead',
+        {},
+        'Send events by hand, and see what the machines do. All of it happens on this page: no server hears of it.',
+      ),
+      h('nav.pages', { 'aria-label': 'What to play with' }, ...links),
+      place,
+    ),
+  );
   follow(part);
   return { follow, leave: () => void close() };
 
@@ -33,7 +48,9 @@ export function showPlay(main, part) {
     close();
     const mine = turn;
     const current = boards.findIndex(([name]) => name !== '' && name === next);
-    links.forEach((link, index) => (index === Math.max(0, current) ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current')));
+    links.forEach((link, index) =>
+      index === Math.max(0, current) ? link.setAttribute('aria-current', 'page') : link.removeAttribute('aria-current'),
+    );
     document.title = `Play: ${boards[Math.max(0, current)]?.[1]} · Waystate inspector`;
     place.replaceChildren(h('p.hint', {}, 'Loading…'));
     const made = await boardOf(next);

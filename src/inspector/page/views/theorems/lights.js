@@ -2,8 +2,10 @@
  *  watched (src/monitors). @module */
 import { cites, clock, h } from '../../shared/dom.js';
 
-/** @typedef {{ readonly name: string, readonly statement: string, readonly spec: readonly string[], readonly premises: number, readonly violations: number }} Light */
-/** @typedef {{ readonly theorem: string, readonly sentence: string, readonly at: number, readonly steps: readonly string[] }} Violation */
+/** @typedef {{ readonly name: string, readonly statement: string, readonly spec: readonly string[], readonly premises:
+ *  number, readonly violations: number }} Light */
+/** @typedef {{ readonly theorem: string, readonly sentence: string, readonly at: number, readonly steps: readonly
+ *  string[] }} Violation */
 
 const everyMs = 1_000;
 const times = (/** @type {number} */ count) => (count === 1 ? 'once' : `${count.toLocaleString('en-US')} times`);
@@ -12,10 +14,23 @@ const times = (/** @type {number} */ count) => (count === 1 ? 'once' : `${count.
 export function lightsPage() {
   const list = h('ul.lights', { 'aria-live': 'polite' });
   const violations = h('div.violations', {});
-  const page = h('article', {}, h('h1', {}, 'On this server'), h('p.lead', {}, 'These theorems are checked against everything that the server does while it runs. Each light stays green until its theorem is broken.'), list, violations);
+  const page = h(
+    'article',
+    {},
+    h('h1', {}, 'On this server'),
+    h(
+      'p.lead',
+      {},
+      'These theorems are checked against everything that the server does while it runs. '
+        + 'Each light stays green until its theorem is broken.',
+    ),
+    list,
+    violations,
+  );
   const ask = async () => {
     const answer = await fetch('./monitors').catch(() => undefined);
-    if (answer?.ok !== true) list.replaceChildren(h('li', {}, 'This server is not watched. Start it with "monitors": true.'));
+    if (answer?.ok !== true)
+      list.replaceChildren(h('li', {}, 'This server is not watched. Start it with "monitors": true.'));
     else fill(list, violations, await answer.json());
     // The element is attached to the page only after this function returns.
     setTimeout(() => page.isConnected && void ask(), everyMs);
@@ -28,9 +43,39 @@ export function lightsPage() {
  *  @param {HTMLElement} place
  *  @param {{ readonly lights: readonly Light[], readonly violations: readonly Violation[] }} told */
 function fill(list, place, { lights, violations }) {
-  list.replaceChildren(...lights.map((light) => h('li', { class: light.violations > 0 ? 'broken' : light.premises > 0 ? 'holds' : 'unseen', 'data-theorem': light.name },
-    h('strong', {}, light.name), h('span', {}, light.statement, ' ', cites(light.spec.join(', '))),
-    h('small', {}, light.violations > 0 ? `broken ${times(light.violations)}` : light.premises > 0 ? `holds, checked ${times(light.premises)}` : 'not checked yet'))));
+  list.replaceChildren(
+    ...lights.map((light) =>
+      h(
+        'li',
+        {
+          class: light.violations > 0 ? 'broken' : light.premises > 0 ? 'holds' : 'unseen',
+          'data-theorem': light.name,
+        },
+        h('strong', {}, light.name),
+        h('span', {}, light.statement, ' ', cites(light.spec.join(', '))),
+        h(
+          'small',
+          {},
+          light.violations > 0
+            ? `broken ${times(light.violations)}`
+            : light.premises > 0
+              ? `holds, checked ${times(light.premises)}`
+              : 'not checked yet',
+        ),
+      ),
+    ),
+  );
   if (place.childElementCount === violations.length) return;
-  place.replaceChildren(...violations.toReversed().map(({ theorem, sentence, at, steps }) => h('details', {}, h('summary', {}, h('time', {}, clock(at)), ' ', sentence, ' ', h('small', {}, theorem)), h('pre', {}, steps.join('\n')))));
+  place.replaceChildren(
+    ...violations
+      .toReversed()
+      .map(({ theorem, sentence, at, steps }) =>
+        h(
+          'details',
+          {},
+          h('summary', {}, h('time', {}, clock(at)), ' ', sentence, ' ', h('small', {}, theorem)),
+          h('pre', {}, steps.join('\n')),
+        ),
+      ),
+  );
 }

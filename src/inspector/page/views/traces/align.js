@@ -1,5 +1,5 @@
-/** Which steps of two traces belong together: the shortest way from one list to the other (Myers, 1986), and what is left
- *  over side by side. Data in, data out. @module */
+/** Which steps of two traces belong together: the shortest way from one list to the other (Myers, 1986), and what is
+ *  left over side by side. Data in, data out. @module */
 
 /** Steps counted from 1; 0 where there is none on that side. `isSame` rows have both.
  *  @typedef {{ readonly isSame: boolean, readonly left: number, readonly right: number }} Pair */
@@ -15,17 +15,29 @@ export function align(left, right) {
   let start = 0;
   while (start < left.length && start < right.length && left[start] === right[start]) start += 1;
   let end = 0;
-  while (end < left.length - start && end < right.length - start && left[left.length - 1 - end] === right[right.length - 1 - end]) end += 1;
-  const middle = common(left.slice(start, left.length - end), right.slice(start, right.length - end)).map(([a, b]) => /** @type {const} */ ([a + start, b + start]));
+  while (
+    end < left.length - start
+    && end < right.length - start
+    && left[left.length - 1 - end] === right[right.length - 1 - end]
+  )
+    end += 1;
+  const middle = common(left.slice(start, left.length - end), right.slice(start, right.length - end)).map(
+    ([a, b]) => /** @type {const} */ ([a + start, b + start]),
+  );
   const same = [
-    ...Array.from({ length: start }, (_, index) => /** @type {const} */ ([index, index])), ...middle,
-    ...Array.from({ length: end }, (_, index) => /** @type {const} */ ([left.length - end + index, right.length - end + index])),
+    ...Array.from({ length: start }, (_, index) => /** @type {const} */ ([index, index])),
+    ...middle,
+    ...Array.from(
+      { length: end },
+      (_, index) => /** @type {const} */ ([left.length - end + index, right.length - end + index]),
+    ),
   ];
   /** @type {Pair[]} */
   const pairs = [];
   let [a, b] = [0, 0];
   for (const [nextA, nextB] of [...same, /** @type {const} */ ([left.length, right.length])]) {
-    for (; a < nextA || b < nextB; a += a < nextA ? 1 : 0, b += b < nextB ? 1 : 0) pairs.push({ isSame: false, left: a < nextA ? a + 1 : 0, right: b < nextB ? b + 1 : 0 });
+    for (; a < nextA || b < nextB; a += a < nextA ? 1 : 0, b += b < nextB ? 1 : 0)
+      pairs.push({ isSame: false, left: a < nextA ? a + 1 : 0, right: b < nextB ? b + 1 : 0 });
     if (nextA < left.length || nextB < right.length) pairs.push({ isSame: true, left: a + 1, right: b + 1 });
     [a, b] = [nextA + 1, nextB + 1];
   }
@@ -75,7 +87,9 @@ function wayBack(reached, x, y) {
     const start = startOf(front, diagonal, changes);
     while (x > start && x > 0 && y > 0) same.push([--x, --y]);
     // The change itself: one step of the left, or of the right.
-    if (changes > 0) [x, y] = (front.get(diagonal + 1) ?? -1) === start ? [start, start - diagonal - 1] : [start - 1, start - diagonal];
+    if (changes > 0)
+      [x, y] =
+        (front.get(diagonal + 1) ?? -1) === start ? [start, start - diagonal - 1] : [start - 1, start - diagonal];
   }
   return same.reverse();
 }

@@ -1,5 +1,5 @@
-/** Two traces side by side: which they are, and where they differ. The first difference is open; steps that are equal are
- *  folded. Not here: which steps belong together (align.js), a step at length (moment.js). @module */
+/** Two traces side by side: which they are, and where they differ. The first difference is open; steps that are equal
+ *  are folded. Not here: which steps belong together (align.js), a step at length (moment.js). @module */
 import { align } from './align.js';
 import { h } from '../../shared/dom.js';
 import { momentOf } from './moment.js';
@@ -27,9 +27,19 @@ export function comparePage(left, right, tell) {
   const place = h('div', {});
   if (left !== '' && right !== '') fill();
   else place.append(h('p.hint', {}, 'Choose two traces.'));
-  return h('article.compare', {},
-    h('p.hint', {}, h('a', { href: '#/traces' }, 'Traces')), h('h1', {}, 'Compare two traces'),
-    h('div.sides', {}, choice('Left', left, (id) => comparisonOf(id, right)), choice('Right', right, (id) => comparisonOf(left, id))), place);
+  return h(
+    'article.compare',
+    {},
+    h('p.hint', {}, h('a', { href: '#/traces' }, 'Traces')),
+    h('h1', {}, 'Compare two traces'),
+    h(
+      'div.sides',
+      {},
+      choice('Left', left, (id) => comparisonOf(id, right)),
+      choice('Right', right, (id) => comparisonOf(left, id)),
+    ),
+    place,
+  );
 
   async function fill() {
     place.replaceChildren(h('p.hint', {}, 'Reading…'));
@@ -51,9 +61,32 @@ export function comparePage(left, right, tell) {
 function choice(side, id, next) {
   const go = (/** @type {string} */ wanted) => void (location.hash = next(wanted));
   const known = [...new Set([...examples.map((each) => each.id), ...(id === '' ? [] : [id])])];
-  const list = h('select', { 'aria-label': `${side} trace`, change: () => go(list.value) }, h('option', { value: '' }, 'Choose a trace'), ...known.map((each) => h('option', { value: each, selected: each === id }, titleOf(each))));
-  const input = h('input.unseen', { type: 'file', accept: '.jsonl,application/jsonl', tabindex: '-1', 'aria-hidden': 'true', change: () => input.files?.[0] && go(keep(input.files[0])) });
-  return h('p', {}, h('b', {}, side), list, h('button', { type: 'button', 'aria-label': `Open a file on the ${side.toLowerCase()}`, click: () => input.click() }, 'Open a file…'), input, id !== '' && h('a', { href: addressOf(id) }, 'View'));
+  const list = h(
+    'select',
+    { 'aria-label': `${side} trace`, change: () => go(list.value) },
+    h('option', { value: '' }, 'Choose a trace'),
+    ...known.map((each) => h('option', { value: each, selected: each === id }, titleOf(each))),
+  );
+  const input = h('input.unseen', {
+    type: 'file',
+    accept: '.jsonl,application/jsonl',
+    tabindex: '-1',
+    'aria-hidden': 'true',
+    change: () => input.files?.[0] && go(keep(input.files[0])),
+  });
+  return h(
+    'p',
+    {},
+    h('b', {}, side),
+    list,
+    h(
+      'button',
+      { type: 'button', 'aria-label': `Open a file on the ${side.toLowerCase()}`, click: () => input.click() },
+      'Open a file…',
+    ),
+    input,
+    id !== '' && h('a', { href: addressOf(id) }, 'View'),
+  );
 }
 
 /** @param {readonly [Story, Story]} stories
@@ -68,14 +101,23 @@ function differences(stories, ids, sheets) {
   let differing = 0;
   for (const run of runs) {
     if (run[0]?.isSame === true) list.append(equalItem(run, stories));
-    else for (const pair of run.slice(0, most - differing)) list.append(differentItem(pair, stories, ids, sheets, pair === first));
+    else
+      for (const pair of run.slice(0, most - differing))
+        list.append(differentItem(pair, stories, ids, sheets, pair === first));
     if (run[0]?.isSame !== true) differing += run.length;
     if (differing >= most) break;
   }
   return [
-    h('p.lead', { role: 'status' }, first === undefined ? `The traces are equal: ${plural(pairs.length, 'step')}.`
-      : `The first difference is at step ${first.left || first.right}. ${different.length} of ${plural(pairs.length, 'step')} ${different.length === 1 ? 'differs' : 'differ'}.`),
-    h('p.hint', {}, 'Times and the ids of stanzas are not compared.'), list,
+    h(
+      'p.lead',
+      { role: 'status' },
+      first === undefined
+        ? `The traces are equal: ${plural(pairs.length, 'step')}.`
+        : `The first difference is at step ${first.left || first.right}. ${different.length} `
+            + `of ${plural(pairs.length, 'step')} ${different.length === 1 ? 'differs' : 'differ'}.`,
+    ),
+    h('p.hint', {}, 'Times and the ids of stanzas are not compared.'),
+    list,
     differing > most && h('p.hint', {}, `${differing - most} more differences or more are not shown.`),
   ].filter((part) => part !== false);
 }
@@ -102,15 +144,33 @@ function runsOf(pairs) {
 /** @param {readonly Pair[]} run
  *  @param {readonly [Story, Story]} stories */
 function equalItem(run, stories) {
-  const folded = h('details', {
-    toggle: () => folded.childElementCount === 1 && folded.append(h('ol', {}, ...run.slice(0, most).map((pair) => h('li', {}, h('div.sides', {}, ...labelsOf(pair, stories))))), run.length > most ? h('p.hint', {}, `${run.length - most} more`) : ''),
-  }, h('summary', {}, `${plural(run.length, 'equal step')}`));
+  const folded = h(
+    'details',
+    {
+      toggle: () =>
+        folded.childElementCount === 1
+        && folded.append(
+          h('ol', {}, ...run.slice(0, most).map((pair) => h('li', {}, h('div.sides', {}, ...labelsOf(pair, stories))))),
+          run.length > most ? h('p.hint', {}, `${run.length - most} more`) : '',
+        ),
+    },
+    h('summary', {}, `${plural(run.length, 'equal step')}`),
+  );
   return h('li.equal', {}, folded);
 }
 
 /** @param {Pair} pair
  *  @param {readonly [Story, Story]} stories */
-const labelsOf = ({ left, right }, stories) => [left, right].map((step, side) => h('span', { class: step === 0 ? 'none' : '' }, ...(step === 0 ? ['no such step'] : [h('small', {}, step), ' ', h('span.label', {}, stories[side]?.labels[step - 1])])));
+const labelsOf = ({ left, right }, stories) =>
+  [left, right].map((step, side) =>
+    h(
+      'span',
+      { class: step === 0 ? 'none' : '' },
+      ...(step === 0
+        ? ['no such step']
+        : [h('small', {}, step), ' ', h('span.label', {}, stories[side]?.labels[step - 1])]),
+    ),
+  );
 
 /** @param {Pair} pair
  *  @param {readonly [Story, Story]} stories
@@ -121,13 +181,27 @@ function differentItem(pair, stories, ids, sheets, isFirst) {
   const fill = () => {
     if (!folded.open || folded.childElementCount > 1) return;
     // The step's title is shown above already.
-    const sides = [pair.left, pair.right].map((step, side) => h('div.moment', {}, ...(step === 0 ? [] : momentOf(/** @type {Story} */ (stories[side]), step, sheets).slice(1).filter((part) => part !== false && part !== undefined)),
-      step > 0 && h('p', {}, h('a', { href: `${addressOf(ids[side] ?? '')}/${step}` }, 'View this step'))));
+    const sides = [pair.left, pair.right].map((step, side) =>
+      h(
+        'div.moment',
+        {},
+        ...(step === 0
+          ? []
+          : momentOf(/** @type {Story} */ (stories[side]), step, sheets)
+              .slice(1)
+              .filter((part) => part !== false && part !== undefined)),
+        step > 0 && h('p', {}, h('a', { href: `${addressOf(ids[side] ?? '')}/${step}` }, 'View this step')),
+      ),
+    );
     mark(sides, '.done, .out, .queue, .breach');
     folded.append(h('div.sides', {}, ...sides));
   };
   const labels = labelsOf(pair, stories);
-  const folded = h('details', { open: isFirst, toggle: fill }, h('summary', {}, isFirst && h('b.first', {}, 'First difference'), h('div.sides', {}, ...labels)));
+  const folded = h(
+    'details',
+    { open: isFirst, toggle: fill },
+    h('summary', {}, isFirst && h('b.first', {}, 'First difference'), h('div.sides', {}, ...labels)),
+  );
   mark(labels, '.label');
   fill();
   return h('li.different', { class: `different${isFirst ? ' is-first' : ''}` }, folded);
@@ -139,5 +213,9 @@ function differentItem(pair, stories, ids, sheets, isFirst) {
 function mark(sides, kinds) {
   const lines = sides.map((side) => [.../** @type {NodeListOf<HTMLElement>} */ (side.querySelectorAll(kinds))]);
   const texts = lines.map((all) => new Set(all.map((line) => without(line.textContent ?? ''))));
-  lines.forEach((all, side) => all.forEach((line) => line.classList.toggle('differs', texts[1 - side]?.has(without(line.textContent ?? '')) !== true)));
+  lines.forEach((all, side) =>
+    all.forEach((line) =>
+      line.classList.toggle('differs', texts[1 - side]?.has(without(line.textContent ?? '')) !== true),
+    ),
+  );
 }

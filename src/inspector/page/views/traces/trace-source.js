@@ -6,9 +6,27 @@ import { TraceFault } from './trace.js';
 
 /** The example traces. */
 export const examples = [
-  { id: 'example:article', title: 'Presence opens and closes nothing', question: 'Why does somebody without presence get messages, and what happens to a route when the stream ends? Played on a real server.' },
-  { id: 'example:openfire-no-route', title: 'Openfire: no route before presence', question: 'What goes wrong when only presence opens a route? The shortest way to a message that is stored although its reader is connected.' },
-  { id: 'example:openfire-route-removed', title: 'Openfire 4.6.0: the route is removed', question: 'What goes wrong when unavailable presence removes a route (OF-2012)? The shortest way to a room\'s answer that never arrives.' },
+  {
+    id: 'example:article',
+    title: 'Presence opens and closes nothing',
+    question:
+      'Why does somebody without presence get messages, '
+      + 'and what happens to a route when the stream ends? Played on a real server.',
+  },
+  {
+    id: 'example:openfire-no-route',
+    title: 'Openfire: no route before presence',
+    question:
+      'What goes wrong when only presence opens a route? The shortest '
+      + 'way to a message that is stored although its reader is connected.',
+  },
+  {
+    id: 'example:openfire-route-removed',
+    title: 'Openfire 4.6.0: the route is removed',
+    question:
+      'What goes wrong when unavailable presence removes a route '
+      + "(OF-2012)? The shortest way to a room's answer that never arrives.",
+  },
 ];
 
 /** Files that were opened: the page can't read them again by their address. @type {Map<string, File>} */
@@ -35,7 +53,9 @@ export const titleOf = (id) => fileNameOf(id) ?? examples.find((each) => each.id
  *  @throws {TraceFault} when no trace has that id, or the text is no trace */
 export async function read(id, told) {
   const { stream, size } = await sourceOf(id);
-  return storyOf(stream, (bytes) => told(`reading: ${size > 0 ? `${Math.round((100 * bytes) / size)} %` : `${Math.round(bytes / 1e6)} MB`}`));
+  return storyOf(stream, (bytes) =>
+    told(`reading: ${size > 0 ? `${Math.round((100 * bytes) / size)} %` : `${Math.round(bytes / 1e6)} MB`}`),
+  );
 }
 
 /** Where a trace is read from, and how long it is; 0 when that is not known.
@@ -43,7 +63,8 @@ export async function read(id, told) {
 async function sourceOf(id) {
   if (/^file(:|$)/.test(id)) {
     const file = files.get(id);
-    if (file === undefined) throw new TraceFault('This trace was a local file. The page can\'t read it again by itself: open the file again.');
+    if (file === undefined)
+      throw new TraceFault("This trace was a local file. The page can't read it again by itself: open the file again.");
     return { stream: file.stream(), size: file.size };
   }
   const answer = await ask(`/traces/${encodeURIComponent(id)}`);
@@ -57,4 +78,5 @@ export const addressOf = (id) => `#/traces/${encodeURIComponent(id)}`;
 /** The address of two traces side by side; one that is not chosen yet is empty.
  *  @param {string} left
  *  @param {string} right */
-export const comparisonOf = (left, right) => `#/traces/compare/${encodeURIComponent(left)}/${encodeURIComponent(right)}`;
+export const comparisonOf = (left, right) =>
+  `#/traces/compare/${encodeURIComponent(left)}/${encodeURIComponent(right)}`;
