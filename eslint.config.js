@@ -1,10 +1,11 @@
-/** What `npm run lint` asks of sources and tests: the recommended rules. Types are checked by `tsc`, which also knows the globals of
+/** What `npm run lint` asks of sources and tests: the recommended rules, and 120 columns. Types are checked by `tsc`, which also knows the globals of
  *  each `.ts` file. @module */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import js from '@eslint/js';
 import { defineConfig, globalIgnores } from 'eslint/config';
 import globals from 'globals';
 import tseslint from 'typescript-eslint';
+import { lineLength } from './src/build/line-length.js';
 
 /** These are older than the rules, and what is found in them is not reported. The list only gets shorter: a new file is never added, and
  *  `npm run lint` fails when a file here is gone, or has nothing left to report. */
@@ -55,6 +56,14 @@ if (gone.length > 0) throw new Error(`Take off the list of exceptions in eslint.
 const needless = { ruleId: null, severity: 2, line: 1, column: 1, message: 'Nothing is found here: take the file off the list of exceptions in eslint.config.js' };
 const excepted = { preprocess: (text) => [text], postprocess: ([found]) => (found.length > 0 ? [] : [needless]) };
 
+/** The files that the formatter leaves alone are not held to its width. A line that ends with `/` is a folder. */
+const unformatted = readFileSync(new URL('.prettierignore', import.meta.url), 'utf8')
+  .split('\n')
+  .filter((line) => line.startsWith('/'))
+  .map((line) => line.slice(1));
+const missing = unformatted.filter((file) => !existsSync(new URL(file, import.meta.url)));
+if (missing.length > 0) throw new Error(`Remove from .prettierignore what does not exist: ${missing.join(', ')}`);
+
 const generated = ['dist', 'dist-site', 'docs/reference/api'];
 /** Programs of the release, and its declarations: nobody changes them. */
 const released = ['test/released/programs', 'test/released/unnamed.d.ts'];
@@ -66,5 +75,10 @@ export default defineConfig(
   tseslint.configs.recommended,
   { files: ['**/*.js'], ignores: pages, languageOptions: { globals: globals.node } },
   { files: pages, languageOptions: { globals: globals.browser } },
+  {
+    ignores: unformatted.map((file) => file.replace(/\/$/, '/**')),
+    plugins: { house: { rules: { 'line-length': lineLength } } },
+    rules: { 'house/line-length': 'error' },
+  },
   { files: exceptions, processor: excepted },
 );
