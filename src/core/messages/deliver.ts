@@ -180,7 +180,9 @@ function decideUnlessAwaited(kernel: Kernel, message: Element, to: Jid): Task | 
 function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof decide): void {
   const message = parse(xml);
   const type = messageTypeOf(message);
-  if ((type !== 'chat' && type !== 'normal') || isPassing(message)) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });
+  // A chat state lasts where its sender has asked for that (XEP-0334 §4.4).
+  const isOutdated = isPassing(message) && passesBy(message) !== undefined;
+  if ((type !== 'chat' && type !== 'normal') || isOutdated) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });
   stamp(kernel, message, at);
   run(kernel, how(kernel, message, to));
 }

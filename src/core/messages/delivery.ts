@@ -79,6 +79,8 @@ function readPage(kernel: Kernel, resource: Resource): void {
   const { account, cursor } = resource;
   const asked = account.kept;
   const replied = (page?: OfflinePage): void => {
+    // After a failure the held messages go out without another attempt, or each would wait for the store again.
+    if (page === undefined) cursor.retryAt = kernel.at + 1;
     if (page !== undefined && canFlush(resource)) sendPage(kernel, resource, page, asked);
     else endReading(kernel, resource);
     release(kernel, account);
