@@ -276,6 +276,9 @@ export class Messages {
   }
 
   #reopen(message: Message, former: Session): void {
+    for (const { stream, session } of message.readers) {
+      if (session === former) this.#memory.ledger.unread(stream, message.name);
+    }
     message.readers = message.readers.filter(({ session }) => session !== former);
     message.since = Math.max(message.since, former.leftAt);
     if (message.readers.length === 0 && this.#memory.due.length < MOST_MESSAGES) this.#memory.due.push(message);
