@@ -1,8 +1,10 @@
-/** `npm run properties`: every theorem over random histories of the whole server, then over those of the core alone, and
- *  what these have covered. It ends at the first failure. Options: `--thorough` plays ten times as many; `--runs N`,
- *  `--seed N`, `--only NAME` and `--path P` narrow the search; `--judge monitors` lets only the live monitors judge;
- *  `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart; `--coverage` lists every count;
- *  `--traces DIR` is where a failure is saved, `--unreduced` saves it as it was found, `--json FILE` keeps a summary.
+/** `npm run properties`: every theorem over random histories of the whole server, then over those of the core alone and
+ *  of a cluster, and what these have covered. It ends at the first failure. Options:
+ *  - `--thorough` plays ten times as many histories; `--runs N`, `--seed N`, `--only NAME`, `--path P` narrow the search.
+ *  - `--judge monitors` lets only the live monitors judge.
+ *  - `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart.
+ *  - `--coverage` lists every count; `--update-rare` records which transitions are too rare to ask of each run.
+ *  - `--traces DIR` is where a failure is saved, `--unreduced` saves it as it was found, `--json FILE` keeps a summary.
  *  @module */
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -21,6 +23,7 @@ const { values } = parseArgs({
     traces: { type: 'string', default: 'traces' },
     unreduced: { type: 'boolean', default: false },
     json: { type: 'string' },
+    'update-rare': { type: 'boolean', default: false },
   },
 });
 if (values.judge !== undefined && values.judge !== 'monitors') {
@@ -30,6 +33,7 @@ if (values.judge !== undefined && values.judge !== 'monitors') {
 
 // V8 counts the functions of only those modules that are loaded after this.
 const functions = await FunctionCoverage.start();
+const { recordRare } = await import('./simulator/coverage/report.ts');
 const { numberOf } = await import('./simulator/campaign.ts');
 const { checkCluster, checkCore, checkServer, reportCoverage } = await import('./stages.ts');
 
@@ -53,6 +57,7 @@ async function holds(): Promise<boolean> {
   }
   if (!isWhole || server === undefined) return true;
   if (!checkCluster(seed, Math.ceil((runs ?? 600 * scale) / 30))) return false;
+  if (values['update-rare']) recordRare(server.counts, server.runs);
   return reportCoverage(server, { isEnforced: runs === undefined, isThorough, isListed: values.coverage });
 }
 

@@ -53,6 +53,7 @@ export async function checkServer(search: ServerSearch): Promise<Explored | 'fai
     for (const last = played + count; played < last; played += 1) {
       tell(`  ${played} of ${last} histories`);
       if (!(await holds(historyOf(seed + played), `${seed + played}`, options))) return false;
+      counts.endHistory();
       if (played === 20) await functions.take();
     }
     tell('');

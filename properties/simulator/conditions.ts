@@ -1,5 +1,6 @@
 /** What a history has done to its world, as far as the theorems' premises depend on it. It knows only what clients,
  *  the operator and the network did, and nothing that a server says of itself. @module */
+import type { Login } from './client/device.ts';
 import type { Session } from './client/session.ts';
 import type { EventLoop } from './environment/event-loop.ts';
 
@@ -23,6 +24,8 @@ export interface Incident {
 export interface Block {
   state: 'on' | 'off' | 'unsure';
   changedAt: number;
+  /** How many requests there have been, and how many of them are not answered. */
+  requests: number;
   pending: number;
 }
 
@@ -49,8 +52,34 @@ export class Conditions {
   readonly #unresponsiveAt = new Map<string, number>();
   readonly #loop: EventLoop;
 
-  constructor(loop: EventLoop) {
+  readonly #logins: readonly Login[];
+  readonly #changedKeys: readonly string[];
+
+  /** @param logins all that have begun, as the list grows
+   *  @param changedKeys the keys of the configuration that differ from the defaults */
+  constructor(loop: EventLoop, logins: readonly Login[], changedKeys: readonly string[]) {
     this.#loop = loop;
+    this.#logins = logins;
+    this.#changedKeys = changedKeys;
+  }
+
+  /** Whether the configuration lets links come up, and carry all that the history sends. */
+  get areLinksSound(): boolean {
+    return this.#isWithin(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+  }
+
+  /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
+  get isWithinLimits(): boolean {
+    return this.#isWithin(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
+  }
+
+  /** Whether the server reads what a client sends at once. */
+  get isPrompt(): boolean {
+    return this.#isWithin(/PerSecond|burstMs/);
+  }
+
+  #isWithin(limits: RegExp): boolean {
+    return !this.isFlooded && !this.#changedKeys.some((key) => limits.test(key));
   }
 
   change(account: string): void {
@@ -69,6 +98,9 @@ export class Conditions {
 
   /** Whether every client of the account has read all that it was sent, from a time until now. */
   isResponsive(account: string, since: number): boolean {
+    const wasDeaf = ({ stream: { deafSince, releasedAt = this.#loop.now } }: Login): boolean =>
+      deafSince !== undefined && releasedAt >= since;
+    if (this.#logins.some((login) => login.account === account && wasDeaf(login))) return false;
     return (this.#unresponsiveAt.get(account) ?? -Infinity) < since;
   }
 
@@ -79,7 +111,9 @@ export class Conditions {
 
   /** Whether stanzas between two addresses have met no failure of a store or a link since a time. */
   isReliable(a: string, b: string, since: number): boolean {
-    return this.diskFailedUntil < since && (siteOf(a) === siteOf(b) || this.linksFailedUntil < since);
+    return (
+      this.diskFailedUntil < since && (siteOf(a) === siteOf(b) || (this.linksFailedUntil < since && this.areLinksSound))
+    );
   }
 
   /** Whether the server has all that a session has said of itself: no store has failed in its time. */

@@ -3,7 +3,8 @@ import { bareOf } from '../../src/judges/presence.ts';
 import type { Message } from './client/session.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
-import type { Judge, Statement } from './theorem.ts';
+import type { Judge } from './judge.ts';
+import type { Statement } from './theorem.ts';
 import { describe, isSteady, readersOf, readingsOf } from './theorems/messages.ts';
 import type { World } from './world.ts';
 
@@ -72,7 +73,7 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
           conditions.isResponsive(bareOf(to), sentAt)
           && !conditions.mayBlock(bareOf(to), from.account, sentAt)
           && !conditions.happened(['crash', 'removal', 'clock'], to, sentAt)
-          && world.isWithinLimits;
+          && world.conditions.isWithinLimits;
         if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
       }
     },

@@ -35,6 +35,12 @@ function otherOf(world: World, { by, to }: { readonly by: number; readonly to: n
   return deviceOf(world, isOwn ? (to + 2) % world.devices.length : to);
 }
 
+/** Who acts, and on whom; either way round, so that both sides of a relation have their say. */
+function pairOf(world: World, act: Pick<ActOf<'subscription'>, 'by' | 'to' | 'isReversed'>): [Device, Device] {
+  const [one, other] = [deviceOf(world, act.by), otherOf(world, act)];
+  return act.isReversed ? [other, one] : [one, other];
+}
+
 /** Does something that changes what a session is or gets. */
 function change(world: World, by: number, act: (session: Session) => void): void {
   deviceOf(world, by).online((session) => {
@@ -117,10 +123,12 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
         is ? `<invisible xmlns="${NS.invisible}" probe="${probe}"/>` : `<visible xmlns="${NS.invisible}"/>`,
       ]);
     }),
-  directed: (world, act) => deviceOf(world, act.by).online((session) => direct(world, session, act)),
-  subscription: (world, { isReversed, type, ...pair }) => {
-    const [one, other] = [deviceOf(world, pair.by), otherOf(world, pair)];
-    const [from, { account: to }] = isReversed ? [other, one] : [one, other];
+  directed: (world, act) => {
+    const [from, to] = pairOf(world, act);
+    from.online((session) => direct(session, to, act));
+  },
+  subscription: (world, { type, ...pair }) => {
+    const [from, { account: to }] = pairOf(world, pair);
     from.online((session) => {
       if (type === 'subscribed') world.conditions.approvals.add(`${session.account} ${to}`);
       session.send(`<presence to="${to}" type="${type}"/>`);
@@ -298,9 +306,8 @@ function burst(world: World, act: Omit<ActOf<'flood'>, 'do'> & { readonly count:
   });
 }
 
-function direct(world: World, session: Session, act: ActOf<'directed'>): void {
+function direct(session: Session, other: Device, act: ActOf<'directed'>): void {
   const { type } = act;
-  const other = otherOf(world, act);
   const to = act.isFull && type !== 'probe' ? other.jid : other.account;
   session.everDirected.add(other.account);
   if (type === 'available') session.directed.add(to);
@@ -312,8 +319,9 @@ function block(world: World, session: Session, act: ActOf<'block'>): void {
   const { conditions, loop } = world;
   const { account: jid } = otherOf(world, act);
   const key = `${session.account} ${jid}`;
-  const entry = conditions.blocks.get(key) ?? { state: 'off', changedAt: 0, pending: 0 };
+  const entry = conditions.blocks.get(key) ?? { state: 'off', changedAt: 0, requests: 0, pending: 0 };
   const isAlone = entry.pending === 0;
+  const number = (entry.requests += 1);
   conditions.blocks.set(
     key,
     Object.assign(entry, { state: 'unsure', changedAt: loop.now, pending: entry.pending + 1 }),
@@ -328,7 +336,7 @@ function block(world: World, session: Session, act: ActOf<'block'>): void {
   session.request(['set', `<${name} xmlns="${NS.blocking}"><item jid="${jid}"/></${name}>`], ({ attrs }) => {
     entry.pending -= 1;
     entry.changedAt = loop.now;
-    if (isAlone && entry.pending === 0 && attrs.type === 'result') entry.state = act.is ? 'on' : 'off';
+    if (isAlone && entry.requests === number && attrs.type === 'result') entry.state = act.is ? 'on' : 'off';
   });
 }
 

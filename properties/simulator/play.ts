@@ -8,7 +8,8 @@ import type { Act, Pause } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile } from './generator/settings.ts';
 import { close, enter, messageOf, perform, speeds } from './perform.ts';
-import type { Judge, Phase, Statement, Theorem } from './theorem.ts';
+import type { Judge, Phase } from './judge.ts';
+import type { Statement, Theorem } from './theorem.ts';
 import { comesToRest } from './theorems/resources.ts';
 import { World } from './world.ts';
 import type { Wrappers } from './world.ts';
@@ -169,7 +170,10 @@ class Run {
   async #rest(phase: Phase): Promise<void> {
     const { world } = this;
     const { conditions, loop } = world;
-    do await loop.rest(QUIET_MS);
+    // A session that the server ends goes on for its client while it drains, and a room may keep it that long.
+    const mayEnd = !conditions.isWithinLimits || conditions.incidents.some(({ at }) => at >= conditions.restedAt);
+    const mayDrain = mayEnd && (conditions.linksFailedUntil > loop.now || !conditions.areLinksSound);
+    do await loop.rest(QUIET_MS + (mayDrain ? world.config.drainTimeoutMs : 0));
     while (world.sites.some(({ server }) => server.state !== 'running'));
     for (const { account } of world.unresponsive) conditions.noteUnresponsive(account);
     // The operator makes a removed account again, so that its name is used by somebody new.

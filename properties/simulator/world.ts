@@ -26,7 +26,7 @@ import { Site, configOf } from './environment/site.ts';
 import { DEVICE_NAMES, PEOPLE, plainProfile } from './generator/settings.ts';
 import type { Settings } from './generator/settings.ts';
 import { Random } from '../world/random.ts';
-import type { Judge } from './theorem.ts';
+import type { Judge } from './judge.ts';
 
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 
@@ -56,7 +56,7 @@ export interface Reading extends HeardMessage {
 
 export class World implements DeviceHost {
   readonly loop = new EventLoop();
-  readonly conditions = new Conditions(this.loop);
+  readonly conditions: Conditions;
   readonly settings: Settings;
   readonly network: Network;
   readonly sites: readonly Site[];
@@ -88,6 +88,7 @@ export class World implements DeviceHost {
     const random = new Random(settings.seed);
     const domains = DOMAINS.slice(0, settings.servers);
     this.settings = settings;
+    this.conditions = new Conditions(loop, this.logins, Object.keys(settings.config));
     this.#random = random.fork();
     this.network = new Network(loop, random.fork(), settings, (domain) => this.siteOf(domain));
     this.sites = domains.map((domain) => {
@@ -159,24 +160,6 @@ export class World implements DeviceHost {
     return (this.sites[0] as Site).config;
   }
 
-  /** Whether the configuration lets links come up, and carry all that a history sends. */
-  get areLinksSound(): boolean {
-    return (
-      !this.conditions.isFlooded
-      && !this.#isChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/)
-    );
-  }
-
-  /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
-  get isWithinLimits(): boolean {
-    return !this.conditions.isFlooded && !this.#isChanged(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
-  }
-
-  /** Whether the server reads as fast as by default. */
-  get isPrompt(): boolean {
-    return !this.#isChanged(/PerSecond|burstMs/);
-  }
-
   /** The sessions that are open at both ends, and whose clients read. */
   get connected(): Session[] {
     return this.sessions.filter(({ stream }) => {
@@ -246,10 +229,6 @@ export class World implements DeviceHost {
 
   miscounted({ jid }: Session, fault: string): void {
     this.errors.push({ source: 'count', sentence: `${jid}: ${fault}` });
-  }
-
-  #isChanged(keys: RegExp): boolean {
-    return Object.keys(this.settings.config).some((key) => keys.test(key));
   }
 
   #record(session: Session, element: Element): void {

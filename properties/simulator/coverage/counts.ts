@@ -41,12 +41,18 @@ export class Counts {
   readonly premises = new Map<Statement, number>(statements.map((statement) => [statement, 0]));
   /** By machine, state, event and next state. */
   readonly #steps: Tally = new Map();
+  /** The same by the number of histories in which it has happened, and what has in the present one. */
+  readonly #histories: Tally = new Map();
+  readonly #present = new Set<string>();
 
   readonly onPremise = (theorem: Statement): void =>
     void this.premises.set(theorem, (this.premises.get(theorem) ?? 0) + 1);
 
   readonly onTransition = ({ machine, from, event, to, ignored }: Transition): void => {
-    if (!ignored) bump(this.#steps, `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`);
+    if (ignored) return;
+    const key = `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`;
+    bump(this.#steps, key);
+    this.#present.add(key);
   };
 
   readonly wrapCore: CoreWrapper = (core) => {
@@ -57,16 +63,30 @@ export class Counts {
     return { ...core, step: take, order: take };
   };
 
-  get transitions(): Tally {
-    const tally: Tally = new Map(defined.toReversed().map(({ name }) => [name, 0]));
-    for (const [key, count] of this.#steps) {
-      const [machine, from = '', event, to = ''] = key.split(' ');
-      const enabled = defined.filter(
-        (each) => each.machine === machine && each.event === event && isWithin(from, each.source),
-      );
-      const taken = enabled.find((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
-      if (taken !== undefined) bump(tally, taken.name, count);
-    }
-    return tally;
+  endHistory(): void {
+    for (const key of this.#present) bump(this.#histories, key);
+    this.#present.clear();
   }
+
+  get transitions(): Tally {
+    return transitionsOf(this.#steps);
+  }
+
+  /** In how many histories each transition was taken. */
+  get historiesByTransition(): Tally {
+    return transitionsOf(this.#histories);
+  }
+}
+
+function transitionsOf(steps: Tally): Tally {
+  const tally: Tally = new Map(defined.toReversed().map(({ name }) => [name, 0]));
+  for (const [key, count] of steps) {
+    const [machine, from = '', event, to = ''] = key.split(' ');
+    const enabled = defined.filter(
+      (each) => each.machine === machine && each.event === event && isWithin(from, each.source),
+    );
+    const taken = enabled.find((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
+    if (taken !== undefined) bump(tally, taken.name, count);
+  }
+  return tally;
 }

@@ -1,6 +1,7 @@
 /** The table of coverage, and the gaps that fail a run. @module */
+import { writeFileSync } from 'node:fs';
 import type { Counts, Tally } from './counts.ts';
-import { exceptions } from './exceptions.ts';
+import { exceptionOf } from './exceptions.ts';
 import type { AreaCoverage } from './functions.ts';
 
 /** The share of each area's functions that must run. */
@@ -12,9 +13,6 @@ export interface ReportOptions {
   /** Every count is listed, and not only the sums. */
   readonly isListed: boolean;
 }
-
-const exceptionOf = (name: string): (typeof exceptions)[number] | undefined =>
-  exceptions.find(({ pattern }) => pattern.test(name));
 
 function talliesOf({ inputs, transitions, premises }: Counts): [title: string, Tally][] {
   const byName = new Map([...premises].map(([{ number, name }, count]) => [`${number} ${name}`, count]));
@@ -69,4 +67,12 @@ export function tableOf(counts: Counts, areas: readonly AreaCoverage[], { isList
     ...(isListed ? each.missed.map((name) => line(0, name)) : []),
   ]);
   return [`Coverage${isListed ? '' : ' (--coverage lists each count)'}`, ...tallies, ...functions].join('\n');
+}
+
+/** Records the transitions that so many histories have taken in under one of a hundred. */
+export function recordRare(counts: Counts, histories: number): void {
+  const isRare = ([name, count]: [string, number]): boolean =>
+    count < histories / 100 && (exceptionOf(name)?.kind ?? 'rare') === 'rare';
+  const names = [...counts.historiesByTransition].filter(isRare).map(([name]) => name);
+  writeFileSync(new URL('rare.json', import.meta.url), `${JSON.stringify(names, undefined, 2)}\n`);
 }

@@ -38,6 +38,9 @@ import { SimulatedSocket } from './socket.ts';
 /** 2026-01-01, the time of day at which each history begins. */
 const EPOCH = 1_767_225_600_000;
 
+/** What TLS 1.3 offers to bind SASL to (RFC 9266). */
+const bindings = new Map([['tls-exporter', new Uint8Array(32)]]);
+
 const upgrade = {
   method: 'GET',
   headers: { upgrade: 'websocket', 'sec-websocket-version': '13', 'sec-websocket-key': 'AAAAAAAAAAAAAAAAAAAAAA==' },
@@ -127,7 +130,7 @@ export class Server {
     const surroundings = this.#surroundings(peer.kind);
     const { policy } = surroundings;
     const isClient = peer.kind === 'client';
-    const security = isClient ? tlsSecurity(policy, new Map()) : peerSecurity(policy, true, false, peer.certified);
+    const security = isClient ? tlsSecurity(policy, bindings) : peerSecurity(policy, true, false, peer.certified);
     const plain = isClient ? plainSecurity(policy, true) : peerSecurity(policy, false, peer.kind === 'server');
     const tcp: TcpSurroundings = { ...surroundings, plain, secure: async () => secured(socket, security) };
     if (peer.transport === 'starttls') TcpConnection.plain(tcp, socket.asSocket, peer.asked);

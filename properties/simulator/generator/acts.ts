@@ -44,7 +44,13 @@ const parameters = {
   keepalive: { by: device },
   unavailable: { by: device },
   invisible: { by: device, is: oneOf(true, true, false), probe: fc.boolean() },
-  directed: { by: device, to: device, isFull, type: oneOf('available', 'available', 'unavailable', 'probe', 'error') },
+  directed: {
+    by: device,
+    to: sender,
+    isReversed: fc.boolean(),
+    isFull,
+    type: oneOf('available', 'available', 'available', 'unavailable', 'probe', 'probe', 'error'),
+  },
   subscription: {
     by: device,
     to: sender,
@@ -67,7 +73,7 @@ const parameters = {
     to: device,
     what: fc.oneof(
       { weight: 6, arbitrary: keysOf(roomCommands) },
-      { weight: 1, arbitrary: oneOf('invite', 'private', 'private', 'subject', 'refuse') },
+      { weight: 2, arbitrary: oneOf('invite', 'private', 'private', 'private', 'subject', 'refuse') },
     ),
   },
   /** How fast a device reads from now on. */

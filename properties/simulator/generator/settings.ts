@@ -80,7 +80,7 @@ const floors: readonly (readonly [key: RegExp, floor: number])[] = [
 
 /** What decides where a message waits, and who has a session, is changed more often. */
 const often =
-  /^(offline|archive|resumption|streamManagement|push|registration|accounts\.(backlog|draining|resource))|Queued/;
+  /^(offline|archive|resumption|streamManagement|push|registration|accounts\.(backlog|draining|resource|directed))|Queued/;
 
 const change = fc.oneof(
   ...[...configKeys].flatMap(([key, node]): fc.WeightedArbitrary<[string, boolean | number]>[] => {

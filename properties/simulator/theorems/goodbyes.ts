@@ -87,7 +87,7 @@ export const boundedDrain: Theorem = {
     const judged = new Set<Session>();
     const judge = (session: Session): void => {
       const { closedAt, wasDeaf, wasSlow, hasClosingTag, state } = session.stream;
-      if (closedAt === undefined || wasDeaf || wasSlow || judged.has(session) || !world.isPrompt) return;
+      if (closedAt === undefined || wasDeaf || wasSlow || judged.has(session) || !world.conditions.isPrompt) return;
       const waitedMs = world.loop.now - Math.max(closedAt, world.conditions.diskStalledUntil);
       const isLate = state !== 'over' && waitedMs > world.config.drainTimeoutMs + 3_000;
       if (hasClosingTag || isLate) {

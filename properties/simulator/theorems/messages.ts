@@ -29,7 +29,7 @@ export function isSteady(world: World, { to, from, sentAt, isAccepted, target }:
   if (!isAccepted || target !== 'account' || sentAt < conditions.restedAt || !world.accounts.includes(account))
     return false;
   if (!conditions.isSteady(account) || !conditions.isReliable(from.jid, to, conditions.restedAt)) return false;
-  if (siteOf(to) !== siteOf(from.jid) && !world.areLinksSound) return false;
+
   const isFiltered = (owner: string, other: string): boolean => conditions.mayBlock(owner, other, conditions.restedAt);
   if (isFiltered(account, from.account) || isFiltered(from.account, account)) return false;
   return world.connected.every((session) => session.account !== account || conditions.isKnown(session));

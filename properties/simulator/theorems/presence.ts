@@ -4,7 +4,7 @@ import { ToldJudge } from '../../../src/judges/told.ts';
 import { FORGED } from '../client/scripted-peers.ts';
 import type { Session } from '../client/session.ts';
 import { isOfRoom } from '../client/view.ts';
-import { siteOf } from '../conditions.ts';
+
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -60,9 +60,7 @@ export const beliefs: Theorem = {
     const judge = (watcher: Session, connected: readonly Session[]): void => {
       const { believed } = judgeOf(watcher);
       const isSure = (jid: string): boolean =>
-        !isOfRoom(jid)
-        && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt)
-        && (siteOf(jid) === siteOf(watcher.jid) || world.areLinksSound);
+        !isOfRoom(jid) && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt);
       for (const subject of connected.filter((each) => each !== watcher && isSure(each.jid))) {
         const must = world.conditions.isKnown(subject)
           ? mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${subject.account}`) ?? -1)
@@ -149,7 +147,9 @@ export const strangers: Theorem = {
         const isOfResource = from !== bareOf(from) && world.accounts.includes(bareOf(from));
         if (typeof heard === 'string' || !isOfResource || world.conditions.hasGroups) return;
         if (heard.name === 'presence' && (type === undefined || type === 'unavailable')) {
-          check(!mayKnow(session.account, from) && `${session.jid} reads presence of ${from}`);
+          // A user's own server says of whom the user blocks that they have gone.
+          const isOwnWord = type === 'unavailable' && world.conditions.mayBlock(session.account, bareOf(from), 0);
+          check(!isOwnWord && !mayKnow(session.account, from) && `${session.jid} reads presence of ${from}`);
         } else if (heard.name === 'iq' && type === 'get' && world.config.strangersMayAsk !== true) {
           check(!mayKnow(bareOf(from), session.jid) && `${session.jid} reads a request of the stranger ${from}`);
         }

@@ -4,7 +4,8 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { dueTo, reachFault } from '../../../src/judges/reach.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import type { Check, Judge, Theorem } from '../theorem.ts';
+import type { Judge } from '../judge.ts';
+import type { Check, Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe, isSteady, readersOf } from './messages.ts';
 

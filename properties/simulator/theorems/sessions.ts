@@ -21,7 +21,7 @@ export const resumption: Theorem = {
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, check) => ({
     loggedIn({ resuming }, session) {
-      if (resuming === undefined || session === undefined || !world.isWithinLimits) return;
+      if (resuming === undefined || session === undefined || !world.conditions.isWithinLimits) return;
       if (world.conditions.isInDoubt(resuming.account)) return;
       const { jid, stream, begunAt } = resuming;
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
@@ -44,14 +44,14 @@ export const continuity: Theorem = {
     loggedIn({ account, begunAt, stream }, session) {
       const isDue =
         !stream.wasDeaf
-        && world.isWithinLimits
+        && world.conditions.isWithinLimits
         && world.conditions.diskFailedUntil < begunAt
         && !hasCause(world, account, begunAt);
       if (isDue) check(session === undefined && `${account} can't log in`);
     },
     heard(session, heard) {
       const { jid, begunAt, streams, stream } = session;
-      if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.isWithinLimits) return;
+      if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.conditions.isWithinLimits) return;
       const isExempt =
         streams.some(({ wasDeaf }) => wasDeaf) || hasCause(world, jid, begunAt) || stream.error === 'conflict';
       check(!isExempt && `the server ends the stream of ${jid} without a cause: ${stream.error ?? 'no error'}`);
@@ -109,7 +109,8 @@ function isAnswerable(world: World, session: Session, to: string | undefined, se
     conditions.mayBlock(session.account, bareOf(to), sentAt)
     || conditions.mayBlock(bareOf(to), session.account, sentAt);
   const isLinked =
-    world.siteOf(to) === world.siteOf(session.jid) || (conditions.linksFailedUntil < sentAt && world.areLinksSound);
+    world.siteOf(to) === world.siteOf(session.jid)
+    || (conditions.linksFailedUntil < sentAt && world.conditions.areLinksSound);
   return !isOfClient && !isBlocked && isLinked;
 }
 

@@ -48,7 +48,7 @@ const occupantsOf = ({ connected }: World, room: string): Session[] =>
 /** Whether no stanza of a room can have been lost, and every client has read all of them. */
 function isSettled(world: World): boolean {
   const { conditions } = world;
-  return Math.max(conditions.linksFailedUntil, conditions.diskFailedUntil) < 0 && world.areLinksSound;
+  return Math.max(conditions.linksFailedUntil, conditions.diskFailedUntil) < 0 && world.conditions.areLinksSound;
 }
 
 export const occupants: Theorem = {
@@ -59,7 +59,10 @@ export const occupants: Theorem = {
   spec: ['XEP-0045 §7.2.2', 'XEP-0045 §7.14'],
   judge: (world, check) => ({
     rested(phase) {
-      if (world.unresponsive.length > 0 || !(isSettled(world) || (phase === 'last login' && world.areLinksSound)))
+      if (
+        world.unresponsive.length > 0
+        || !(isSettled(world) || (phase === 'last login' && world.conditions.areLinksSound))
+      )
         return;
       for (const room of new Set(world.connected.flatMap(({ view }) => [...view.rooms.keys()]))) {
         const there = occupantsOf(world, room);

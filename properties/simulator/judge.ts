@@ -1,0 +1,18 @@
+/** What a judge of the simulation is shown: all that clients send and read, and each rest. @module */
+import type { Login } from './client/device.ts';
+import type { Message, Session } from './client/session.ts';
+import type { Heard } from './client/stream.ts';
+
+/** Where a history stands at a rest. `healed`: nothing fails any more, and all deadlines have passed. `last login`:
+ *  every account has had a new, available client since. `archives`: these have read their archives. `empty`: everybody
+ *  has left. */
+export type Phase = 'acts' | 'healed' | 'last login' | 'archives' | 'empty';
+
+export interface Judge {
+  sent?(message: Message): void;
+  heard?(session: Session, heard: Heard): void;
+  /** A login has ended; `session` is undefined where it has failed. */
+  loggedIn?(login: Login, session: Session | undefined): void;
+  /** Nothing is under way. */
+  rested?(phase: Phase): void;
+}
