@@ -1,18 +1,15 @@
 /** One connection of a person, for a program that has no XMPP: her session, her presence and her route, joined by the
  *  wires. It outlives the sockets that it uses. Spec: DESIGN D1, D4, D6. Not here: sockets, people, what a message is
  *  (the program), the rules (the machines). @module */
-import { createActor } from 'xstate';
 import type { ActorOptions, AnyActorLogic } from 'xstate';
-import { presenceMachine } from './presence.ts';
-import { routeMachine } from './route.ts';
-import { sessionMachine } from './session.ts';
-import type { SessionEvent } from './session.ts';
-import { wires } from './wires.ts';
-import type { Wire } from './wires.ts';
+import { Lifecycle } from './embedding/lifecycle.ts';
+import { report, systemClock } from './embedding/platform.ts';
 
 /** What your program does for a connection. */
 export interface ConnectionCalls<Message, Status> {
-  /** Write a message to the client's socket. */
+  /** Write a message to the client's socket. If this throws, the message counts as not written: it stays first in the
+   *  queue, and is tried again at the next `deliver` or `resume`. Without `acknowledged`, a message that fails inside
+   *  its own `deliver` is not queued: the caller gets the error, and still has the message. */
   readonly say: (message: Message) => void;
   /** Tell others the status of this connection; `undefined`: it has none any more. Nobody is told of a client that
    *  comes back in time. */
@@ -23,7 +20,7 @@ export interface ConnectionCalls<Message, Status> {
   readonly closed: () => void;
 }
 
-/** How a connection behaves. */
+/** How a connection behaves. An option that is `undefined` counts as left out. */
 export interface ConnectionOptions {
   /** The inspector shows the machines of one connection together: `ID/session`, `ID/presence`, `ID/route`. */
   readonly id?: string;
@@ -32,6 +29,12 @@ export interface ConnectionOptions {
   /** The client counts the messages that it gets, and you hand its count to `received`: each message is kept until
    *  then. */
   readonly acknowledged?: boolean;
+  /** How many messages may wait or be unacknowledged. One more ends the connection, and all go to `keep`.
+   *  Default: no limit. */
+  readonly queueLimit?: number;
+  /** Gets the errors of callbacks that no caller gets: those under a timer, and all but the first under one call.
+   *  Default: `console.error`. */
+  readonly onError?: (error: unknown) => void;
   /** The clock of XState's actors; a test can give a simulated one. */
   readonly clock?: Required<ActorOptions<AnyActorLogic>>['clock'];
   /** Is told what XState's actors do, such as `inspect` of the inspector's `Actors`. */
@@ -51,7 +54,7 @@ export interface Connection<Message, Status> {
   hide(): void;
   /** Gives the client a message, whatever status it shows. */
   deliver(message: Message): void;
-  /** The client has handled so many messages since the connection began. */
+  /** The client has handled so many messages since the connection began. A count that can't be right is ignored. */
   received(count: number): void;
   /** The socket is dead. */
   lost(): void;
@@ -61,7 +64,16 @@ export interface Connection<Message, Status> {
   end(): void;
 }
 
-/** Joins the machines `session`, `presence` and `route` of one connection.
+/** A program whose callbacks keep undoing each other gets an error after so many rounds, instead of a hang. */
+const MAX_ROUNDS = 100;
+
+/** Joins the machines `session`, `presence` and `route` of one connection. For users with several connections, rooms
+ *  and a store, use {@link createHub}.
+ *
+ *  Callbacks run to completion: a call from inside one waits until it has returned, and then runs before the next
+ *  message is written. A callback that throws doesn't stop the others: the outermost call finishes its work, and then
+ *  throws the first error. Any other error goes to `onError`.
+ *  @throws RangeError if `queueLimit` is not a number of at least 1
  *  @example
  *  const heard: string[] = [];
  *  const juliet = createConnection<string, string>({
@@ -80,84 +92,139 @@ export function createConnection<Message, Status = true>(
   calls: ConnectionCalls<Message, Status>,
   options: ConnectionOptions = {},
 ): Connection<Message, Status> {
-  const { id = 'connection', resumptionTimeout = 0, acknowledged = false, ...watched } = options;
+  const { id = 'connection', resumptionTimeout = 0, acknowledged = false, queueLimit = Infinity } = options;
+  const { clock = systemClock, inspect, onError } = options;
+  if (!(queueLimit >= 1)) throw new RangeError('The option queueLimit of createConnection must be at least 1');
   let status: Status | undefined;
-  let acked = 0;
-  /** Not known to have arrived, in their order. */
-  let waiting: Message[] = [];
-  const handOver = (take: (messages: readonly Message[]) => void, isKept = false): void => {
-    const messages = waiting;
-    if (!isKept) waiting = [];
-    if (messages.length > 0) take(messages);
-  };
-  /** XState warns of events to an actor that has ended; here they mean nothing. */
-  const carry = ({ to, event }: Wire): void => {
-    const actor = to === 'stream' ? undefined : actors[to];
-    if (actor?.getSnapshot().status === 'active') actor.send(event as never);
-  };
-  const advance = (...events: readonly SessionEvent[]): void =>
-    events.forEach((event) => carry({ to: 'session', event }));
-  const routeNow = (): Connection<Message, Status>['route'] => {
-    const { value } = actors.route.getSnapshot();
-    return value === 'open' || value === 'detached' ? value : 'closed';
-  };
-  const wired = Object.fromEntries(Object.entries(wires.session).map(([effect, wire]) => [effect, () => carry(wire)]));
-  const actors = {
-    presence: createActor(
-      presenceMachine.provide({
-        actions: {
-          broadcastAvailable: () => calls.tellOthers(status),
-          broadcastUnavailable: () => calls.tellOthers((status = undefined)),
-        },
-      }),
-      { ...watched, id: `${id}/presence` },
-    ).start(),
-    route: createActor(
-      routeMachine.provide({
-        actions: {
-          deliverQueue: () => handOver((messages) => messages.forEach((message) => calls.say(message)), acknowledged),
-          redistributeQueue: () => handOver(calls.keep),
-          closeRoute() {
-            handOver(calls.keep);
-            calls.closed();
-          },
-        },
-      }),
-      { ...watched, id: `${id}/route` },
-    ).start(),
-    session: createActor(sessionMachine.provide({ actions: wired, delays: { resumptionTimeout } }), {
-      ...watched,
-      id: `${id}/session`,
-    }).start(),
-  };
-  if (resumptionTimeout > 0) advance({ type: 'resumption.enabled' });
+  /** While a call runs: the calls that callbacks have made, their errors, and whether `say` has thrown. */
+  let turn: { deferred: (() => void)[]; readonly errors: unknown[]; isBlocked: boolean } | undefined;
+  /** How many calls of `keep` have led to the current call, each by delivering to this closed connection. */
+  let bounces = 0;
+
+  const settings = { clock, delays: { resumptionTimeout, drainTimeout: 0 }, isAcknowledged: acknowledged, inspect };
+  const lifecycle = new Lifecycle<Message>(id, settings, {
+    perform,
+    expire: (step) => run(step).forEach((error) => report(error, onError)),
+  });
+
+  function guarded(callback: () => void): void {
+    try {
+      callback();
+    } catch (error) {
+      turn?.errors.push(error);
+    }
+  }
+
+  function perform(effect: string): void {
+    if (effect === 'broadcastAvailable') guarded(() => calls.tellOthers(status));
+    if (effect === 'broadcastUnavailable') {
+      guarded(() => calls.tellOthers((status = undefined)));
+      // What the program delivers here tells the leaver of its own leave, so it must run before the route closes.
+      if (lifecycle.stateOf('session') === 'ended') finishTurn();
+    }
+    if (effect === 'redistributeQueue' || effect === 'closeRoute') keep(lifecycle.release());
+    if (effect === 'closeRoute') guarded(() => calls.closed());
+  }
+
+  function keep(messages: readonly Message[]): void {
+    if (messages.length === 0) return;
+    bounces += 1;
+    guarded(() => {
+      if (bounces > MAX_ROUNDS) throw new RangeError('keep delivers to its own connection, which is closed');
+      calls.keep(messages);
+    });
+    bounces -= 1;
+  }
+
+  /** @returns whether a message was written */
+  function writeNext(): boolean {
+    if (turn === undefined || turn.isBlocked) return false;
+    try {
+      return lifecycle.writeNext((message) => calls.say(message));
+    } catch (error) {
+      turn.errors.push(error);
+      turn.isBlocked = true;
+      return false;
+    }
+  }
+
+  function finishTurn(): void {
+    do {
+      for (let next = turn?.deferred.shift(); next !== undefined; next = turn?.deferred.shift()) next();
+    } while (writeNext() || turn?.deferred.length);
+  }
+
+  /** Runs a call and all that follows from it, or defers it if a callback is running.
+   *  @param mayWrite whether a message whose `say` threw earlier is tried again
+   *  @returns the errors of the callbacks */
+  function run(work: () => void, mayWrite = false): unknown[] {
+    if (turn !== undefined) {
+      const depth = bounces;
+      turn.deferred.push(() => {
+        const outer = bounces;
+        bounces = depth;
+        work();
+        bounces = outer;
+      });
+      return [];
+    }
+    const { errors } = (turn = { deferred: [], errors: [], isBlocked: !mayWrite && lifecycle.unwritten > 0 });
+    try {
+      work();
+      finishTurn();
+    } finally {
+      turn = undefined;
+    }
+    return errors;
+  }
+
+  function call(work: () => void, mayWrite = false): void {
+    const errors = run(work, mayWrite);
+    for (const error of errors.slice(1)) report(error, onError);
+    if (errors.length > 0) throw errors[0];
+  }
+
+  function route(): Connection<Message, Status>['route'] {
+    const state = lifecycle.stateOf('route');
+    return state === 'open' || state === 'detached' ? state : 'closed';
+  }
+
+  function deliver(message: Message, isOutermost: boolean): void {
+    if (route() === 'closed') return keep([message]);
+    lifecycle.enqueue(message);
+    const isNext = lifecycle.unwritten === 1 && route() === 'open';
+    if (isNext && !writeNext() && isOutermost && !acknowledged) {
+      lifecycle.withdraw();
+      if (turn !== undefined) turn.isBlocked = false;
+    }
+    if (lifecycle.queue.length > queueLimit) lifecycle.advance('session', { type: 'session.abandoned' });
+  }
 
   return {
     get status() {
       return status;
     },
     get route() {
-      return routeNow();
+      return route();
     },
-    show(next) {
-      if (routeNow() !== 'closed') status = next;
-      carry({ to: 'presence', event: { type: 'presence.available' } });
-    },
-    hide: () => carry({ to: 'presence', event: { type: 'presence.unavailable' } }),
+    show: (next) =>
+      call(() => {
+        if (lifecycle.stateOf('session') === 'ended') return;
+        status = next;
+        lifecycle.advance('presence', { type: 'presence.available' });
+      }),
+    hide: () => call(() => lifecycle.advance('presence', { type: 'presence.unavailable' })),
     deliver(message) {
-      const route = routeNow();
-      if (route === 'closed') return calls.keep([message]);
-      if (route === 'detached' || acknowledged) waiting.push(message);
-      if (route === 'open') calls.say(message);
+      const isOutermost = turn === undefined;
+      call(() => deliver(message, isOutermost), true);
     },
-    received(count) {
-      waiting.splice(0, Math.max(0, count - acked));
-      acked = Math.max(acked, count);
-    },
-    lost: () => advance({ type: 'stream.lost' }),
-    // The old socket may not be known to be dead yet.
-    resume: () => advance({ type: 'session.claimed' }, { type: 'session.resumed' }),
-    // Where the client is away there is no stream that could end.
-    end: () => advance({ type: 'stream.ended' }, { type: 'session.abandoned' }),
+    received: (count) => call(() => void lifecycle.acknowledge(count)),
+    lost: () => call(() => lifecycle.advance('session', { type: 'stream.lost' })),
+    resume: () =>
+      call(() => {
+        if (turn !== undefined) turn.isBlocked = turn.errors.length >= MAX_ROUNDS;
+        lifecycle.resume();
+      }),
+    end: () => call(() => lifecycle.end()),
   };
 }

@@ -7,6 +7,15 @@ export { stepOf } from './step.ts';
 export type { CancelTimer, Cite, EffectOf, Section, StartTimer, Step, Stepper, TimerEvent } from './step.ts';
 export { createConnection } from './connection.ts';
 export type { Connection, ConnectionCalls, ConnectionOptions } from './connection.ts';
+export { createHub } from './embedding/hub.ts';
+export { HubError } from './embedding/hub-api.ts';
+export type { Hub, HubOptions, HubSnapshot } from './embedding/hub-api.ts';
+export type { HubClock } from './embedding/platform.ts';
+export type {
+  HubAddress, HubChange, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket,
+} from './embedding/protocol.ts';
+export { createMemoryHubStore } from './embedding/store.ts';
+export type { HubStore, HubStoredMessage, HubStoredUser, MemoryHubStore } from './embedding/store.ts';
 export { routeStaysOpen, routeWaitsForRoom, watch } from './watch.ts';
 export type { ActorStep, ActorTheorem, ActorViolation, WatchedActors } from './watch.ts';
 export { wires } from './wires.ts';

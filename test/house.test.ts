@@ -44,9 +44,9 @@ describe('imports', () => {
     expect([...ofMachines, ...ofCore]).toEqual([]);
   });
 
-  test('only interpreter.ts calls XState\'s interpreter, and connection.ts, which programs without a core use', () => {
+  test('only interpreter.ts calls XState\'s interpreter, and lifecycle.ts, which has actors for the inspector', () => {
     // The last one prints, for people, how a program calls it.
-    const allowed = ['machines/interpreter.ts', 'machines/connection.ts', 'src/cli/commands/inspect.ts'];
+    const allowed = ['machines/interpreter.ts', 'machines/embedding/lifecycle.ts', 'src/cli/commands/inspect.ts'];
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });
@@ -80,8 +80,14 @@ describe('imports', () => {
 describe('purity', () => {
   const impure = /\bDate\.now\b|new Date\(\)|\bMath\.random\b|\bconsole\.|\bprocess\.|\bset(Timeout|Interval|Immediate)\b|\bperformance\.|\bcrypto\b|\bfetch\(/;
   test('machines, core and properties touch no clock, entropy, log or process', () => {
-    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges')).filter((file) => impure.test(withoutComments(sourceOf(file))));
+    const strays = files.filter((file) => isIn(file, 'machines', 'src/core', 'src/judges') && !isIn(file, 'machines/embedding')).filter((file) => impure.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
+  });
+
+  test('the hub has them only through its options, whose defaults are in one file, and in its client', () => {
+    const codeOf = (file: string): string => withoutComments(sourceOf(file)).replaceAll('clock.setTimeout', '');
+    const users = files.filter((file) => isIn(file, 'machines/embedding') && impure.test(codeOf(file)));
+    expect(users.sort()).toEqual(['machines/embedding/client.ts', 'machines/embedding/platform.ts']);
   });
 });
 
@@ -106,7 +112,7 @@ describe('names and headers', () => {
 describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
     const others = ['index', 'vocabulary', 'step', 'interpreter', 'compiled', 'catalogue', 'closing', 'connection', 'watch', 'wires', 'view', 'whether', 'which'];
-    const names = files.filter((file) => isIn(file, 'machines')).map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
+    const names = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/embedding')).map((file) => file.slice('machines/'.length, -'.ts'.length)).filter((name) => !others.includes(name));
     expect(catalogue.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 

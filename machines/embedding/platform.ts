@@ -1,0 +1,46 @@
+/** The defaults that `createConnection` and `createHub` take from the platform: time, ids, and where errors go. Each
+ *  has an option that replaces it, and no machine uses them. @module */
+
+/** Timers and the time, in milliseconds. XState's `SimulatedClock` is one. */
+export interface HubClock {
+  now(): number;
+  setTimeout(run: () => void, delayMs: number): unknown;
+  clearTimeout(timer: unknown): void;
+}
+
+/** The platform's timers fire at once if the delay is longer than this (24.8 days). */
+const MAX_DELAY_MS = 2 ** 31 - 1;
+
+interface SystemTimer {
+  handle?: ReturnType<typeof setTimeout>;
+}
+
+function schedule(timer: SystemTimer, run: () => void, delayMs: number): SystemTimer {
+  const next = delayMs > MAX_DELAY_MS ? () => void schedule(timer, run, delayMs - MAX_DELAY_MS) : run;
+  timer.handle = setTimeout(next, Math.min(delayMs, MAX_DELAY_MS));
+  return timer;
+}
+
+/** Real time, with delays of any length. */
+export const systemClock: HubClock = {
+  now: () => Date.now(),
+  setTimeout: (run, delayMs) => schedule({}, run, delayMs),
+  clearTimeout: (timer) => clearTimeout((timer as SystemTimer).handle),
+};
+
+/** A clock whose timers never expire. */
+export const stoppedClock = { setTimeout: (): number => 0, clearTimeout(): void {} };
+
+/** A prefix for ids that no other run of the program has. */
+export const randomPrefix = (): string =>
+  Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(36)).join('');
+
+/** Passes an error that has no caller to `onError`, or to the console if that is missing or throws. */
+export function report(error: unknown, onError: ((error: unknown) => void) | undefined): void {
+  try {
+    if (onError !== undefined) return onError(error);
+  } catch (failure) {
+    console.error(failure);
+  }
+  console.error(error);
+}

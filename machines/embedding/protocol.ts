@@ -1,0 +1,103 @@
+/** The frames that a hub and its clients exchange, each one JSON text, and the types that both offer to programs.
+ *  Only types: the client must stay one file that a browser can load as it is. @module */
+
+/** Who a message is for: all connections of a user, one of them, or all members of a room. A message for a connection
+ *  that has ended goes to its user. */
+export type HubAddress = { readonly user: string; readonly connection?: string } | { readonly room: string };
+
+/** The connection that a message or a request comes from. It is an address, so you can answer to it. */
+export interface HubSender {
+  readonly user: string;
+  readonly connection: string;
+}
+
+/** A message as its recipient gets it. */
+export interface HubMessage<Message> {
+  readonly type: 'message';
+  /** The same each time that this message is sent again. */
+  readonly id: string;
+  /** Missing if the server sent it. */
+  readonly from?: HubSender;
+  readonly to: HubAddress | 'server';
+  readonly message: Message;
+}
+
+/** What a client asks of a hub. */
+export type HubRequest<Message, Status> =
+  | { readonly type: 'send'; readonly to: HubAddress | 'server'; readonly message: Message }
+  | { readonly type: 'status'; readonly status: Status | null }
+  | { readonly type: 'join'; readonly room: string }
+  | { readonly type: 'leave'; readonly room: string };
+
+/** Why a request failed: the `code` of its error.
+ *  - `invalid`: a malformed address or name, or a message that is too long.
+ *  - `forbidden`: `allow` refused it, or the sender is not in the room.
+ *  - `full`: the recipient's queue, or the user's list of rooms, is at its limit.
+ *  - `failed`: the store or a callback threw.
+ *  - `closed`: the hub has stopped, or the connection has ended. */
+export type HubErrorCode = 'invalid' | 'forbidden' | 'full' | 'failed' | 'closed';
+
+/** A change in what a client sees of users and rooms. `status` is null for a user who is offline or hidden. */
+export type HubChange<Status> =
+  | { readonly type: 'presence'; readonly user: string; readonly status: Status | null }
+  | { readonly type: 'joined' | 'left'; readonly room: string; readonly user: string };
+
+/** One end of a transport that carries texts in order, such as a WebSocket. */
+export interface HubSocket {
+  send(text: string): void;
+  /** Closes it after what was sent. */
+  close(): void;
+}
+
+/** How you report what happens on a socket. Both functions work unbound, and do nothing once the socket is replaced. */
+export interface HubLink {
+  readonly receive: (text: string) => void;
+  readonly closed: () => void;
+}
+
+/** What a client asks in order, each with a number that is higher than the last. */
+export type Command<Message, Status> = HubRequest<Message, Status> | { readonly type: 'close' };
+
+/** The first frame on each socket. */
+export interface Hello {
+  readonly type: 'hello';
+  /** The client's own id, which outlives its connections. */
+  readonly client: string;
+  /** Numbers the client's sockets, so that a late hello of an old one is recognised. */
+  readonly attempt: number;
+  /** The connection to resume, and how many of its messages the client has handled. */
+  readonly connection: string | null;
+  readonly received: number;
+}
+
+export type ClientFrame<Message, Status> =
+  | Hello
+  | (Command<Message, Status> & { readonly seq: number })
+  /** `end` answers the hub's `end`, and is the client's last frame. */
+  | { readonly type: 'ack' | 'end'; readonly received: number };
+
+/** The hub's answer to a hello. Messages that have waited follow it, and then `state`. */
+export interface Welcome extends HubSender {
+  readonly type: 'welcome';
+  /** Milliseconds between pings; null if there are none. */
+  readonly heartbeat: number | null;
+  readonly queueLimit: number;
+  /** How many commands may be unanswered, and how many characters a frame may have. */
+  readonly window: number;
+  readonly maxLength: number;
+}
+
+/** All that a client sees of users and rooms. It replaces the changes that the client has missed. */
+export interface Overview<Status> {
+  readonly type: 'state';
+  readonly presence: readonly (readonly [user: string, status: Status])[];
+  readonly rooms: readonly (readonly [room: string, members: readonly string[]])[];
+}
+
+export type ServerFrame<Message, Status> =
+  | Welcome
+  | Overview<Status>
+  | HubMessage<Message>
+  | HubChange<Status>
+  | { readonly type: 'done'; readonly seq: number; readonly error?: HubErrorCode }
+  | { readonly type: 'ping' | 'end' };
