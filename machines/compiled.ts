@@ -3,9 +3,10 @@
  *  interpreter, state by state, by test/machines/compiled.test.ts. Not here: machines that are more than a tree of
  *  states with named guards and actions; the interpreter takes those. @module */
 import { createMachine } from 'xstate';
-import type { AnyStateMachine, EventObject } from 'xstate';
-import { interpret, surroundings } from './interpreter.ts';
+import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import { interpret, nodesOf, surroundings } from './interpreter.ts';
 import type { Ordered, Snapshot } from './interpreter.ts';
+import type { EngineStep } from './probe.ts';
 
 interface Given {
   readonly context: unknown;
@@ -57,22 +58,13 @@ const NONE: readonly never[] = [];
 
 /** A step that gives what the interpreter gives; undefined for a machine that can't be compiled.
  *  @param initial the state in which the machine begins */
-export function compile(
-  machine: AnyStateMachine,
-  initial: Snapshot,
-):
-  | ((
-      state: Snapshot,
-      event: EventObject,
-    ) => { readonly state: Snapshot; readonly effects: readonly Ordered[]; readonly ignored: boolean })
-  | undefined {
-  if (!isTree(machine.config)) return undefined;
+export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep | undefined {
+  const nodes = nodesOf(machine.root);
+  if (initial.status === 'error' || !hasPlainImplementations(machine) || !nodes.every(isPlain)) return undefined;
   const guards = machine.implementations.guards as Readonly<Record<string, Guard>>;
   const actions = machine.implementations.actions as Readonly<Record<string, Action>>;
-  if (Object.values(actions).some((action) => action.resolve !== undefined && action.assignment === undefined))
-    return undefined;
 
-  const events: ReadonlySet<string> = new Set(machine.events);
+  const events: ReadonlySet<string> = new Set(nodes.flatMap(({ transitions }) => [...transitions.keys()]));
   const places = new Map<string, Place>();
   /** The same by the value itself, which states that were made here share. */
   const known = new Map<unknown, Place>();
@@ -161,21 +153,32 @@ function holds(guard: Guard, state: Snapshot, event: EventObject): boolean {
   return guard.check === undefined ? guard(given) : guard.check(state, given, guard);
 }
 
-/** Whether a machine is a tree of states whose transitions have at most one guard, and whose guards and actions have
- *  names. */
-function isTree(config: unknown): boolean {
-  if (typeof config === 'function') return false;
-  if (typeof config !== 'object' || config === null) return true;
-  return Object.entries(config).every(([key, part]) => {
-    if (
-      ['always', 'entry', 'exit', 'invoke', 'onDone', 'history', '*'].includes(key)
-      || (key === 'type' && (part === 'parallel' || part === 'history'))
-      || key.endsWith('.*')
-    )
-      return false;
-    if (key === 'guard') return typeof part === 'string';
-    return key === 'params' || key === 'meta' || key === 'context' || isTree(part);
-  });
+/** Whether a cell can record all that the machine's guards, actions and delays do. */
+function hasPlainImplementations({ implementations: { guards, actions, delays, actors } }: AnyStateMachine): boolean {
+  return (
+    Object.values(guards).every((guard) => typeof guard === 'function')
+    && Object.values(actions as Record<string, Action>).every(({ resolve, assignment }) => !resolve || assignment)
+    && Object.values(delays).every((delay) => typeof delay === 'number')
+    && Object.keys(actors).length === 0
+  );
+}
+
+/** Whether an event takes at most one transition in a state, with a guard and actions that have names. */
+function isPlain({ config, type, initial, after, transitions, machine }: AnyStateNode): boolean {
+  const { always, entry, exit, invoke, output } = config;
+  const isNamed = (action: unknown): boolean => typeof action !== 'function';
+  return (
+    type !== 'parallel'
+    && type !== 'history'
+    && [always, entry, exit, invoke, output].every((part) => part === undefined)
+    && (type !== 'compound' || initial.actions.length === 0)
+    // XState takes a transition at once if its delay has no value.
+    && after.every(({ delay }) => typeof delay === 'number' || String(delay) in machine.implementations.delays)
+    && [...transitions.keys()].every((event) => !event.includes('*') && !event.startsWith('xstate.done.'))
+    && [...transitions.values()]
+      .flat()
+      .every(({ guard, actions }) => (guard === undefined || typeof guard === 'string') && actions.every(isNamed))
+  );
 }
 
 /** The machine with guards that answer as they are told to, and actions that only say that it was their turn. */
@@ -189,15 +192,21 @@ function shadowOf(machine: AnyStateMachine, ask: (guard: string) => boolean): An
   return createMachine(unsettled(machine.config) as never, implementations as never) as unknown as AnyStateMachine;
 }
 
+/** The configuration of a state, of a transition or of an action, with each function in `params` wrapped. */
 function unsettled(config: unknown): unknown {
   if (Array.isArray(config)) return config.map(unsettled);
   if (typeof config !== 'object' || config === null) return config;
-  return Object.fromEntries(
-    Object.entries(config).map(([key, part]) => [
-      key,
-      key === 'params' && typeof part === 'function' ? new Unsettled(part as Params) : unsettled(part),
-    ]),
-  );
+  const { states, on, after, actions, params } = config as Readonly<Record<string, object | undefined>>;
+  const each = (parts: object): object =>
+    Object.fromEntries(Object.entries(parts).map(([key, part]) => [key, unsettled(part)]));
+  return {
+    ...config,
+    ...(states && { states: each(states) }),
+    ...(on && { on: each(on) }),
+    ...(after && { after: each(after) }),
+    ...(actions && { actions: unsettled(actions) }),
+    ...(typeof params === 'function' && { params: new Unsettled(params as Params) }),
+  };
 }
 
 function deedOf({ type, params }: Ordered, actions: Readonly<Record<string, Action>>): Deed {

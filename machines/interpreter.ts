@@ -2,7 +2,7 @@
  *  XState's exported `transition()` is not used: it runs the initial transition again at each call. Not here: what the
  *  core calls (step.ts). @module */
 import { createEmptyActor } from 'xstate';
-import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActorScope, AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 
 /** What a machine's state is to XState. */
 export type Snapshot = ReturnType<AnyStateMachine['getInitialSnapshot']>;
@@ -14,6 +14,7 @@ export interface Ordered {
 }
 
 const emptyActor = createEmptyActor();
+/** The actions of the step that XState is taking. */
 let collected: Ordered[] = [];
 
 /** One inert scope for all machines. */
@@ -26,8 +27,8 @@ const scope = {
   defer() {},
   stopChild() {},
   emit() {},
-  actionExecutor(action: { type: string; params: unknown }) {
-    collected.push(named(action));
+  actionExecutor(action: Ordered) {
+    collected.push(action);
   },
 } as unknown as AnyActorScope;
 
@@ -37,32 +38,71 @@ export const surroundings: { readonly self: AnyActorScope['self']; readonly syst
   system: emptyActor.system,
 };
 
-/** Renames XState's delayed raise and its cancellation, which `after` gives, to timer effects. */
-function named({ type, params }: { type: string; params: unknown }): Ordered {
-  if (type === 'xstate.raise') {
-    const timer = (params as { event: EventObject }).event.type;
-    return { type: 'startTimer', params: { timer, delay: timer.split('.')[2] } };
+/** The parameters of XState's `raise`; `delay` is in milliseconds, and absent if the event is raised at once. */
+interface Raised {
+  readonly event: EventObject;
+  readonly id?: string;
+  readonly delay?: unknown;
+}
+
+/** A state and all states inside it. */
+export const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
+  node,
+  ...Object.values(node.states).flatMap(nodesOf),
+];
+
+const delayNames = new WeakMap<AnyStateMachine, ReadonlyMap<string, string>>();
+
+/** The key in `after` that a timer belongs to. The timer's name doesn't tell: keys and states may both contain dots. */
+function delayOf(machine: AnyStateMachine, timer: string): string | undefined {
+  let names = delayNames.get(machine);
+  if (names === undefined) {
+    const transitions = nodesOf(machine.root).flatMap(({ after }) => after);
+    names = new Map(transitions.map(({ eventType, delay }) => [eventType, String(delay)]));
+    delayNames.set(machine, names);
   }
-  if (type === 'xstate.cancel')
-    return { type: 'cancelTimer', params: { timer: (params as { sendId: string }).sendId ?? params } };
-  return params === undefined ? { type } : { type, params };
+  return names.get(timer);
+}
+
+/** Renames XState's delayed raise and its cancellation to timer effects. An immediate raise is no effect, because
+ *  XState has taken its event within the step. */
+function effectsOf(machine: AnyStateMachine, { type, params }: Ordered): Ordered[] {
+  if (type === 'xstate.cancel') {
+    return [{ type: 'cancelTimer', params: { timer: (params as { sendId: string }).sendId } }];
+  }
+  if (type !== 'xstate.raise') return [params === undefined ? { type } : { type, params }];
+  const { event, id, delay: ms } = params as Raised;
+  if (typeof ms !== 'number') return [];
+  const timer = event.type;
+  const delay = delayOf(machine, timer);
+  if (delay !== undefined) return [{ type: 'startTimer', params: { timer, delay } }];
+  return [{ type: 'startTimer', params: { timer, delay: String(ms), event, ...(id !== undefined && { id }) } }];
+}
+
+interface Taken {
+  readonly state: Snapshot;
+  readonly effects: readonly Ordered[];
+}
+
+/** Collects the actions of one step. A guard or an `assign` may itself step another machine meanwhile. */
+function collect(machine: AnyStateMachine, step: () => Snapshot): Taken {
+  const outer = collected;
+  collected = [];
+  try {
+    const state = step();
+    return { state, effects: collected.flatMap((action) => effectsOf(machine, action)) };
+  } finally {
+    collected = outer;
+  }
 }
 
 /** The state in which a machine begins, and what is ordered then. */
-export function begin(machine: AnyStateMachine): { readonly state: Snapshot; readonly effects: readonly Ordered[] } {
-  collected = [];
-  const state = machine.getInitialSnapshot(scope);
-  return { state, effects: collected };
+export function begin(machine: AnyStateMachine): Taken {
+  return collect(machine, () => machine.getInitialSnapshot(scope));
 }
 
-/** The next state and what is ordered; undefined when no transition is enabled. */
-export function interpret(
-  machine: AnyStateMachine,
-  state: Snapshot,
-  event: EventObject,
-): { readonly state: Snapshot; readonly effects: readonly Ordered[] } | undefined {
-  if (machine.getTransitionData(state, event).length === 0) return undefined;
-  collected = [];
-  const next = machine.transition(state, event, scope);
-  return { state: next, effects: collected };
+/** The next state and what is ordered; undefined when no transition is enabled, or the machine is done. */
+export function interpret(machine: AnyStateMachine, state: Snapshot, event: EventObject): Taken | undefined {
+  if (state.status === 'done' || machine.getTransitionData(state, event).length === 0) return undefined;
+  return collect(machine, () => machine.transition(state, event, scope));
 }

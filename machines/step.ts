@@ -5,6 +5,8 @@ import type { AnyStateMachine, EventFrom, EventObject, SnapshotFrom, StateMachin
 import { compile } from './compiled.ts';
 import { begin, interpret } from './interpreter.ts';
 import type { Snapshot } from './interpreter.ts';
+import { faultOf } from './probe.ts';
+import type { EngineStep } from './probe.ts';
 
 /** Where a state or a transition is specified; checked by type, and by the house test. */
 export type Section = `RFC ${number} §${string}` | `XEP-${number} §${string}` | `DESIGN D${number}`;
@@ -17,7 +19,15 @@ export interface Cite {
 /** Begin a timer: after the named delay, its `timer` comes back as the type of an event. */
 export interface StartTimer {
   readonly type: 'startTimer';
-  readonly params: { readonly timer: TimerEvent['type']; readonly delay: string };
+  readonly params: {
+    readonly timer: TimerEvent['type'];
+    /** The key in `after`: a name, or milliseconds as text. For a `raise` with a delay, always milliseconds. */
+    readonly delay: string;
+    /** Only for a `raise` with a delay: the whole event to send. */
+    readonly event?: EventObject;
+    /** Only for a `raise` with a delay and an id: `cancelTimer` names the timer by this id. */
+    readonly id?: string;
+  };
 }
 
 /** Forget a timer. */
@@ -61,7 +71,24 @@ export interface TimerEvent {
 
 const NONE: readonly never[] = [];
 
+/** Whether the compiled table works with the installed XState; undefined until the first machine is loaded. */
+let canCompile: boolean | undefined;
+
+function checkXState(): boolean {
+  const fault = faultOf((machine) => [begin(machine).state, interpreted(machine) as EngineStep]);
+  if (fault !== undefined) {
+    const remedy = 'Install a version that it was tested with: npm install xstate@5.33';
+    throw new Error(`Waystate can't use the installed version of XState (${fault}). ${remedy}`);
+  }
+  const compiled = (machine: AnyStateMachine) => {
+    const { state } = begin(machine);
+    return [state, compile(machine, state)] as const;
+  };
+  return faultOf(compiled) === undefined;
+}
+
 /** Gives the step function of a machine.
+ *  @throws Error if the installed version of XState doesn't answer as expected
  *  @example
  *  import { setup } from 'xstate';
  *  const windowMachine = setup({ types: { events: {} as { type: 'day.broke' } }, actions: { lightUp: () => {} } }).createMachine({
@@ -73,8 +100,9 @@ const NONE: readonly never[] = [];
  *  state.value; // 'light'
  *  effects; // [{ type: 'lightUp' }] */
 export function stepOf<M extends AnyStateMachine>(machine: M): Stepper<M> {
+  canCompile ??= checkXState();
   const initial = begin(machine);
-  const step = compile(machine, initial.state) ?? interpreted(machine);
+  const step = (canCompile ? compile(machine, initial.state) : undefined) ?? interpreted(machine);
   return Object.assign(step, { machine, initial: initial.state, initialEffects: initial.effects }) as unknown as Stepper<M>;
 }
 

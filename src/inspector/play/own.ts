@@ -2,6 +2,7 @@
  *  only say that it was their turn. Not here: how it came to the page (src/inspector/data/own.ts). @module */
 import { createMachine } from 'xstate';
 import type { AnyStateMachine } from 'xstate';
+import { nodesOf } from '../../../machines/interpreter.ts';
 import { interpreted } from '../../../machines/step.ts';
 import type { OwnMachine } from '../data/own.ts';
 import { statesOf } from '../data/sheets.ts';
@@ -17,7 +18,10 @@ export interface OwnPlayable extends Playable {
 export function playableOf({ name, config }: OwnMachine): OwnPlayable {
   const answers = new Map(guardsIn(config).map((guard) => [guard, false]));
   const guards = Object.fromEntries([...answers.keys()].map((guard) => [guard, () => answers.get(guard)]));
-  const machine = createMachine(config as never, { guards } as never) as unknown as AnyStateMachine;
+  // XState would skip a state whose delay has no value. The visitor fires each timer, so any value will do.
+  const { root } = createMachine(config as never) as unknown as AnyStateMachine;
+  const delays = Object.fromEntries(nodesOf(root).flatMap(({ after }) => after.map(({ delay }) => [delay, 0])));
+  const machine = createMachine(config as never, { guards, delays } as never) as unknown as AnyStateMachine;
   const alphabet = [...new Set(machine.events as readonly string[])]
     .filter((type) => !type.includes('*'))
     .map((type) => ({ type }));
