@@ -20,3 +20,8 @@ export type { WebSocketServerOptions } from './server/web-socket.ts';
 export { checkStore } from './store/check.ts';
 export type { StoreCheckOptions, StoreCheckFailure, StoreVerdict } from './store/check.ts';
 export type { Awaitable, TestedClient, TestedServer } from './server/tested-server.ts';
+export { checkChat } from './chat/check.ts';
+export type { ChatCheckOptions, ChatVerdict } from './chat/check.ts';
+export type { ChatClient, ChatClock, ChatScreen, ChatStatus, TestedChat } from './chat/adapter.ts';
+export type { ChatFailure } from './chat/failure.ts';
+export type { ChatTheoremName } from './chat/theorems.ts';

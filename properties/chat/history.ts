@@ -1,0 +1,133 @@
+/** The random histories of `checkChat`. Any part of a history is a history too, so that one can be shrunk by leaving
+ *  acts out: play.ts skips an act that is impossible, and connects a client that is missing. @module */
+import fc from 'fast-check';
+import type { ChatStatus } from './adapter.ts';
+
+export const users = ['juliet', 'romeo', 'nurse'] as const;
+export const room = 'lobby';
+
+export type Deed =
+  | { readonly do: 'connect' | 'join' | 'leave' | 'sendToRoom' | 'cut' | 'resume' | 'reload' | 'close' | 'restart' }
+  /** `cuts`: this client loses the network just as the message is shown, before any acknowledgement can travel. */
+  | { readonly do: 'send'; readonly to: string; readonly cuts?: 'sender' | 'reader' }
+  | { readonly do: 'setStatus'; readonly status: ChatStatus }
+  /** `share` is the part of `timeoutMs` that passes. */
+  | { readonly do: 'wait'; readonly share: number };
+
+export interface Act {
+  readonly user: string;
+  /** Which of the user's two clients acts. */
+  readonly tab: number;
+  readonly deed: Deed;
+  /** The next act follows while a message or a cut is still on its way. */
+  readonly isOverlapped: boolean;
+}
+
+export type History = readonly Act[];
+
+const weighted = <Value>(...choices: readonly (readonly [number, Value])[]): fc.Arbitrary<Value> =>
+  fc.constantFrom(...choices.flatMap(([weight, value]) => Array.from({ length: weight }, () => value)));
+
+const someUser = weighted([3, 'juliet'], [3, 'romeo'], [1, 'nurse']);
+const someTab = weighted([3, 0], [1, 1]);
+const hide: Deed = { do: 'setStatus', status: 'hidden' };
+const wait = (share: number): Deed => ({ do: 'wait', share });
+
+const anyAct: fc.Arbitrary<Act> = fc.record({
+  user: someUser,
+  tab: someTab,
+  deed: weighted<Deed>(
+    [2, { do: 'connect' }],
+    ...users.map((to) => [2, { do: 'send', to }] as const),
+    [2, hide],
+    [1, { do: 'setStatus', status: 'away' }],
+    [1, { do: 'setStatus', status: 'online' }],
+    [4, { do: 'join' }],
+    [1, { do: 'leave' }],
+    [3, { do: 'sendToRoom' }],
+    [1, { do: 'cut' }],
+    [2, { do: 'resume' }],
+    [2, { do: 'close' }],
+    [1, wait(0.1)],
+    [1, wait(1)],
+    [1, { do: 'restart' }],
+  ),
+  isOverlapped: fc.boolean(),
+});
+
+/** One client loses the network, things happen that concern it, and it comes back or doesn't. Most faults need such a
+ *  sequence, and independent acts seldom form one. */
+const outage: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, tab]) => {
+  const by = (actor: string, number: number, ...deeds: Deed[]): fc.Arbitrary<Act> =>
+    fc.record({
+      user: fc.constant(actor),
+      tab: fc.constant(number),
+      deed: fc.constantFrom(...deeds),
+      isOverlapped: fc.boolean(),
+    });
+  const other = user === 'juliet' ? 'romeo' : 'juliet';
+  const toUser = by(other, 0, { do: 'send', to: user });
+  const fromUser = by(user, tab, { do: 'send', to: other });
+  const otherTab = by(user, 1 - tab, { do: 'connect' }, { do: 'cut' }, { do: 'close' });
+  const before = fc.oneof(
+    by(user, tab, hide, { do: 'join' }),
+    by(other, 0, { do: 'join' }),
+    toUser,
+    fromUser,
+    otherTab,
+  );
+  const cut = fc.oneof(
+    { weight: 3, arbitrary: by(user, tab, { do: 'cut' }) },
+    { weight: 1, arbitrary: by(other, 0, { do: 'send', to: user, cuts: 'reader' }) },
+    { weight: 1, arbitrary: by(user, tab, { do: 'send', to: other, cuts: 'sender' }) },
+  );
+  const meanwhile = fc.oneof(toUser, toUser, fromUser, otherTab, by(other, 0, { do: 'sendToRoom' }), anyAct);
+  return fc
+    .tuple(
+      fc.array(before, { maxLength: 3 }),
+      cut,
+      fc.array(meanwhile, { maxLength: 4 }),
+      fc.array(by(user, tab, wait(0.1), wait(0.25), wait(1), wait(1)), { maxLength: 1 }),
+      by(user, tab, { do: 'resume' }, { do: 'resume' }, { do: 'resume' }, { do: 'reload' }),
+    )
+    .map((parts) => parts.flat());
+});
+
+/** The histories of a seed, each of at most `most` acts. */
+export function historiesOf(seed: number, runs: number, most: number): readonly History[] {
+  const parts = fc.oneof(outage, fc.array(anyAct, { minLength: 1, maxLength: 6 }));
+  const histories = fc.array(parts, { minLength: 1, maxLength: Math.ceil(most / 4), size: 'max' });
+  return fc.sample(histories, { seed, numRuns: runs, unbiased: true }).map((each) => each.flat().slice(0, most));
+}
+
+/** Shrinks a history until it can spare no act, and none can be simpler. Halves are left out first, because each try
+ *  costs a whole run of the server. */
+export async function shrink(history: History, fails: (history: History) => Promise<boolean>): Promise<void> {
+  let smallest = history;
+  const attempt = async (smaller: History): Promise<void> => {
+    if (await fails(smaller)) smallest = smaller;
+  };
+  for (let before: History | undefined; before !== smallest;) {
+    before = smallest;
+    for (let size = Math.ceil(smallest.length / 2); size >= 1; size = Math.floor(size / 2)) {
+      for (let start = smallest.length - size; start >= 0; start -= size)
+        await attempt(smallest.toSpliced(start, size));
+    }
+    for (const index of smallest.keys()) {
+      for (const simpler of simplifications) {
+        const act = smallest[index];
+        const change = act && simpler(act);
+        if (change) await attempt(smallest.with(index, { ...act, ...change }));
+      }
+    }
+  }
+}
+
+const simplifications: readonly ((act: Act) => Partial<Act> | false)[] = [
+  // The act may matter only because it connects its client.
+  ({ deed }) => deed.do !== 'connect' && { deed: { do: 'connect' } },
+  ({ deed }) => deed.do === 'reload' && { deed: { do: 'cut' } },
+  ({ deed }) => deed.do === 'send' && deed.cuts !== undefined && { deed: { do: 'send', to: deed.to } },
+  ({ tab }) => tab > 0 && { tab: 0 },
+  ({ isOverlapped }) => isOverlapped && { isOverlapped: false },
+];
