@@ -33,7 +33,9 @@ function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act): st
 
 /** An element without its namespaces and the tedious children. */
 function sketchOf(element: Element): string {
-  const xml = element.toString().replace(/<(stanza-id|occupant-id|body)\b.*?(\/>|<\/\1>)| (xmlns|stamp|xml:lang)="[^"]*"/g, '');
+  const xml = element
+    .toString()
+    .replace(/<(stanza-id|occupant-id|body)\b.*?(\/>|<\/\1>)| (xmlns|stamp|xml:lang)="[^"]*"/g, '');
   return shortName(xml).replaceAll('"', "'");
 }
 
@@ -65,7 +67,8 @@ export async function dialogueOf(history: History, failure: Failure, wrappers: W
           say(`${shortName(session?.jid ?? account)} ${verb}${profile.length > 0 ? ` (${profile.join(', ')})` : ''}`);
         },
         heard({ jid }, heard) {
-          const isRoutine = typeof heard !== 'string' && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result');
+          const isRoutine =
+            typeof heard !== 'string' && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result');
           const text = typeof heard === 'string' ? heard : sketchOf(heard);
           if (!isRoutine && !isDone) say(`    ${shortName(jid)} ← ${text}`, `${jid} ${text.replace(/\d+/g, '')}`);
         },
@@ -76,5 +79,7 @@ export async function dialogueOf(history: History, failure: Failure, wrappers: W
       };
     },
   });
-  return [`  ${differences(settings, plainSettings).join(', ') || 'one server with the defaults'}`, ...lines].join('\n');
+  return [`  ${differences(settings, plainSettings).join(', ') || 'one server with the defaults'}`, ...lines].join(
+    '\n',
+  );
 }

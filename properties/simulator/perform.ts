@@ -4,7 +4,7 @@ import type { BareJid } from '../../machines/vocabulary.ts';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import type { Device } from './client/device.ts';
 import { PASSWORD } from './client/login.ts';
-import { endings, stages } from './client/scripted-peers.ts';
+import { OWN_DOMAIN, endings, stages } from './client/scripted-peers.ts';
 import type { Message, Session } from './client/session.ts';
 import { contents, requests, roomCommands } from './client/stanzas.ts';
 import type { Content, Iq } from './client/stanzas.ts';
@@ -273,7 +273,7 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
   peer: (world, { to, stage, ending }) => {
     const { account, domain } = deviceOf(world, to);
     const [kind, begin] = stages[stage];
-    const certified = world.nextNumber() % 2 === 0 ? ['padua.test'] : undefined;
+    const certified = world.nextNumber() % 2 === 0 ? [OWN_DOMAIN] : undefined;
     const stream = world.connect(domain, { kind, transport: 'starttls', certified });
     if (stream === undefined) return;
     const target = { account, domain, otherDomain: DOMAINS.find((other) => other !== domain) as string };

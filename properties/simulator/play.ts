@@ -173,7 +173,8 @@ class Run {
     // A session that the server ends goes on for its client while it drains, and a room may keep it that long.
     const mayEnd = !conditions.isWithinLimits || conditions.incidents.some(({ at }) => at >= conditions.restedAt);
     const mayDrain = mayEnd && (conditions.linksFailedUntil > loop.now || !conditions.areLinksSound);
-    do await loop.rest(QUIET_MS + (mayDrain ? world.config.drainTimeoutMs : 0));
+    if (mayDrain) await loop.pass(world.config.drainTimeoutMs + QUIET_MS);
+    do await loop.rest(QUIET_MS);
     while (world.sites.some(({ server }) => server.state !== 'running'));
     for (const { account } of world.unresponsive) conditions.noteUnresponsive(account);
     // The operator makes a removed account again, so that its name is used by somebody new.

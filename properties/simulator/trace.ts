@@ -31,7 +31,8 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
       steps.push({ ...step, step: steps.length + 1, label: labelOf(servers, domain, step.label) }) > 0;
     const registration = registrationOf(settings);
     const making = { config, features: featuresOf(settings), keepBodies: true, ...(registration && { registration }) };
-    if (domain in cores) add({ at: config.startedAt ?? 0, label: 'the server starts anew', transitions: [], shown: [] });
+    if (domain in cores)
+      add({ at: config.startedAt ?? 0, label: 'the server starts anew', transitions: [], shown: [] });
     cores[domain] ??= sessionHeader(making).replay;
     return recorded(inner(core, config, settings), add, { keepBodies: true });
   };
@@ -48,7 +49,12 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
   if (failure === undefined || last === undefined) return { header, steps };
   const { name, statement, spec } = failure.theorem;
   return {
-    header: { ...header, title: `A history that breaks: ${name}`, theorem: { name, statement, spec }, fault: failure.fault },
+    header: {
+      ...header,
+      title: `A history that breaks: ${name}`,
+      theorem: { name, statement, spec },
+      fault: failure.fault,
+    },
     steps: steps.with(-1, { ...last, broken: [name] }),
   };
 }

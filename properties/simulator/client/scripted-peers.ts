@@ -8,6 +8,8 @@ import { PASSWORD, openSecurely } from './login.ts';
 import type { ClientStream } from './stream.ts';
 
 export const COMPONENT_SECRET = 'the secret of the gateway';
+/** The one domain that scripted servers may have a certificate for. */
+export const OWN_DOMAIN = 'padua.test';
 /** The `id` of each stanza that nobody may read. */
 export const FORGED = 'forged';
 
@@ -37,7 +39,9 @@ export const stages = {
   'a server with TLS': ['server', opened],
   'a server that claims a domain by dialback': ['server', claimedByDialback],
   'a server that claims a domain by certificate': ['server', claimedByCertificate],
+  'a server of its own domain': ['server', authenticatedServer],
   'a new component': ['component', () => {}],
+  'a component with a stream': ['component', openComponent],
   'a component with a wrong secret': ['component', (stream, target) => shakeHands(stream, target, 'wrong')],
   'a component': ['component', gateway],
 } satisfies Record<string, readonly [PeerKind, Step]>;
@@ -54,6 +58,12 @@ export const endings = {
     if ((await ask(stream, `<starttls xmlns="${NS.tls}"/>`)).name === 'proceed') stream.open(headerOf(target));
   },
   'aborts SASL': (stream) => stream.send(`<abort xmlns="${NS.sasl}"/>`),
+  'aborts SASL, again and again': async (stream) => {
+    for (let times = 0; times < 8; times += 1) {
+      await ask(stream, auth('SCRAM-SHA-256', 'n,,n=juliet,r=nonce'));
+      await ask(stream, `<abort xmlns="${NS.sasl}"/>`);
+    }
+  },
   'guesses passwords': async (stream) => {
     for (const mechanism of ['NONE', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN']) {
       await ask(stream, auth(mechanism, '\0juliet\0wrong'));
@@ -104,10 +114,21 @@ async function claimedByCertificate(stream: ClientStream, target: Target): Promi
   await ask(stream, auth('EXTERNAL', target.otherDomain));
 }
 
-async function shakeHands(stream: ClientStream, { domain }: Target, secret: string): Promise<void> {
+/** It is believed if its connection has the certificate of {@link OWN_DOMAIN}. */
+async function authenticatedServer(stream: ClientStream, target: Target): Promise<void> {
+  const own = { ...target, otherDomain: OWN_DOMAIN };
+  await opened(stream, own);
+  if ((await ask(stream, auth('EXTERNAL', OWN_DOMAIN))).name === 'success') await opened(stream, own);
+}
+
+async function openComponent(stream: ClientStream, { domain }: Target): Promise<void> {
   stream.open(`to='gateway.${domain}'`, NS.component);
   // The header is no element, so nothing else tells that it has come.
   await new Promise<void>((resolve) => stream.line.loop.io(200, resolve));
+}
+
+async function shakeHands(stream: ClientStream, target: Target, secret: string): Promise<void> {
+  await openComponent(stream, target);
   await ask(stream, `<handshake>${hash('sha1', stream.id + secret)}</handshake>`);
 }
 

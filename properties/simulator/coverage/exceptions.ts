@@ -9,9 +9,42 @@ export interface Exception {
   readonly reason: string;
 }
 
-/** The patterns match the beginning of a name, as `npm run properties -- --coverage` lists it. */
+/** Each of the names is the beginning of those that it stands for, as `npm run properties -- --coverage` lists them. */
 const named: readonly (Exception & { readonly names: readonly string[] })[] = [
   { kind: 'elsewhere', reason: 'only in a cluster', names: ['errand.arrived', 'home: '] },
+  {
+    kind: 'impossible',
+    reason: 'for programs that embed the machine; the core ends such a session by session.abandoned',
+    names: [
+      'session: resumable / resource.replaced',
+      'session: detached / resource.replaced',
+      'session: detached / after resumptionTimeout',
+      'session: returning / resource.replaced',
+      'route: detached / route.abandoned',
+    ],
+  },
+  {
+    kind: 'impossible',
+    reason: 'for programs that embed the machine; the core claims a session first, and routes stanzas itself',
+    names: ['session: detached / session.resumed', 'stream: bound / stanza.received'],
+  },
+  {
+    kind: 'elsewhere',
+    reason: 'needs a port on loopback, where SASL may come before TLS',
+    names: ['stream: negotiating.unsecured / auth.requested → ', 'stream: negotiating.unauthenticated / tls.requested'],
+  },
+  {
+    kind: 'elsewhere',
+    reason: 'needs another server than Waystate: one that refuses TLS, proves more domains later, or closes first',
+    names: [
+      'peer: negotiating.offered / key.rejected',
+      'peer: established / key.',
+      'link: opening.requesting / tls.refused',
+      'link: opening.authenticating / sasl.failed',
+      'link: opening / stream.ended',
+      'link: up / stream.ended',
+    ],
+  },
 ];
 
 export function exceptionOf(name: string): Exception | undefined {

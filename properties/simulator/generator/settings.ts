@@ -68,13 +68,14 @@ export const plainSettings: Omit<Settings, 'seed' | 'profiles'> = {
 /** Keys of what lies outside the simulation: files, processes, listeners and the ports of operators. */
 const outside = /^(memory|insecurePlain|monitors|(store|nodes|tls|webSocket|calls|record|inspector|health)\.)/;
 
-/** Limits below these would keep a well-behaved client from logging in or being answered in time. */
+/** Below these a well-behaved client can't log in or be answered in time, or the world never rests. */
 const floors: readonly (readonly [key: RegExp, floor: number])[] = [
   [/^limits\.max(Depth|Attributes|ElementsUnauthenticated)$/, 16],
   [/^limits\.stanzasPerSecond/, 20],
   [/^limits\.bytesPerSecond/, 50_000],
   [/^limits\.maxStanzaBytes/, 20_000],
   [/^rooms\.limits\.nickCharacters$/, 32],
+  [/(Ping|silence)Ms$/, 20_000],
   [/Ms$/, 5_000],
 ];
 
