@@ -74,7 +74,9 @@ function unacknowledgeable({ outbox }: Resource, stanzas: readonly string[]): re
 
 /** The messages among the unsent stanzas of a resource that no client of the account has or may get, in their order. */
 function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[]): readonly OwedMessage[] {
-  const records = Map.groupBy(resource.written?.records ?? [], ({ xml }) => xml);
+  const all = resource.written?.records ?? [];
+  const records = new Map<string, (typeof all)[number][]>(all.map(({ xml }) => [xml, []]));
+  for (const record of all) records.get(record.xml)?.push(record);
   // From the end, since an identical message before them may have left.
   return stanzas
     .toReversed()
