@@ -2,7 +2,7 @@
  *  here: what is archived and who reads it (archive.ts), what comes for a room meanwhile (service.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { entryOf, retractionIn } from './use-cases/archive.ts';
+import { entryOf } from './use-cases/archive.ts';
 import { identify } from './use-cases/messages.ts';
 import type { Room, Sent } from './state/room.ts';
 
@@ -57,10 +57,8 @@ export class Archiving {
       // An identifier of the room's own is made of this count, which later messages have raised as well.
       if (id === undefined) room.identified += 1;
       identify(room, message.stanza, at, id);
-      const retraction = retractionIn(room, message, at);
       this.#service.send([message]);
       while (behind.length > 0) this.#service.send(behind.splice(0));
-      if (retraction !== undefined) this.#kernel.run(retraction);
       if (this.#pending.get(bare) === behind) {
         this.#pending.delete(bare);
         this.#service.resume(bare);

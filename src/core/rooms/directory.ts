@@ -6,16 +6,18 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { RoomListing, RoomRecord } from '../store/store.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { loadHistory } from './use-cases/archive.ts';
+import { fillHistory } from './use-cases/archive.ts';
 import { openIfDue } from './state/lifecycle.ts';
 import { listingOf, recordOf, restoreRoom } from './state/record.ts';
 import type { Room, Surroundings } from './state/room.ts';
+import { Tombstones } from './tombstones.ts';
 
 /** Called when the store has a change, or has failed to take it. */
 type Saved = (isDurable: boolean) => void;
 
 /** The rooms of one domain; in a cluster, those that this home owns. */
 export class RoomDirectory {
+  readonly tombstones: Tombstones;
   readonly #kernel: Kernel;
   readonly #domain: string;
   readonly #surroundings: Surroundings;
@@ -29,6 +31,7 @@ export class RoomDirectory {
     this.#kernel = kernel;
     this.#domain = domain;
     this.#surroundings = surroundings;
+    this.tombstones = new Tombstones(kernel, surroundings.limits);
   }
 
   /** The rooms in memory. */
@@ -63,7 +66,10 @@ export class RoomDirectory {
     if (this.#stored !== undefined) return;
     const listings = yield* ask({ op: 'room.list', domain: this.#domain });
     const owned = listings.filter(({ room }) => this.#kernel.home?.owns(room) !== false);
-    this.#stored ??= new Map(owned.map((listing) => [listing.room, listing]));
+    // Another task may have read the list meanwhile.
+    if (this.isListed) return;
+    this.#stored = new Map(owned.filter((each) => each.destroyed === undefined).map((each) => [each.room, each]));
+    this.tombstones.load(owned);
   }
 
   /** Loads a room from the store. A room that the store turns out not to have is taken off the list. */
@@ -79,7 +85,7 @@ export class RoomDirectory {
     if (this.#loaded.has(kept.room)) return;
     const room = restoreRoom(kept, this.#surroundings);
     if (room === undefined) return void this.#stored?.delete(kept.room);
-    yield* loadHistory(room);
+    yield* fillHistory(room);
     // Somebody else may have loaded it meanwhile, and even destroyed it.
     if (!this.#loaded.has(kept.room) && this.isStored(kept.room)) this.#loaded.set(kept.room, room);
   }
@@ -96,15 +102,28 @@ export class RoomDirectory {
     if (unkept === undefined) return false;
     room.unkept = undefined;
     if (unkept === 'write') this.#write(room, done);
-    else {
-      this.#stored?.delete(bare);
-      this.#kernel.ask(
-        { op: 'room.remove', room: bare },
-        () => done(true),
-        () => done(false),
-      );
-    }
+    else this.#remove(room, done);
     return true;
+  }
+
+  /** Removes a room with its archive. One that an owner has destroyed leaves a tombstone. */
+  #remove({ jid: { bare }, destruction }: Room, done: Saved): void {
+    this.#stored?.delete(bare);
+    let unanswered = destruction === undefined ? 1 : 2;
+    let areDurable = true;
+    const answered = (isDurable: boolean): void => {
+      areDurable &&= isDurable;
+      unanswered -= 1;
+      if (unanswered === 0) done(areDurable);
+    };
+    this.#kernel.ask(
+      { op: 'room.remove', room: bare },
+      () => answered(true),
+      () => answered(false),
+    );
+    if (destruction === undefined) return;
+    const { by, ...destroyed } = destruction;
+    this.tombstones.add(bare, by, destroyed, answered);
   }
 
   /** All changes during one write share the next write, so that frequent changes can't flood the store. */
@@ -114,6 +133,7 @@ export class RoomDirectory {
     this.#writing.set(room, []);
     const listing = listingOf(room);
     this.#stored?.set(room.jid.bare, listing);
+    this.tombstones.replace(room.jid.bare);
     const finish = (isDurable: boolean): void => {
       const waiting = this.#writing.get(room) ?? [];
       this.#writing.delete(room);

@@ -9,7 +9,6 @@ import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
 import type { RoomRecord } from '../store/store.ts';
 import { pack, unpack } from '../xml/packed.ts';
 import type { Packed } from '../xml/packed.ts';
-import { historyLimitsOf } from './state/history.ts';
 import type { Said } from './state/history.ts';
 import { show, strangerOf } from './state/occupants.ts';
 import { recordOf, restoreRoom } from './state/record.ts';
@@ -38,7 +37,7 @@ export interface MovedRoom {
 
 type InRecord = 'jid' | 'creator' | 'configuration' | 'affiliations' | 'registered' | 'subject' | 'card';
 type WorkedOut = 'surroundings' | 'key' | 'archiveIds' | 'sessions' | 'isLocked' | 'isDestroyed';
-type NothingAtRest = 'unkept';
+type NothingAtRest = 'unkept' | 'destruction';
 export type RoomFields = NoneUndecided<Exclude<keyof Room, keyof MovedRoom | InRecord | WorkedOut | NothingAtRest>>;
 export type OccupantFields = NoneUndecided<Exclude<keyof Occupant, keyof MovedOccupant | 'id'>>;
 
@@ -50,7 +49,7 @@ export function packRoom(room: Room): MovedRoom {
     waiting,
     identified,
     occupants: mapEntries(occupants, packOccupant),
-    history: history.select(historyLimitsOf(undefined, 0), Infinity),
+    history: [...history.all],
     privates: privates.entries(),
     invitations: mapEntries(invitations.entries(), packJid),
     underWay: mapEntries(underWay.entries(), packJid),

@@ -26,6 +26,7 @@ import { endIfEmpty } from './state/lifecycle.ts';
 import { record } from './state/members.ts';
 import { advanceOccupant } from './state/occupants.ts';
 import { receive } from './use-cases/receive.ts';
+import { retractionOf } from './use-cases/retraction.ts';
 import { Room, occupantJid } from './state/room.ts';
 import type { Received, Sent, Surroundings } from './state/room.ts';
 import { receiveForService, serviceName } from './service-disco.ts';
@@ -61,6 +62,8 @@ class Rooms implements Service, RoomsAtHome {
   readonly #inbox: RoomInbox;
   readonly #archiving: Archiving;
   readonly #surveys = new WeakMap<Received, Survey>();
+  /** What is to be sent for a retraction whose text has been erased. */
+  readonly #retracted = new WeakMap<Received, readonly Sent[]>();
   /** Who is about to make which room. Other homes count these, or rooms that are made at the same time would pass the limits together. */
   readonly #founders = new Map<string, BareJid>();
 
@@ -110,6 +113,7 @@ class Rooms implements Service, RoomsAtHome {
   /** The rooms that only the store has are looked at there; those that know the account are loaded. */
   *forget(account: BareJid): Task {
     yield* this.readList();
+    this.#directory.tombstones.forget(account);
     for (const { room: bare } of this.#directory.listings(true)) {
       const kept = this.#directory.loaded.has(bare) ? null : yield* ask({ op: 'room.read', room: bare });
       if (kept !== null && isKnownTo(kept, account)) yield* this.#directory.restore(kept);
@@ -149,12 +153,25 @@ class Rooms implements Service, RoomsAtHome {
     }
     if (to.local === undefined) return this.#answerForService(received);
     const room = this.#directory.loaded.get(to.bare);
+    const retraction = room && !this.#retracted.has(received) ? retractionOf(room, received) : undefined;
     // What is said is archived before it goes out, and what others do then is told behind it.
-    if (this.#archiving.has(to.bare) && (this.#inbox.isWaitingFor(to.bare) || stanza.attrs.type !== 'groupchat')) return this.#inbox.wait(to.bare, received);
+    const isBehindArchive = this.#archiving.has(to.bare) && (stanza.attrs.type !== 'groupchat' || !!retraction);
+    if (isBehindArchive || (room && this.#inbox.isWaitingFor(to.bare))) return this.#inbox.wait(to.bare, received);
+    if (retraction !== undefined) return this.#retract(received, retraction);
     if (room !== undefined) return this.#operate(room, received);
     if (this.#directory.isStored(to.bare)) return this.#waitForStore(to.bare, received, this.#directory.load(to.bare));
     if (this.#founders.has(to.bare)) return this.#inbox.wait(to.bare, received);
-    return this.#create(received);
+    const refusal = this.#directory.tombstones.refusalOf(received);
+    return refusal === undefined ? this.#create(received) : this.#inbox.send(refusal);
+  }
+
+  /** Holds a room's stanzas while text is erased, so that nobody who asks after the retraction gets the text. */
+  #retract(received: Received, task: Task<readonly Sent[]>): void {
+    const end = (sent = refuse(received, 'internal-server-error')): void => {
+      this.#retracted.set(received, sent);
+      this.#inbox.resume(received.to.bare);
+    };
+    this.#inbox.wait(received.to.bare, received, () => this.#kernel.run(task, end, () => end()));
   }
 
   #answerForService(received: Received): void {
@@ -183,7 +200,7 @@ class Rooms implements Service, RoomsAtHome {
   #operate(room: Room, received: Received): void {
     const later = answerLater(room, received);
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
-    const sent = receive(room, received);
+    const sent = this.#retracted.get(received) ?? receive(room, received);
     if (received.stanza.attrs.type !== 'groupchat') this.#noteOccupants(room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));

@@ -85,6 +85,8 @@ export interface SubjectRecord {
   readonly nick: string;
   readonly by: BareJid;
   readonly at: number;
+  /** The stanza id of its message, if that was not archived; a retraction names it (XEP-0424). */
+  readonly stanzaId?: string;
 }
 
 /** What is kept of a persistent room (XEP-0045 §4.2). */
@@ -106,6 +108,14 @@ export interface RoomListing {
   readonly name: string;
   /** Whether it is shown to everybody. */
   readonly isPublic: boolean;
+  /** Set for a room that its owner has destroyed, while its address stays reserved (XEP-0045 §10.9). */
+  readonly destroyed?: {
+    /** In milliseconds since the epoch. */
+    readonly at: number;
+    /** The room that replaces it. */
+    readonly venue?: BareJid;
+    readonly reason?: string;
+  };
 }
 
 /** Every request, and the reply that belongs to it. What an account has goes with it; to write a roster, a document or lists for one that

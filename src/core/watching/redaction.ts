@@ -34,6 +34,10 @@ const secretIds: ReadonlySet<string> = new Set([NS.occupantIds, NS.stanzaIds]);
 /** An identifier of an archive (archive/ids.ts): its number stays, and whatever proves it is believed in a replay. */
 const archiveId = /^([0-9a-z]{1,11})-[0-9a-f]{16}$/;
 const numberAlone = (text: string): string => text.replace(archiveId, `$1-${REDACTED}`);
+/** The id of an unarchived message of a room (rooms/state/identifiers.ts): its time stays, and a replay matches it. */
+const timeAlone = (text: string): string => text.replace(/^([0-9a-f]{8})[0-9a-f]{24}$/, `$1${'0'.repeat(24)}`);
+/** Elements whose `id` names such a message (XEP-0424, XEP-0425). */
+const retractions: ReadonlySet<string> = new Set([NS.retraction, NS.moderation, NS.fastening]);
 /** Payloads of an iq whose text the server acts on; all others are people's, or documents. */
 const actedOn: ReadonlySet<string> = new Set([NS.bind, NS.roster, NS.register, NS.mucOwner, NS.mucAdmin, NS.archive]);
 
@@ -63,6 +67,7 @@ function redactedField(name: string, field: unknown, redaction: Redaction): unkn
 
 function redactedText(name: string, text: string, redaction: Redaction): unknown {
   if (secretName.test(name)) return secretOf(text);
+  if (name === 'stanzaId') return timeAlone(text);
   if (name === 'entropy') return shortened(text, 32);
   if (name === 'subject' && !redaction.keepBodies) return dotsFor(text); // of a room, as it is kept
   return name === 'text' ? text : redacted(text, redaction); // a text of the server's own may begin with a tag
@@ -157,6 +162,8 @@ function attributesOf({ name: of, attrs }: Element, namespace: string, rule: Rul
   if (namespace === NS.upload) return withoutFile(attrs, rule);
   // The identifier of a client is not told to anybody, and what is none is refused (XEP-0388 §2.3).
   if (namespace === NS.sasl2 && of === 'user-agent') return { ...attrs, ...(attrs.id !== undefined && { id: /^[\da-f-]{36}$/i.test(attrs.id) ? attrs.id.replaceAll(/[^-]/g, '0') : REDACTED }) };
+  const isReference = retractions.has(namespace) && of !== 'retracted';
+  if (isReference && attrs.id !== undefined) return { ...attrs, id: timeAlone(numberAlone(attrs.id)) };
   const isIdSecret = secretIds.has(namespace);
   // It says who calls, to whoever knows the secret.
   const isPseudonym = (name: string): boolean => namespace === NS.externalServices && name === 'username';

@@ -81,6 +81,10 @@ export const NS = {
   sasl2: 'urn:xmpp:sasl:2', // XEP-0388
   occupantIds: 'urn:xmpp:occupant-id:0', // XEP-0421
   retraction: 'urn:xmpp:message-retract:1', // XEP-0424
+  moderation0: 'urn:xmpp:message-moderate:0',
+  retraction0: 'urn:xmpp:message-retract:0',
+  fastening: 'urn:xmpp:fasten:0',
+  correction: 'urn:xmpp:message-correct:0',
   moderation: 'urn:xmpp:message-moderate:1', // XEP-0425
   saslCb: 'urn:xmpp:sasl-cb:0', // XEP-0440
   streamLimits: 'urn:xmpp:stream-limits:0', // XEP-0478

@@ -287,7 +287,7 @@ test('a room that is not persistent, or does not want to, has no archive, and sa
   expect(await features()).toEqual(expect.arrayContaining([NS.archive, NS.moderation, `${NS.retraction}#tombstone`]));
   configure(juliet, { 'muc#roomconfig_enablearchiving': '0' });
   await world.settle();
-  expect((await features()).filter((feature) => [NS.archive, NS.moderation].includes(feature as never))).toEqual([]);
+  expect((await features()).filter((feature) => /mam|tombstone/.test(feature))).toEqual([]);
   say(romeo, 'secret');
   await world.settle();
   expect(await read(romeo)).toMatchObject({ messages: [], error: 'service-unavailable' });

@@ -96,7 +96,8 @@ describe('rooms: what lasts (XEP-0045 §4.2)', () => {
       expect(await store.perform({ op: 'room.list', domain: 'rooms.localhost' })).toHaveLength(1);
       juliet.send(end);
       await all(juliet);
-      expect(await store.perform({ op: 'room.list', domain: 'rooms.localhost' })).toEqual([]);
+      const listed = await store.perform({ op: 'room.list', domain: 'rooms.localhost' });
+      expect(listed.map(({ destroyed }) => destroyed !== undefined)).toEqual(end.includes('destroy') ? [true] : []);
     }
   });
 
@@ -302,7 +303,7 @@ describe('rooms: a trace', () => {
       return step(input, at);
     };
     await runScenario(readScenario(readFileSync(join(folder, name), 'utf8')).lines, inProcess);
-    const again = createCore({ ...worldConfig, secret: 'redacted' }, standardFeatures);
+    const again = createCore({ ...worldConfig, secret: 'redacted', isRedacted: true }, standardFeatures);
     const effects = recorded.flatMap(({ input, at }) => again.step(restored(input), at));
     expect(hidden(effects)).toEqual(hidden(inProcess.effects));
   });

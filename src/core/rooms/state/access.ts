@@ -1,24 +1,68 @@
-/** Who may read a room's content, and who may register with it. Spec: XEP-0313 §6.1.2, XEP-0045 §7.2.5, §7.10.
- *  Not here: who may enter (enter.ts), who may change a role or an affiliation (affiliations.ts). @module */
-import type { BareJid } from '../../../../machines/vocabulary.ts';
+/** Who may learn what of a room, and who may register with it: one table. Spec: XEP-0313 §6.1.2, XEP-0045 §6.4, §7.2.5,
+ *  §7.10, §9.5, §10.5, §10.8. Not here: who may enter (enter.ts), who may change a role or an affiliation
+ *  (affiliations.ts). @module */
+import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { isAdministrator } from './affiliations.ts';
+import type { Standing } from './affiliations.ts';
+import { presentRoles } from './configuration.ts';
+import type { Configuration } from './configuration.ts';
 import { affiliationOf, roleOf, sessionsOf } from './room.ts';
 import type { Room } from './room.ts';
 
-/** Whether a user may read the archive, the subject and the lists of a room: owners, admins, occupants, and whoever
- *  could enter now without a password. Membership doesn't replace the password, because users can make themselves
- *  members and stay so when the password changes. */
-export function mayRead(room: Room, user: BareJid): boolean {
-  const { isMembersOnly, isPasswordProtected } = room.configuration;
-  const affiliation = affiliationOf(room, user);
-  if (affiliation === 'outcast' || (isMembersOnly && affiliation === 'none')) return false;
-  return !isPasswordProtected || isAdministrator(affiliation) || sessionsOf(room, user).length > 0;
+/** A list of a room's affiliations. */
+export type List = Exclude<Affiliation, 'none'>;
+
+/** What a user may ask of a room. An affiliation stands for reading its list. */
+export type Right = 'profile' | 'content' | 'addresses' | 'registration' | List;
+
+/** Decides one right. The role of a user who is not in the room is `none`. */
+type Rule = (configuration: Configuration, user: Standing) => boolean;
+
+/** The rule for each right; docs/reference/access.md has them in words. */
+export const rights: Record<Right, Rule> = {
+  /** Name, description, picture, options and the number of occupants. */
+  profile: (configuration, user) =>
+    user.affiliation !== 'outcast'
+    && (configuration.isPublic || user.affiliation !== 'none' || rights.content(configuration, user)),
+
+  /** The archive and the subject. Membership doesn't replace the password, because users can make themselves members
+   *  and stay so when the password changes. */
+  content: ({ isMembersOnly, isPasswordProtected }, { affiliation, role }) => {
+    if (affiliation === 'outcast' || (isMembersOnly && affiliation === 'none')) return false;
+    return !isPasswordProtected || isAdministrator(affiliation) || role !== 'none';
+  },
+
+  /** The real JIDs of those who wrote the content. */
+  addresses: (configuration, user) =>
+    rights.content(configuration, user)
+    && (configuration.whois === 'anyone' || user.role === 'moderator' || isAdministrator(user.affiliation)),
+
+  /** Registering makes a member, and members have voice, so in a moderated room an unaffiliated user needs voice. */
+  registration: (configuration, user) =>
+    rights.content(configuration, user)
+    && (!configuration.isModerated || user.affiliation !== 'none' || ['participant', 'moderator'].includes(user.role)),
+
+  owner: (configuration, user) => user.affiliation === 'owner' || isNamedMember(configuration, user),
+  admin: (configuration, user) => user.affiliation === 'owner' || isNamedMember(configuration, user),
+  member: (configuration, user) =>
+    isAdministrator(user.affiliation)
+    || isNamedMember(configuration, user)
+    || (user.role !== 'none' && configuration.memberList.includes(user.role)),
+  outcast: (_configuration, { affiliation }) => isAdministrator(affiliation),
+};
+
+/** Whether a user belongs to a non-anonymous room. Such users encrypt for all owners, admins and members (XEP-0384). */
+function isNamedMember(configuration: Configuration, user: Standing): boolean {
+  return configuration.whois === 'anyone' && user.affiliation !== 'none' && rights.content(configuration, user);
 }
 
-/** Whether a user may register a nick. Registering makes a member, and members have voice, so in a moderated room an
- *  unaffiliated user needs voice first. */
-export function mayRegister(room: Room, user: BareJid): boolean {
-  if (!mayRead(room, user)) return false;
-  if (!room.configuration.isModerated || affiliationOf(room, user) !== 'none') return true;
-  return sessionsOf(room, user).some((occupant) => roleOf(occupant) !== 'visitor');
+/** A user's affiliation, and the highest role that any of its sessions has. */
+export function standingOf(room: Room, user: BareJid): Standing {
+  const roles = sessionsOf(room, user).map(roleOf);
+  return { affiliation: affiliationOf(room, user), role: presentRoles.find((role) => roles.includes(role)) ?? 'none' };
+}
+
+/** Whether a user has a right in a room now. */
+export function may(room: Room, user: BareJid, right: Right): boolean {
+  return rights[right](room.configuration, standingOf(room, user));
 }

@@ -2,7 +2,6 @@
  *  Not here: how it is stamped (messages.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { childIn } from '../../stanzas/stanza.ts';
 import { stampOf, timeOf } from '../../stanzas/time.ts';
 import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
@@ -30,25 +29,35 @@ export class History {
   readonly #mostCharacters: number;
   #said: Said[] = [];
   #characters = 0;
+  /** Set while the archive is known to have no older message for the history. */
+  isComplete = false;
 
   constructor(most: number, mostCharacters: number) {
     this.#most = most;
     this.#mostCharacters = mostCharacters;
   }
 
+  /** Oldest first. */
+  get all(): readonly Said[] {
+    return this.#said;
+  }
+
   add(said: Said): void {
     this.#said.push(said);
     this.#characters += said.xml.length;
-    while (this.#said.length > this.#most || this.#characters > this.#mostCharacters) this.#characters -= this.#said.shift()?.xml.length ?? 0;
+    while (this.#said.length > this.#most || this.#characters > this.#mostCharacters) {
+      this.#characters -= this.#said.shift()?.xml.length ?? 0;
+      this.isComplete = false;
+    }
   }
 
-  /** Keeps a message as it was sent to everybody, with the time.
-   *  @param by the room */
-  remember(message: Element, { by, at, id }: { readonly by: BareJid; readonly at: number; readonly id: string }): void {
-    const copy = new Element(message.name, message.attrs);
-    copy.children = [...message.children, new Element('delay', { xmlns: NS.delay, from: by, stamp: stampOf(at) })];
-    if (childIn(message, 'stanza-id', NS.stanzaIds) === undefined) copy.c('stanza-id', { xmlns: NS.stanzaIds, by, id });
-    this.add({ at, id, xml: detached(serialize(copy)) });
+  /** Adds a message that is older than all others, if it fits.
+   *  @returns whether it fits */
+  prepend(said: Said): boolean {
+    if (this.#said.length >= this.#most || this.#characters + said.xml.length > this.#mostCharacters) return false;
+    this.#said.unshift(said);
+    this.#characters += said.xml.length;
+    return true;
   }
 
   /** Somebody has taken a message back. */
@@ -72,6 +81,14 @@ export class History {
     }
     return selected;
   }
+}
+
+/** A message as it was sent to everybody, with the time.
+ *  @param by the room */
+export function saidOf(message: Element, { by, at, id }: { by: BareJid; at: number; id: string }): Said {
+  const copy = new Element(message.name, message.attrs);
+  copy.children = [...message.children, new Element('delay', { xmlns: NS.delay, from: by, stamp: stampOf(at) })];
+  return { at, id, xml: detached(serialize(copy)) };
 }
 
 /** Reads `<history/>`; an attribute that makes no sense limits nothing.

@@ -24,8 +24,20 @@ export function occupantIdElement(id: string): Element {
 /** The `id` of a message whose sender has given it none: it comes once only, and is no secret (XEP-0045 §7.4). */
 export const messageIdOf = (at: number, number: number): string => `${at.toString(36)}-${number.toString(36)}`;
 
-/** An identifier that comes once only, and that nobody can guess (XEP-0359 §3).
+/** An identifier that comes once only, and that nobody can guess (XEP-0359 §3). It begins with the time, which is all
+ *  that a trace keeps of it, so that a retraction still finds its message when the trace is replayed.
+ *  @param key undefined in a replay, which doesn't know the secret
  *  @param number how many the room has given */
-export function stanzaIdOf(key: Uint8Array, at: number, number: number): string {
-  return bytesToHex(sha256(concatBytes(key, utf8ToBytes(`${at} ${number}`)))).slice(0, 32);
+export function stanzaIdOf(key: Uint8Array | undefined, at: number, number: number): string {
+  const time = (Math.floor(at) >>> 0).toString(16).padStart(8, '0');
+  const hash = key && bytesToHex(sha256(concatBytes(key, utf8ToBytes(`${at} ${number}`))));
+  return time + (hash?.slice(0, 24) ?? '0'.repeat(24));
+}
+
+/** Whether an id has the form of those that {@link stanzaIdOf} gives. */
+export const isUnarchivedId = (id: string): boolean => /^[0-9a-f]{32}$/.test(id);
+
+/** The element that carries the id of a message (XEP-0359 §2.1). */
+export function stanzaIdElement(by: BareJid, id: string): Element {
+  return new Element('stanza-id', { xmlns: NS.stanzaIds, by, id });
 }

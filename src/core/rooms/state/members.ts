@@ -1,11 +1,14 @@
 /** The affiliations of a room: how one is changed, and what becomes of those who are in the room. Spec: XEP-0045 §5.2.2,
  *  §9, §10. Not here: who may change one (affiliations.ts), how it is asked for (admin.ts, owner.ts). @module */
-import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { Element } from 'ltx';
+import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { comparableNickname } from '../../stanzas/precis.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { rights } from './access.ts';
 import { advanceOccupant } from './occupants.ts';
 import type { Word } from './presence.ts';
-import { affiliationOf } from './room.ts';
-import type { Affiliated, Room, Sent } from './room.ts';
+import { addressesOf, affiliationOf, roleOf } from './room.ts';
+import type { Affiliated, Occupant, Room, Sent } from './room.ts';
 
 /** Writes down what a user is to the room. A nick stays registered for who is more than nothing to it (XEP-0045 §9.1). */
 export function record(room: Room, user: BareJid, { affiliation, nick, reason }: Affiliated): void {
@@ -24,10 +27,32 @@ export function changeAffiliation(room: Room, user: BareJid, to: Affiliated, wor
   const { isModerated: moderated, isMembersOnly: membersOnly } = room.configuration;
   const concerned = [...room.occupants.values()].filter((occupant) => occupant.user === user || occupant.user.endsWith(`@${user}`))
     .map((occupant) => ({ occupant, from: affiliationOf(room, occupant.user) }));
+  const before = room.affiliations.get(user)?.affiliation ?? 'none';
+  const wasShown = concerned.some(({ occupant }) => occupant.user === user && occupant.isShown);
   record(room, user, to);
-  return concerned.flatMap(({ occupant, from }) => {
+  const presence = concerned.flatMap(({ occupant, from }) => {
     const now = affiliationOf(room, occupant.user);
     return now === from ? [] : advanceOccupant(room, occupant, { type: 'affiliation.changed', from, to: now, moderated, membersOnly }, word);
+  });
+  // The presence of a visible occupant tells of its affiliation.
+  return wasShown ? presence : [...presence, ...announce(room, user, before, to.affiliation)];
+}
+
+/** Tells the occupants of a non-anonymous room how the lists that they may read have changed, so that they encrypt for
+ *  the right users (XEP-0045 §10.3, §10.6, §10.7). Whoever may not read the ban list sees an outcast as `none`. */
+function announce(room: Room, user: BareJid, from: Affiliation, to: Affiliation): readonly Sent[] {
+  if (room.configuration.whois !== 'anyone' || from === to) return [];
+  const seenBy = (occupant: Occupant, affiliation: Affiliation): Affiliation => {
+    const standing = { affiliation: affiliationOf(room, occupant.user), role: roleOf(occupant) };
+    return affiliation !== 'none' && rights[affiliation](room.configuration, standing) ? affiliation : 'none';
+  };
+  const told = [...room.occupants.values()].filter((each) => seenBy(each, from) !== seenBy(each, to));
+  return [...new Set(told.map((each) => seenBy(each, to)))].map((affiliation) => {
+    const message = new Element('message', { from: room.jid.bare });
+    message.c('x', { xmlns: NS.mucUser }).c('item', { affiliation, jid: user, role: 'none' });
+    // Each session in the room gets its own.
+    message.c('no-copy', { xmlns: NS.hints });
+    return { stanza: message, to: addressesOf(told.filter((each) => seenBy(each, to) === affiliation)) };
   });
 }
 

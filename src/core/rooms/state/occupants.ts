@@ -11,7 +11,7 @@ import type { Nick } from './nick.ts';
 import { broadcastPresence, broadcastUnavailable, sendUnavailable, showOccupants } from './presence.ts';
 import type { Word } from './presence.ts';
 import { Recent } from '../../recent.ts';
-import { addressOf, occupantJid, shownOf } from './room.ts';
+import { addressOf, occupantJid, roleOf, shownOf } from './room.ts';
 import type { Occupant, Received, Room, Sent, Session } from './room.ts';
 import { subjectElement } from './subject.ts';
 
@@ -113,7 +113,8 @@ function part(room: Room, occupant: Occupant, word: Word): readonly Sent[] {
 /** The old nick goes, and the new one comes (XEP-0045 §7.6). The occupant has the new nick already, by its key. */
 function rename(room: Room, occupant: Occupant, word: Word): readonly Sent[] {
   const { newNick = occupant.nick, session } = word;
-  const gone = broadcastUnavailable(room, occupant, { newNick, statuses: [303], ...(session === undefined ? {} : { session }) });
+  const change = { newNick, keptRole: roleOf(occupant), statuses: [303] };
+  const gone = broadcastUnavailable(room, occupant, { ...change, ...(session === undefined ? {} : { session }) });
   occupant.nick = newNick;
   const { newNick: _, ...rest } = word;
   return [...gone, ...broadcastPresence(room, occupant, rest)];

@@ -1,6 +1,7 @@
 /** What a room says of its occupants, to whom and with which status codes. Spec: XEP-0045 §7.2.2-§7.2.4, §17.3,
  *  XEP-0421 §3. Not here: when it is said (occupants.ts). @module */
 import { Element, parse } from 'ltx';
+import type { Role } from '../../../../machines/vocabulary.ts';
 import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
@@ -22,6 +23,8 @@ export interface Word {
   /** What it says as it goes (XEP-0045 §7.14). */
   readonly content?: readonly Element[];
   readonly newNick?: string;
+  /** The role that an occupant takes along to its new nick (XEP-0045 §7.6). */
+  readonly keptRole?: Role;
   readonly reason?: string;
   /** The nick of who did it. */
   readonly actor?: string;
@@ -100,12 +103,15 @@ function presenceOf(room: Room, occupant: Occupant, type: 'available' | 'unavail
 }
 
 /** What the room knows of the occupant (XEP-0045 §17.3). */
-function userElement(room: Room, occupant: Occupant, isGone: boolean, { newNick, reason, actor, destroy }: Word, jid: string | undefined, statuses: readonly number[]): Element {
+function userElement(
+  room: Room, occupant: Occupant, isGone: boolean, word: Word, jid: string | undefined, statuses: readonly number[],
+): Element {
+  const { newNick, keptRole = 'none', reason, actor, destroy } = word;
   const x = new Element('x', { xmlns: NS.mucUser });
   const item = x.c('item', {
     // A user who has left by its ban is an outcast; whoever leaves a room that is no more, is nothing to it (§10.9).
     affiliation: destroy === undefined ? affiliationOf(room, occupant.user) : 'none',
-    role: isGone ? 'none' : roleOf(occupant),
+    role: isGone ? keptRole : roleOf(occupant),
     ...(jid === undefined ? {} : { jid }), ...(newNick === undefined ? {} : { nick: newNick }),
   });
   if (actor !== undefined) item.c('actor', { nick: actor });

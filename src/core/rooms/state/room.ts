@@ -11,7 +11,7 @@ import { ArchiveIds } from '../../archive/ids.ts';
 import type { RoomLimits } from '../../config.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { parseJid } from '../../stanzas/jid.ts';
-import type { SubjectRecord } from '../../store/store.ts';
+import type { RoomListing, SubjectRecord } from '../../store/store.ts';
 import { defaultConfiguration } from './configuration.ts';
 import type { Configuration } from './configuration.ts';
 import { History } from './history.ts';
@@ -76,6 +76,9 @@ export interface Affiliated {
   readonly reason?: string;
 }
 
+/** When a room was destroyed, and what is told to those who come later. */
+export type Destruction = NonNullable<RoomListing['destroyed']>;
+
 /** What a room needs of where it is. */
 export interface Surroundings {
   readonly limits: RoomLimits;
@@ -126,6 +129,8 @@ export class Room {
   waiting: { readonly since: number; readonly isAsked: boolean } = { since: 0, isAsked: false };
   /** What the store has yet to be told. */
   unkept: 'write' | 'remove' | undefined;
+  /** Set when an owner has destroyed it. */
+  destruction: (Destruction & { readonly by: BareJid }) | undefined;
   /** How many stanzas have got an identifier (XEP-0359). */
   identified = 0;
 

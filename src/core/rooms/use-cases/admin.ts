@@ -7,14 +7,13 @@ import { parseJid } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
-import { mayRead } from '../state/access.ts';
+import { may, standingOf } from '../state/access.ts';
 import { isAdministrator, mayChangeAffiliation, mayChangeRole } from '../state/affiliations.ts';
-import type { Standing } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { textIn } from '../../stanzas/forms.ts';
-import { inviteMember } from './invitations.ts';
+import { affiliate } from './invitations.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { changeAffiliation, withAffiliation } from '../state/members.ts';
+import { withAffiliation } from '../state/members.ts';
 import { isTaken, nickOf, occupantOf } from '../state/nick.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { affiliationOf, roleOf, sessionsOf, shownOf } from '../state/room.ts';
@@ -27,7 +26,7 @@ const isRole = (text: string | undefined): text is Role => text !== undefined &&
 
 /** A request of muc#admin. */
 export function receiveAdmin(room: Room, received: Received, query: Element): readonly Sent[] {
-  if (!mayRead(room, received.from.bare)) return refuse(received, 'forbidden');
+  if (!may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
   const items = ownChildren(query, 'item');
   if (items.length === 0) return refuse(received, 'bad-request');
   if (items.length > room.surroundings.limits.items) return refuse(received, beyond(room.surroundings.limits.items, 'items of one request'));
@@ -57,24 +56,21 @@ function actorOf(room: Room, { from }: Received): Occupant | undefined {
   return own.find((occupant) => roleOf(occupant) === 'moderator') ?? own[0];
 }
 
-function standingOf(room: Room, received: Received): Standing {
-  const actor = actorOf(room, received);
-  return { affiliation: affiliationOf(room, received.from.bare), role: actor === undefined ? 'none' : roleOf(actor) };
-}
-
 function changeOf(room: Room, received: Received, item: Element): Change | StanzaError {
   const { affiliation, role, nick, jid } = item.attrs;
   const reason = textIn(item, 'reason');
   if (affiliation !== undefined && role !== undefined) return new StanzaError('bad-request', 'Either a role or an affiliation is changed.'); // §17.4
   if (isRole(role)) return roleChange(room, received, occupantOf(room, nick), role, reason);
   if (!isAffiliation(affiliation)) return new StanzaError('bad-request');
+  // Checked before the nick is looked up, or the error would tell anybody whether that nick is in the room.
+  if (!isAdministrator(affiliationOf(room, received.from.bare))) return new StanzaError('forbidden');
   const user = jid === undefined ? occupantOf(room, nick)?.user : parseJid(jid)?.bare;
   if (user === undefined) return new StanzaError(jid === undefined ? 'item-not-found' : 'jid-malformed');
   return affiliationChange(room, received, user, affiliation, jid === undefined ? undefined : nick, reason);
 }
 
 function roleChange(room: Room, received: Received, occupant: Occupant | undefined, role: Role, reason: string | undefined): Change | StanzaError {
-  const actor = standingOf(room, received);
+  const actor = standingOf(room, received.from.bare);
   if (occupant === undefined) return new StanzaError(actor.role === 'moderator' || isAdministrator(actor.affiliation) ? 'item-not-found' : 'forbidden');
   const permission = mayChangeRole(actor, { affiliation: affiliationOf(room, occupant.user), role: roleOf(occupant) }, role);
   if (permission !== 'permitted') return new StanzaError(permission);
@@ -114,8 +110,7 @@ function apply(room: Room, { from }: Received, change: Change, actor: string | u
   const reason = 'user' in change ? change.to.reason : change.reason;
   const word = { ...(actor === undefined ? {} : { actor }), ...(reason === undefined ? {} : { reason }) };
   if (!('user' in change)) return advanceOccupant(room, change.occupant, change.role === 'none' ? { type: 'occupant.kicked' } : { type: 'role.changed', role: change.role }, word);
-  const isNew = affiliationOf(room, change.user) === 'none' && change.to.affiliation === 'member';
-  return [...changeAffiliation(room, change.user, change.to, word), ...(isNew ? inviteMember(room, change.user, from) : [])];
+  return affiliate(room, change.user, change.to, from, word);
 }
 
 /** A list of those with a role or an affiliation. */
@@ -125,27 +120,15 @@ function list(room: Room, received: Received, items: readonly Element[]): readon
   if (items.length > 1 || (affiliation === undefined) === (role === undefined)) return refuse(received, 'bad-request');
   const query = new Element('query', { xmlns: NS.mucAdmin });
   if (isAffiliation(affiliation) && affiliation !== 'none') {
-    if (!mayListAffiliation(room, received, affiliation)) return refuse(received, 'forbidden');
+    if (!may(room, received.from.bare, affiliation)) return refuse(received, 'forbidden');
     for (const [user, each] of withAffiliation(room, affiliation)) listUser(query, user, each);
     return answer(received, query);
   }
   if (!isRole(role) || role === 'none') return refuse(received, 'bad-request');
-  const { role: own, affiliation: ownAffiliation } = standingOf(room, received);
+  const { role: own, affiliation: ownAffiliation } = standingOf(room, received.from.bare);
   if (role === 'moderator' ? !isAdministrator(ownAffiliation) : own !== 'moderator') return refuse(received, 'forbidden'); // §8.5, §9.8
   for (const occupant of room.occupants.values()) if (roleOf(occupant) === role) listOccupant(room, query, occupant);
   return answer(received, query);
-}
-
-/** Who may see which list: owners those of owners and admins (§10.5, §10.8), admins the others (§9.2, §9.5); the member list
- *  also whom the room's options let, and members of a room in which nobody is anonymous (§9.5). */
-function mayListAffiliation(room: Room, received: Received, affiliation: Affiliation): boolean {
-  const { affiliation: own, role } = standingOf(room, received);
-  if (affiliation === 'owner' || affiliation === 'admin') return own === 'owner';
-  if (isAdministrator(own)) return true;
-  if (affiliation !== 'member') return false;
-  const { memberList, whois, isMembersOnly } = room.configuration;
-  if (role !== 'none' && memberList.includes(role)) return true;
-  return whois === 'anyone' && (own === 'member' || (isMembersOnly && role !== 'none'));
 }
 
 function listUser(query: Element, user: BareJid, { affiliation, nick, reason }: Affiliated): void {

@@ -7,27 +7,25 @@ import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { serialize } from '../../xml/writer.ts';
 import { photoIn } from '../../stanzas/photo.ts';
+import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { affiliationOf, everybody, occupantAt } from '../state/room.ts';
+import { affiliationOf, everybody } from '../state/room.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 
 /** Characters of a room's vCard; it is written with everything else that is kept of the room. */
 const MOST_CHARACTERS = 131_072;
 
-/** Reads or sets the room's vCard (XEP-0486 §3, §4). Outcasts, and strangers to a hidden room, get `item-not-found`. */
+/** Reads or sets the room's vCard (XEP-0486 §3, §4). Who may not see the room's profile gets `item-not-found`. */
 export function receiveCard(room: Room, received: Received, payload: Element): readonly Sent[] {
   const { from, stanza } = received;
-  const affiliation = affiliationOf(room, from.bare);
   if (stanza.attrs.type === 'get') {
-    const isHidden =
-      affiliation === 'outcast'
-      || (!room.configuration.isPublic && affiliation === 'none' && occupantAt(room, from) === undefined);
+    const isHidden = !may(room, from.bare, 'profile');
     return isHidden
       ? refuse(received, 'item-not-found')
       : answer(received, room.card === undefined ? new Element('vCard', { xmlns: NS.vcardTemp }) : parse(room.card));
   }
-  if (affiliation !== 'owner') return refuse(received, 'forbidden');
+  if (affiliationOf(room, from.bare) !== 'owner') return refuse(received, 'forbidden');
   const xml = serialize(payload);
   if (xml.length > MOST_CHARACTERS)
     return refuse(received, beyond(MOST_CHARACTERS, 'characters of a vCard, its picture included'));

@@ -4,7 +4,7 @@ import { isTaken } from '../state/nick.ts';
 import type { Nick } from '../state/nick.ts';
 import { add, advanceOccupant } from '../state/occupants.ts';
 import { contentOf, showOccupants } from '../state/presence.ts';
-import { addressOf, affiliationOf } from '../state/room.ts';
+import { addressOf, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 
 /** Gives a session another nick. Where its occupant has other sessions, or the user is there under that nick already, the
@@ -28,10 +28,14 @@ export function changeNick(room: Room, occupant: Occupant, nick: Nick, received:
 function goOver(room: Room, former: Occupant, nick: Nick, received: Received): readonly Sent[] {
   const session = former.sessions.get(addressOf(received.from));
   const isLast = former.sessions.size === 1;
-  const gone = advanceOccupant(room, former, { type: 'session.left', last: isLast }, { statuses: [303], newNick: nick.nick, ...(session === undefined ? {} : { session }) });
+  const { state } = former;
+  const change = { statuses: [303], newNick: nick.nick, keptRole: roleOf(former), ...(session && { session }) };
+  const gone = advanceOccupant(room, former, { type: 'session.left', last: isLast }, change);
   const { occupant, session: next, isNew } = add(room, nick, received, contentOf(received.stanza));
   // What the session has just been told is gone, is still there with its other sessions.
   const stays = isLast ? [] : showOccupants(room, next, occupant, [former]);
-  const come = advanceOccupant(room, occupant, isNew ? { type: 'occupant.entered', affiliation: affiliationOf(room, occupant.user), moderated: room.configuration.isModerated } : { type: 'presence.changed' }, { session: next });
+  // A new nick neither gives voice back to a muted occupant nor takes a granted role away.
+  if (isNew) occupant.state = state;
+  const come = advanceOccupant(room, occupant, { type: 'presence.changed' }, { session: next });
   return [...gone, ...stays, ...come];
 }

@@ -2,7 +2,7 @@
  *  (service-disco.ts). @module */
 import { Element } from 'ltx';
 import { NS } from '../../xml/namespaces.ts';
-import { mayRead } from '../state/access.ts';
+import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { isArchiving } from './archive.ts';
 import { hashIn } from './card.ts';
@@ -18,10 +18,11 @@ export const features: readonly string[] = [
   NS.discoInfo, NS.discoItems, NS.muc, `${NS.muc}#stable_id`, `${NS.muc}#self-ping-optimization`, NS.mucRequest, NS.occupantIds, NS.stanzaIds, NS.ping, NS.register, NS.vcardTemp,
 ];
 
+/** Retraction and moderation need no archive. */
+const retractionFeatures: readonly string[] = [NS.retraction, NS.moderation, NS.moderation0];
+
 /** What a room can do that is archived. */
-const archiveFeatures: readonly string[] = [
-  NS.archive, `${NS.archive}#extended`, NS.retraction, `${NS.retraction}#tombstone`, NS.moderation, 'urn:xmpp:message-moderate:0',
-];
+const archiveFeatures: readonly string[] = [NS.archive, `${NS.archive}#extended`, `${NS.retraction}#tombstone`];
 
 /** Who asks a room for this node asks for the nick that is reserved for it (XEP-0045 §7.12). */
 export const reservedNickNode = 'x-roomuser-item';
@@ -31,28 +32,39 @@ export function receiveInfo(room: Room, received: Received, { attrs: { node } }:
   if (node === reservedNickNode) return answer(received, reservedNick(room, received));
   if (node === `${NS.muc}#traffic`) return refuse(received, 'service-unavailable'); // §18.1.1: nothing is discarded
   if (node !== undefined) return refuse(received, 'item-not-found');
-  const { name, description, isPublic, isMembersOnly, isModerated, whois, isPasswordProtected, isPersistent } = room.configuration;
+  const { name, isPublic, isMembersOnly, isModerated, whois, isPasswordProtected, isPersistent } = room.configuration;
   const kinds = [
     isPublic ? 'muc_public' : 'muc_hidden', isMembersOnly ? 'muc_membersonly' : 'muc_open', isModerated ? 'muc_moderated' : 'muc_unmoderated',
     whois === 'anyone' ? 'muc_nonanonymous' : 'muc_semianonymous', isPasswordProtected ? 'muc_passwordprotected' : 'muc_unsecured', isPersistent ? 'muc_persistent' : 'muc_temporary',
   ];
-  const identity = { category: 'conference', type: 'text', name: name === '' ? room.jid.local ?? '' : name };
-  const query = infoElement([identity], [...features, ...kinds, ...(isArchiving(room) ? archiveFeatures : [])]);
-  query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, description, received)));
+  const seesProfile = may(room, received.from.bare, 'profile');
+  const identity = { category: 'conference', type: 'text', name: seesProfile && name ? name : room.jid.local ?? '' };
+  const archive = isArchiving(room) ? archiveFeatures : [];
+  const query = infoElement([identity], [...features, ...kinds, ...retractionFeatures, ...archive]);
+  if (seesProfile) query.cnode(formElement('result', NS.mucRoomInfo, roomInfo(room, received)));
   return answer(received, query);
 }
 
-/** XEP-0045 §16.5.4. */
-function roomInfo(room: Room, description: string, { from }: Received): readonly FormField[] {
-  const { language, maxHistory, mayChangeSubject, pubsub } = room.configuration;
+/** XEP-0045 §16.5.4. Members can't read the configuration, so clients look here for what they may do (§6.4). */
+function roomInfo(room: Room, { from }: Received): readonly FormField[] {
+  const { name, description, language, maxHistory, mayChangeSubject, pubsub } = room.configuration;
+  const { isMembersOnly, mayInvite, privateMessages, whois } = room.configuration;
   const text = (name: string, value: string): readonly FormField[] => (value === '' ? [] : [{ var: name, type: 'text-single', values: [value] }]);
+  const flag = (name: string, is: boolean): FormField => ({ var: name, type: 'boolean', values: [is ? '1' : '0'] });
+  const owners = whois === 'anyone' && may(room, from.bare, 'content') ? withAffiliation(room, 'owner') : [];
   return [
     ...text('muc#roominfo_description', description), ...text('muc#roominfo_lang', language), ...text('muc#roomconfig_pubsub', pubsub),
-    ...text('muc#roominfo_subject', mayRead(room, from.bare) ? room.subject?.texts[0]?.subject ?? '' : ''),
+    ...text('muc#roominfo_subject', may(room, from.bare, 'content') ? room.subject?.texts[0]?.subject ?? '' : ''),
     ...text('muc#roominfo_avatarhash', hashIn(room)), // XEP-0486 §5
     ...text('muc#roominfo_occupants', String(room.occupants.size)), ...text('muc#maxhistoryfetch', String(maxHistory)),
-    { var: 'muc#roominfo_contactjid', type: 'jid-multi', values: room.configuration.whois === 'anyone' ? withAffiliation(room, 'owner').map(([user]) => user) : [] },
-    { var: 'muc#roominfo_subjectmod', type: 'boolean', values: [mayChangeSubject ? '1' : '0'] },
+    { var: 'muc#roominfo_contactjid', type: 'jid-multi', values: owners.map(([user]) => user) },
+    flag('muc#roominfo_subjectmod', mayChangeSubject),
+    // The identity always has a name; an empty field tells clients that the room has none of its own.
+    { var: 'muc#roomconfig_roomname', type: 'text-single', values: name === '' ? [] : [name] },
+    flag('muc#roomconfig_changesubject', mayChangeSubject),
+    flag('muc#roomconfig_allowinvites', mayInvite || !isMembersOnly),
+    { var: 'muc#roomconfig_allowpm', type: 'list-single', values: [privateMessages] },
+    flag('muc#roomconfig_enablearchiving', isArchiving(room)),
   ];
 }
 

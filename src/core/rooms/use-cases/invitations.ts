@@ -7,14 +7,15 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, errorElement, StanzaError } from '../../stanzas/error.ts';
 import { childIn, ownChildren } from '../../stanzas/stanza.ts';
-import { isAdministrator } from '../state/affiliations.ts';
+import { isAbove, isAdministrator } from '../state/affiliations.ts';
 import { refuse } from '../state/answer.ts';
 import { textIn } from '../../stanzas/forms.ts';
 import { messageIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { changeAffiliation } from '../state/members.ts';
-import { affiliationOf, occupantAt } from '../state/room.ts';
-import type { Received, Room, Sent } from '../state/room.ts';
+import type { Word } from '../state/presence.ts';
+import { affiliationOf, occupantAt, sessionsOf } from '../state/room.ts';
+import type { Affiliated, Received, Room, Sent } from '../state/room.ts';
 
 /** An occupant invites others. Into a members-only room that takes who may edit the member list, unless the room lets
  *  every member; the invited become members then, and only then (XEP-0045 §9.5). */
@@ -30,6 +31,8 @@ export function invite(room: Room, received: Received, x: Element): readonly Sen
   if (invitees.length < invites.length) return refuse(received, 'jid-malformed');
   if (invitees.some(({ invitee }) => affiliationOf(room, invitee.bare) === 'outcast')) return refuse(received, 'not-allowed');
   const newcomers = configuration.isMembersOnly ? invitees.filter(({ invitee }) => affiliationOf(room, invitee.bare) === 'none') : [];
+  // The membership of a domain would admit all of its users.
+  if (newcomers.some(({ invitee }) => invitee.local === undefined)) return refuse(received, 'not-allowed');
   if (room.affiliations.size + newcomers.length > limits.affiliations) return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
   const sent = newcomers.flatMap(({ invitee }) => changeAffiliation(room, invitee.bare, { affiliation: 'member' }, {}));
   if (newcomers.length > 0) noteChange(room);
@@ -90,9 +93,12 @@ export function isInvitation(stanza: Element, name: 'invite' | 'decline'): Eleme
   return x !== undefined && ownChildren(x, name).length > 0 ? x : undefined;
 }
 
-/** Invites those who have become members of a members-only room without being in it (XEP-0045 §9.5). */
-export function inviteMember(room: Room, user: BareJid, from: Jid): readonly Sent[] {
+/** Changes an affiliation, and invites an absent user whom that admits to a members-only room (XEP-0045 §9.5).
+ *  @param by the admin or owner who has asked for the change */
+export function affiliate(room: Room, user: BareJid, to: Affiliated, by: Jid, word: Word = {}): readonly Sent[] {
+  const isAdmitted = !isAbove(affiliationOf(room, user), 'none') && isAbove(to.affiliation, 'none');
+  const sent = changeAffiliation(room, user, to, word);
   const invitee = parseJid(user);
-  const isPresent = [...room.occupants.values()].some((occupant) => occupant.user === user);
-  return invitee?.local === undefined || isPresent || !room.configuration.isMembersOnly ? [] : [invitation(room, invitee, from)];
+  const isInvited = isAdmitted && room.configuration.isMembersOnly && sessionsOf(room, user).length === 0;
+  return isInvited && invitee?.local !== undefined ? [...sent, invitation(room, invitee, by)] : sent;
 }

@@ -1,13 +1,14 @@
 /** What is said to all: messages of type `groupchat`. Spec: XEP-0045 §7.4, §8.1, XEP-0359 §3, XEP-0421 §3.
  *  Not here: who may change the subject (subject.ts), private messages (private.ts). @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
-import { hasWords } from '../../messages/content.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { refuse } from '../state/answer.ts';
-import { isArchiving, isForArchive } from './archive.ts';
-import { messageIdOf, occupantIdElement, stanzaIdOf } from '../state/identifiers.ts';
+import { isArchiving, isForArchive, isForHistory } from './archive.ts';
+import { saidOf } from '../state/history.ts';
+import { messageIdOf, occupantIdElement, stanzaIdElement, stanzaIdOf } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
@@ -19,6 +20,7 @@ export function receiveGroupchat(room: Room, received: Received): readonly Sent[
   if (to.resource !== undefined) return refuse(received, 'bad-request'); // §7.5
   const occupant = occupantAt(room, from);
   if (occupant === undefined) return refuse(received, 'not-acceptable');
+  if (claimsModeration(stanza)) return refuse(received, 'forbidden');
   const isSubject = isSubjectChange(stanza);
   if (isSubject) {
     const fault = changeSubject(room, occupant, stanza, at);
@@ -26,17 +28,34 @@ export function receiveGroupchat(room: Room, received: Received): readonly Sent[
     noteChange(room);
   } else if (roleOf(occupant) === 'visitor') return refuse(received, 'forbidden');
   const message = reflected(room, occupant, stanza, messageIdOf(at, room.identified += 1));
-  if (isArchiving(room) && isForArchive(stanza)) return [{ stanza: message, to: everybody(room), archive: occupant.user }];
-  identify(room, message, at);
-  return [{ stanza: message, to: everybody(room) }];
+  return [broadcast(room, message, occupant.user, at)];
+}
+
+/** Whether a message has a moderation or a tombstone, which only the room may send (XEP-0425 §5). */
+export function claimsModeration(message: Element): boolean {
+  const isClaim = ({ name, attrs: { xmlns } }: Element): boolean =>
+    xmlns === NS.moderation || xmlns === NS.moderation0 || (xmlns === NS.retraction && name === 'retracted');
+  return childElements(message).some((child) => isClaim(child) || childElements(child).some(isClaim));
+}
+
+/** Sends a message to all occupants: through the archive, or with an id of the room's own. */
+export function broadcast(room: Room, message: Element, author: BareJid, at: number): Sent {
+  const sent = { stanza: message, to: everybody(room) };
+  if (isArchiving(room) && isForArchive(message)) return { ...sent, archive: author };
+  const id = identify(room, message, at);
+  if (room.subject !== undefined && isSubjectChange(message)) room.subject = { ...room.subject, stanzaId: id };
+  return sent;
 }
 
 /** Gives a message its identifier, and keeps it for who comes later if there is something to read in it.
  *  @param archived its identifier in the archive, where it has one */
-export function identify(room: Room, message: Element, at: number, archived?: string): void {
-  const id = archived ?? stanzaIdOf(room.key, at, room.identified);
-  message.c('stanza-id', { xmlns: NS.stanzaIds, by: room.jid.bare, id });
-  if (!isSubjectChange(message) && hasWords(message)) room.history.remember(message, { by: room.jid.bare, at, id });
+export function identify(room: Room, message: Element, at: number, archived?: string): string {
+  const id = archived ?? stanzaIdOf(room.surroundings.isRedacted ? undefined : room.key, at, room.identified);
+  message.cnode(stanzaIdElement(room.jid.bare, id));
+  // An archived room replays only what its archive takes, or a restart would change the history.
+  const isReplayed = isForHistory(message) && (!isArchiving(room) || isForArchive(message));
+  if (isReplayed) room.history.add(saidOf(message, { by: room.jid.bare, at, id }));
+  return id;
 }
 
 /** A message of an occupant as the room sends it: in the occupant's name, without what only the room may say. It keeps

@@ -3,18 +3,21 @@
 import { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { parseJid } from '../../stanzas/jid.ts';
+import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
+import { rights } from '../state/access.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { isArchiving } from './archive.ts';
+import { affiliate } from './invitations.ts';
 import { statusesOfChange } from '../state/configuration.ts';
 import type { Configuration } from '../state/configuration.ts';
 import { configured, fieldsOf } from '../state/configuration-form.ts';
 import { formElement, formIn, readForm, textIn } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
 import { advanceRoom } from '../state/lifecycle.ts';
-import { changeAffiliation, withAffiliation } from '../state/members.ts';
+import { withAffiliation } from '../state/members.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { broadcastPresence } from '../state/presence.ts';
 import { affiliationOf, everybody, roleOf } from '../state/room.ts';
@@ -57,7 +60,7 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   const wasLocked = room.isLocked;
   const before = room.configuration;
   room.configuration = configuration;
-  const sent = [...changes].flatMap(([user, to]) => changeAffiliation(room, user, to, {}));
+  const sent = [...changes].flatMap(([user, to]) => affiliate(room, user, to, received.from));
   sent.push(...adapt(room), ...(wasLocked ? [] : announcement(room, before)));
   advanceRoom(room, { type: 'configuration.submitted', persistent: configuration.isPersistent, occupied: room.occupants.size > 0 });
   return [...confirm(received), ...sent];
@@ -123,6 +126,15 @@ function destroyRoom(room: Room, received: Received, request: Element): readonly
     const text = textIn(request, name)?.slice(0, limits.fieldCharacters);
     if (text !== undefined) destroy.c(name).t(text);
   }
+  // Anybody can ask a destroyed room, so only a room that anybody could read keeps the reason and the new address.
+  const isOpen = rights.content(room.configuration, { affiliation: 'none', role: 'none' });
+  const reason = textIn(destroy, 'reason');
+  room.destruction = {
+    by: received.from.bare,
+    at: received.at,
+    ...(isOpen && alternative !== undefined && { venue: alternative.bare }),
+    ...(isOpen && reason !== undefined && { reason: detached(reason) }),
+  };
   return [...advanceRoom(room, { type: 'room.destroyed' }, { destroy }), ...confirm(received)];
 }
 

@@ -1,10 +1,11 @@
 /** Registering with a room: a user becomes a member, and a nick is its own. Spec: XEP-0045 §7.10, XEP-0077 §3. Not here:
  *  who may register (access.ts). @module */
 import { Element } from 'ltx';
+import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
-import { mayRegister } from '../state/access.ts';
+import { may } from '../state/access.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
 import { noteChange } from '../state/lifecycle.ts';
@@ -19,9 +20,11 @@ const formType = `${NS.muc}#register`;
 export function receiveRegistration(room: Room, received: Received, query: Element): readonly Sent[] {
   const { stanza, from } = received;
   const isRemoval = ownChildren(query, 'remove').length > 0;
-  // A user can always look up and cancel a registration of its own.
-  const isOwn = room.affiliations.get(from.bare)?.nick !== undefined && (stanza.attrs.type === 'get' || isRemoval);
-  if (!isOwn && !mayRegister(room, from.bare)) return refuse(received, 'not-allowed');
+  // A user can always look up a registration of its own, and cancel it or its membership.
+  const isOwn = stanza.attrs.type === 'get'
+    ? room.affiliations.get(from.bare)?.nick !== undefined
+    : isRemoval && remainderOf(room, from.bare) !== undefined;
+  if (!isOwn && !may(room, from.bare, 'registration')) return refuse(received, 'not-allowed');
   if (stanza.attrs.type === 'get') return answer(received, requirementsOf(room, received));
   if (isRemoval) return unregister(room, received);
   const form = formIn(query);
@@ -58,12 +61,20 @@ function register(room: Room, received: Received, form: Element): readonly Sent[
   return [...confirm(received), ...sent];
 }
 
-/** The nick is given up, and with it the membership that it came with (XEP-0077 §3.2). */
+/** The affiliation that a user keeps after cancelling; undefined if there is nothing to cancel. A member gives up nick
+ *  and membership together, an admin first the nick and then the affiliation. An owner resigns by XEP-0045 §10.4. */
+function remainderOf(room: Room, user: BareJid): Affiliation | undefined {
+  const { affiliation, nick } = room.affiliations.get(user) ?? {};
+  if (affiliation === 'member' || (affiliation === 'admin' && nick === undefined)) return 'none';
+  return nick === undefined ? undefined : affiliation;
+}
+
+/** XEP-0077 §3.2. */
 function unregister(room: Room, received: Received): readonly Sent[] {
   const { bare } = received.from;
-  if (room.affiliations.get(bare)?.nick === undefined) return refuse(received, 'registration-required');
-  const affiliation = affiliationOf(room, bare);
-  const sent = changeAffiliation(room, bare, { affiliation: affiliation === 'member' ? 'none' : affiliation }, {});
+  const affiliation = remainderOf(room, bare);
+  if (affiliation === undefined) return refuse(received, 'registration-required');
+  const sent = changeAffiliation(room, bare, { affiliation }, {});
   noteChange(room);
   return [...confirm(received), ...sent];
 }

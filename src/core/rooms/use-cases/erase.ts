@@ -1,0 +1,132 @@
+/** Removes the text of a message from all that a room replays: the history, the archive and the subject. Corrections
+ *  repeat the text, so they go with it. Spec: XEP-0424 §4, §5, XEP-0425 §4. Not here: who may ask for that
+ *  (retraction.ts). @module */
+import { Element, parse } from 'ltx';
+import { childElements, childIn, ownText } from '../../stanzas/stanza.ts';
+import type { ArchiveQuery } from '../../store/archive-operations.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { serialize } from '../../xml/writer.ts';
+import { noteChange } from '../state/lifecycle.ts';
+import type { Occupant, Room } from '../state/room.ts';
+import { isSubjectChange } from '../state/subject.ts';
+import { fillHistory } from './archive.ts';
+
+/** How many archived messages of the same nick, before and after a message, are searched for its other versions. */
+const NEIGHBOURS = 250;
+
+/** A message that the room keeps. */
+interface Kept {
+  /** The room's stanza id. */
+  readonly id: string;
+  /** The real JID in the archive, the occupant identifier in the history. */
+  readonly author: string | undefined;
+  readonly message: Element;
+}
+
+/** Erases a message and its other versions. The room must take no other stanza until this ends.
+ *  @param tombstone what the archive shows instead of the text
+ *  @param author if given, only a message of this user is erased
+ *  @returns whether the room had such a message */
+export function* erase(room: Room, id: string, tombstone: readonly Element[], author?: Occupant): Task<boolean> {
+  const isPermitted = (by: string | undefined): boolean =>
+    author === undefined || by === author.user || by === author.id;
+  const found = [...versionsOf(id, historyOf(room)), ...versionsOf(id, yield* archivedAround(room, id))];
+  const versions = new Map(found.filter((each) => isPermitted(each.author)).map((each) => [each.id, each]));
+  for (const each of versions.values()) {
+    yield* replaceInArchive(room, each, tombstone);
+    room.history.forget(each.id);
+  }
+  const { subject } = room;
+  const isSubject =
+    subject !== undefined
+    && (subject.stanzaId === id
+      ? isPermitted(subject.by)
+      : found.some((each) => versions.has(each.id) && sets(each, subject)));
+  if (isSubject) {
+    room.subject = undefined;
+    noteChange(room);
+  }
+  if (versions.size > 0) yield* fillHistory(room);
+  return versions.size > 0 || isSubject;
+}
+
+/** The stanza id of the message that an author names. Older clients name it by an id of their own (XEP-0359 §2.2). */
+export function stanzaIdFor(room: Room, { id: occupantId }: Occupant, name: string): string {
+  const isNamed = ({ id, author, message }: Kept): boolean =>
+    author === occupantId
+    && [id, message.attrs.id, childIn(message, 'origin-id', NS.stanzaIds)?.attrs.id].includes(name);
+  return historyOf(room).findLast(isNamed)?.id ?? name;
+}
+
+function historyOf({ history }: Room): readonly Kept[] {
+  return history.all.map(({ id = '', xml }) => {
+    const message = parse(xml);
+    return { id, author: childIn(message, 'occupant-id', NS.occupantIds)?.attrs.id, message };
+  });
+}
+
+/** A message's number in the archive. An archive that is switched off counts, since it can be switched on again. */
+function numberOf(room: Room, id: string): number | undefined {
+  return room.surroundings.hasArchive === true ? room.archiveIds.numberOf(id) : undefined;
+}
+
+/** An archived message, and the messages among which its other versions are. */
+function* archivedAround(room: Room, id: string): Task<readonly Kept[]> {
+  const number = numberOf(room, id);
+  if (number === undefined) return [];
+  const [target] = yield* read(room, { ids: [number], isLast: false });
+  if (target === undefined) return [];
+  const nick = target.message.attrs.from ?? room.jid.bare;
+  const isCorrection = correctedIdOf(target.message) !== undefined;
+  const earlier = isCorrection ? yield* read(room, { with: nick, before: number, isLast: true }) : [];
+  return [...earlier, target, ...(yield* read(room, { with: nick, after: number, isLast: false }))];
+}
+
+function* read(room: Room, query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLength'>): Task<readonly Kept[]> {
+  const { jid, archiveIds, surroundings } = room;
+  const bounds = { limit: NEIGHBOURS, maxLength: surroundings.pageLength };
+  const page = yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query });
+  return (page?.messages ?? []).map(({ id, sender, xml }) => ({
+    id: archiveIds.idOf(id),
+    author: sender,
+    message: parse(xml),
+  }));
+}
+
+/** XEP-0308 §3. */
+const correctedIdOf = (message: Element): string | undefined => childIn(message, 'replace', NS.correction)?.attrs.id;
+
+/** A message with its original and all corrections, as far as they are among `messages`, which are in order. */
+function versionsOf(id: string, messages: readonly Kept[]): readonly Kept[] {
+  const target = messages.find((each) => each.id === id);
+  if (target === undefined) return [];
+  // Clients may use an id again, so an id stands for the latest message that had it.
+  const byId = new Map<string | undefined, Kept[]>();
+  let found: readonly Kept[] = [];
+  for (const each of messages.filter(({ author }) => author === target.author)) {
+    const corrected = correctedIdOf(each.message);
+    const versions = (corrected === undefined ? undefined : byId.get(corrected)) ?? [];
+    versions.push(each);
+    byId.set(each.message.attrs.id, versions);
+    if (corrected !== undefined) byId.set(corrected, versions);
+    if (each === target) found = versions;
+  }
+  return found;
+}
+
+/** The first tombstone stays, so that an author can't hide that a moderator has removed the message. */
+function* replaceInArchive(room: Room, { id, message }: Kept, tombstone: readonly Element[]): Task {
+  const number = numberOf(room, id);
+  if (number === undefined || childIn(message, 'retracted', NS.retraction) !== undefined) return;
+  const replacement = new Element('message', message.attrs);
+  const occupantId = childElements(message).filter(({ attrs }) => attrs.xmlns === NS.occupantIds);
+  replacement.children = [...occupantId, ...tombstone];
+  yield* ask({ op: 'archive.replace', owner: room.jid.bare, id: number, xml: serialize(replacement) });
+}
+
+/** Whether an archived message has set the current subject. */
+function sets({ author, message }: Kept, { by, texts }: NonNullable<Room['subject']>): boolean {
+  return isSubjectChange(message) && author === by && ownText(message, 'subject') === texts[0]?.subject;
+}
