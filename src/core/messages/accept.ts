@@ -62,8 +62,9 @@ type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string, turn?: nu
 /** A message that reached nobody when it came: its recipient may have connected while the sender's archive took it, and
  *  is to have it archived, too. */
 function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
-  const { reach } = reachOf(kernel, message, to);
-  return reach === 'bounce' || reach === 'drop' ? refuse(kernel, message, to) : accept(kernel, message, to);
+  const reach = reachOf(kernel, message, to);
+  const isRefused = reach.reach === 'bounce' || reach.reach === 'drop';
+  return isRefused ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
 }
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;

@@ -2,21 +2,24 @@
  *  §8.5, DESIGN D7. Not here: which fate a message has (deliver.ts). @module */
 import type { Element } from 'ltx';
 import { toNobody } from '../../../machines/whether.ts';
+import type { Reach } from '../../../machines/whether.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { decisionOf } from './decision.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Fate } from '../kernel/observer.ts';
+import type { Resource } from '../state/resources.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { deliver } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
-/** Answers a message that could be neither delivered nor stored when it was accepted. */
-export function refuse(kernel: Kernel, message: Element, to: Jid): undefined {
-  kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, { reach: 'bounce' }));
-  refuseUnknown(kernel, message, to);
+/** Ends a message that could be neither delivered nor stored when it was accepted. */
+export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Reach<Resource>): undefined {
+  kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, reach));
+  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
+  else refuseUnknown(kernel, message, to);
 }
 
 /** Bounces or drops a message to an account that does not exist, as RFC 6121 §8.5.1 says for its type. */

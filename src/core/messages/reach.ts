@@ -8,7 +8,8 @@ import { idIn } from '../archive/marked.ts';
 import { isArchived, passesBy } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admits } from '../privacy/filter.ts';
+import { admits, admitsSender } from '../privacy/filter.ts';
+import type { Asked } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
@@ -40,19 +41,23 @@ function screened(
   message: Element,
   { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> },
 ): Reach<Resource> {
-  const denied = asToNobody(message, to);
+  // Anybody can name an author, so an error would reveal the block list; and a room removes an occupant for one.
+  const deniedBy = (asked: Asked): Reach<never> =>
+    admitsSender(kernel, asked, message)
+      ? { reach: 'drop', rule: 'XEP-0191 §3.3: a room relays it for a blocked user' }
+      : asToNobody(message, to);
   switch (reach.reach) {
     case 'route':
       if (admits(kernel, reach.route, message)) return reach;
       return isFromOwnRoom(kernel, reach.route, message)
         ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' }
-        : denied;
+        : deniedBy(reach.route);
     case 'eligible': {
       const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
-      return first === undefined ? denied : { reach: 'eligible', routes: [first, ...rest] };
+      return first === undefined ? deniedBy(reach.routes[0]) : { reach: 'eligible', routes: [first, ...rest] };
     }
     default:
-      return admits(kernel, account, message) ? reach : denied;
+      return admits(kernel, account, message) ? reach : deniedBy(account);
   }
 }
 

@@ -8,6 +8,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
+import { relayedAuthorsOf } from './author.ts';
 import { denialBy, isBlock, subscriptionOf, unknownContact } from './list.ts';
 import type { PrivacyItem, PrivacyKind, PrivacyList } from './list.ts';
 
@@ -47,10 +48,16 @@ export function incomingKind({ name, attrs: { type } }: Element): PrivacyKind {
   return type === undefined || type === 'unavailable' ? 'presence-in' : 'other';
 }
 
-/** Whether what comes in may pass, by who has sent it.
+/** Whether what comes in may pass, by who has sent it and by whose words it relays.
  *  @param stanza its `from` is stamped */
 export function admits(kernel: Kernel, asked: Asked, stanza: Element): boolean {
   if (accountOf(asked).privacy === undefined) return true;
+  if (!admitsSender(kernel, asked, stanza)) return false;
+  return relayedAuthorsOf(stanza).every((author) => isAllowed(kernel, asked, 'message', author));
+}
+
+/** Whether what comes in may pass, by its `from` alone. */
+export function admitsSender(kernel: Kernel, asked: Asked, stanza: Element): boolean {
   const from = parseJid(stanza.attrs.from ?? '');
   return from === undefined || isAllowed(kernel, asked, incomingKind(stanza), from);
 }

@@ -10,6 +10,7 @@ import type { PrivateMessages } from '../state/configuration.ts';
 import { messageIdOf } from '../state/identifiers.ts';
 import { reflected } from './messages.ts';
 import { occupantOf } from '../state/nick.ts';
+import { seesAddresses } from '../state/presence.ts';
 import { addressOf, addressesOf, jidOf, occupantAt, occupantJid, roleOf, shownOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 
@@ -27,7 +28,9 @@ export function receivePrivate(room: Room, received: Received): readonly Sent[] 
   if (recipient === undefined) return refuse(received, 'item-not-found');
   if (!senders[room.configuration.privateMessages].includes(roleOf(sender))) return refuse(received, 'forbidden');
   const message = reflected(room, sender, stanza, messageIdOf(at, room.identified += 1));
-  message.c('x', { xmlns: NS.mucUser });
+  const x = message.c('x', { xmlns: NS.mucUser });
+  // The recipient's server needs the real JID to apply a block (privacy/author.ts).
+  if (seesAddresses(room, recipient)) x.c('item', { jid: addressOf(from) });
   const addresses = addressesOf([recipient]);
   for (const jid of addresses) room.privates.set(`${addressOf(jid)} ${message.attrs.id}`, true);
   return [{ stanza: message, to: addresses }];
