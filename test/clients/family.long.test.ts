@@ -19,7 +19,7 @@ import {
   openDino,
   placeForDino,
 } from './dino.ts';
-import { gajimHistory, openObedientGajim, order } from './gajim.ts';
+import { gajimEncryptedHistory, gajimHistory, openObedientGajim, order } from './gajim.ts';
 import { devicesWithKeys, stranger } from './keys.ts';
 import { password, startServer } from './server.ts';
 import type { TestServer } from './server.ts';
@@ -98,5 +98,23 @@ describe.skipIf(lacks)(`Gajim and Dino${reasonOf(lacks)}`, () => {
     await writeFile(join(gajim.home, 'letter.txt'), 'It is the east');
     await order(gajim, 'send_file', 'juliet', romeo, join(gajim.home, 'letter.txt'));
     await expect.poll(() => dinoFiles(dino), patience).toEqual(['It is the east']);
+  });
+
+  test('the owner of a private group reads what a member encrypted while she was away (XEP-0384)', async () => {
+    const room = `family@rooms.${placeForDino.domain}`;
+    const isIn = (name: string) => expect.poll(() => order(gajim, 'is_in_room', name, room), patience).toBe(true);
+    await order(gajim, 'create_room', 'juliet', room);
+    await isIn('juliet');
+    await order(gajim, 'add_member', 'juliet', room, romeo);
+    await order(gajim, 'leave_room', 'juliet', room);
+    // Gajim's log shows when the room has said goodbye to her; only then is she absent, and Romeo a member.
+    await expect.poll(() => gajim.said(), patience).toMatch(/<presence(?=[^>]* from="family@)[^>]* type="unavailable"/);
+    await order(gajim, 'join_room', 'romeo', room);
+    await isIn('romeo');
+    await expect.poll(() => order(gajim, 'encrypt_in_room', 'romeo', room), patience).toEqual([juliet]);
+    await order(gajim, 'say_in_room', 'romeo', room, 'By yonder blessed moon');
+    await expect.poll(() => gajimEncryptedHistory(gajim, romeo), patience).toContain('By yonder blessed moon');
+    await order(gajim, 'join_room', 'juliet', room);
+    await expect.poll(() => gajimEncryptedHistory(gajim, juliet), patience).toContain('By yonder blessed moon');
   });
 });

@@ -119,6 +119,15 @@ export function gajimHistory({ home }: Desktop): readonly string[] {
   );
 }
 
+/** The messages that one account of Gajim has decrypted or encrypted with OMEMO. */
+export function gajimEncryptedHistory({ home }: Desktop, account: string): readonly string[] {
+  return inDatabase(
+    join(home, 'logs.db'),
+    `SELECT message FROM logs JOIN jids ON jids.jid_id = account_id
+     WHERE jids.jid = '${account}' AND additional_data LIKE '%OMEMO%'`,
+  );
+}
+
 /** Whether Gajim has told the server that it has a message. If it ends before, the server sends that once more, and
  *  Gajim shows both (XEP-0198 §4). */
 export function gajimHasAcknowledged({ said }: Desktop, body: string): boolean {

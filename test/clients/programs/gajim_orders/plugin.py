@@ -59,7 +59,42 @@ def create_room(account, room):
     module(account, "MUC").create(room, {"muc#roomconfig_roomname": "House"})
 
 
-orders = {order.__name__: order for order in (encrypt, say, send_file, befriend, set_picture, picture_of, create_room)}
+def is_in_room(account, room):
+    data = module(account, "MUC").get_muc_data(room)
+    return data is not None and data.state.is_joined
+
+
+def join_room(account, room):
+    """Gajim's accounts share their position in a room's archive. It is reset, as if each had a Gajim of its own."""
+    if app.storage.archive.get_archive_infos(room) is not None:
+        app.storage.archive.reset_archive_infos(room)
+    module(account, "MUC").join(room)
+
+
+def leave_room(account, room):
+    module(account, "MUC").leave(room)
+
+
+def add_member(account, room, jid):
+    module(account, "MUC").set_affiliation(room, {jid: {"affiliation": "member"}})
+
+
+def encrypt_in_room(account, room):
+    """Chooses OMEMO for a room. Answers the other users for whom Gajim has keys and would encrypt."""
+    contact_of(account, room).settings.set("encryption", "OMEMO")
+    omemo = module(account, "OMEMO")
+    return [jid for jid in omemo.backend.get_muc_members(room) if not omemo.are_keys_missing(jid)]
+
+
+def say_in_room(account, room, body):
+    message = OutgoingMessage(account=account, contact=contact_of(account, room), message=body, type_="groupchat")
+    app.get_client(account).send_message(message)
+
+
+orders = {order.__name__: order for order in (
+    encrypt, say, send_file, befriend, set_picture, picture_of,
+    create_room, is_in_room, join_room, leave_room, add_member, encrypt_in_room, say_in_room,
+)}
 
 
 def obey(_service, connection, _source):
