@@ -93,6 +93,18 @@ describe('every change of the lists reaches the occupants', () => {
   });
 });
 
+test.each(['member', 'admin'])(
+  'a user cannot keep the affiliation %s of its domain by registering',
+  async (granted) => {
+    const venue = await Venue.open(privateGroup);
+    await venue.send('juliet', admin('set', `affiliation="${granted}" jid="localhost"`));
+    expect(outcomeOf(await venue.send('paris', to.readArchive))).toBe('ok');
+    expect(outcomeOf(await venue.send('paris', to.register('paris')))).toBe('not-allowed');
+    await venue.send('juliet', admin('set', 'affiliation="none" jid="localhost"'));
+    expect(outcomeOf(await venue.send('paris', to.readArchive))).toBe('forbidden');
+  },
+);
+
 test('a member who may invite cannot admit a whole domain', async () => {
   const venue = await Venue.open({ ...privateGroup, allowinvites: 1 });
   await venue.send('juliet', affiliate('romeo', 'member'));

@@ -6,6 +6,7 @@ import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
 import { may } from '../state/access.ts';
+import { isAdministrator } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { formElement, formIn, readForm } from '../../stanzas/forms.ts';
 import { noteChange } from '../state/lifecycle.ts';
@@ -56,6 +57,9 @@ function register(room: Room, received: Received, form: Element): readonly Sent[
   const before = room.affiliations.get(from.bare);
   if (before === undefined && room.affiliations.size >= limits.affiliations) return refuse(received, beyond(limits.affiliations, 'affiliations of one room'));
   const affiliation = affiliationOf(room, from.bare);
+  // A right that comes from the user's domain would become the user's own, and stay when the domain loses it.
+  const isPrivileged = room.configuration.isMembersOnly || isAdministrator(affiliation);
+  if (before === undefined && isPrivileged) return refuse(received, 'not-allowed');
   const sent = changeAffiliation(room, from.bare, { affiliation: affiliation === 'none' ? 'member' : affiliation, nick: nick.nick }, {});
   noteChange(room);
   return [...confirm(received), ...sent];
