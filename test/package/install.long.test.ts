@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { entryPoints, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
+import { expectOneXState, xstates } from './xstate.ts';
 
 const root = join(import.meta.dirname, '../..');
 const quietly = ['--prefer-offline', '--no-audit', '--no-fund'];
@@ -27,6 +28,7 @@ const run = (program: string, args: readonly string[], cwd: string): Promise<str
   });
 
 /** Where it can be had from: the checkout as it is, changes that are not committed included. */
+// Each is installed beside another end of the range of XState.
 const sources: readonly {
   readonly from: string;
   readonly lacks?: string | undefined;
@@ -36,7 +38,7 @@ const sources: readonly {
     from: 'a tarball',
     async make() {
       await run('npm', ['pack', '--pack-destination', folder], root);
-      return [join(folder, `waystate-${version}.tgz`)];
+      return [join(folder, `waystate-${version}.tgz`), xstates.oldest];
     },
   },
   {
@@ -62,7 +64,7 @@ const sources: readonly {
       await git('add', '--all');
       await git('commit', '--quiet', '--message', 'as it is');
       // npm 12 takes from git what it is told to take.
-      return ['--allow-git=root', `git+file://${repository}`];
+      return ['--allow-git=root', `git+file://${repository}`, xstates.newest];
     },
   },
 ];
@@ -71,7 +73,7 @@ const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 for (const [index, { from, lacks, make }] of sources.entries()) {
   test.skipIf(lacks)(
-    `install: from ${from} come a command that serves, and every entry point${lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`}`,
+    `install: from ${from} come a command that serves, every entry point, and one XState${lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`}`,
     { timeout: 600_000 },
     async () => {
       const project = join(folder, `project-${index}`);
@@ -90,6 +92,7 @@ for (const [index, { from, lacks, make }] of sources.entries()) {
       expect(
         await doJob({ words: [join(project, 'node_modules/.bin/waystate')], folder: project, node: process.execPath }),
       ).toEqual(wellDone);
+      await expectOneXState(project, run);
     },
   );
 }
