@@ -8,7 +8,7 @@ export type ChatStatus = 'online' | 'away' | 'hidden';
  *  `juliet`, `romeo` and `nurse` in, each of whom sees the status of the others. */
 export interface TestedChat {
   /** Starts a new client, such as a browser tab, and logs it in with the status `online`. */
-  connect(user: string, screen: ChatScreen): Awaitable<ChatClient>;
+  connect(user: string, screen: ChatScreen, carry: ChatNetwork): Awaitable<ChatClient>;
   /** Lets `ms` milliseconds pass, and then waits until nothing is on its way. Mostly called with 0. */
   advance(ms: number): unknown;
   /** Stops the server and starts it from what it has saved. Each client is cut before, and resumed afterwards. */
@@ -31,8 +31,9 @@ export interface ChatClient {
   leave?(room: string): unknown;
   /** Sends a message to a room that the client has joined. */
   sendToRoom?(room: string, text: string): unknown;
-  /** The network fails: what is on its way is lost, and the client stays offline until `resume`, or for ever. */
-  cut(): unknown;
+  /** The network fails: what is on its way is lost, and the client stays offline until `resume`, or for ever.
+   *  May be left out if the client's sockets use the simulated network, which the check cuts itself. */
+  cut?(): unknown;
   /** The network is back: the client reconnects, and logs in again if its session has expired. */
   resume(): unknown;
   /** The user logs out. */
@@ -56,6 +57,11 @@ export interface ChatScreen {
   /** The connection has ended for good. */
   readonly closed: () => void;
 }
+
+/** The simulated network of one client. Wrap each receiving function of a new socket with it: a call then arrives a
+ *  moment later on the simulated clock. After a cut, nothing arrives on the sockets made so far, and neither side is
+ *  told. A socket that is made before `resume` is dead too. */
+export type ChatNetwork = <Args extends unknown[]>(arrive: (...args: Args) => unknown) => (...args: Args) => void;
 
 /** A simulated clock, new for each history. It can serve as the `clock` of a hub, a connection or an XState actor. */
 export interface ChatClock {

@@ -67,7 +67,10 @@ export async function checkChat(
     if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${name} must be a whole number, at least 1`);
   }
   if (!Number.isSafeInteger(seed)) throw new RangeError('seed must be a whole number');
-  const run = async (history: History): Promise<World> => play(await makeServer(createClock()), history, timeoutMs);
+  const run = async (history: History): Promise<World> => {
+    const clock = createClock();
+    return play(await makeServer(clock), clock, history, timeoutMs);
+  };
 
   const premises = Object.fromEntries(names.map((name) => [name, 0])) as Record<ChatTheoremName, number>;
   const found = new Map<ChatTheoremName, ChatFailure>();

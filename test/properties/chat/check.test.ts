@@ -21,9 +21,9 @@ describe('checkChat: a right server with a resumption window of 30 s', () => {
     const { report } = await checkChat(
       (clock) => {
         const server = referenceChat(clock);
-        const connect: TestedChat['connect'] = async (user, screen) => {
-          const { send, cut, resume, close } = await server.connect(user, screen);
-          return { send, cut, resume, close };
+        const connect: TestedChat['connect'] = async (...given) => {
+          const { send, cut, resume, close } = await server.connect(...given);
+          return { send, cut: cut!, resume, close };
         };
         return { ...server, connect };
       },
@@ -90,6 +90,12 @@ describe('checkChat: its use', () => {
     const { failures } = await checkChat(({ advance }) => ({ advance, connect: () => client }), { runs: 10 });
     const theorems = failures.map(({ theorem }) => theorem);
     expect(theorems).toEqual(['delivery whatever the status', 'goodbye before close', 'no errors']);
+  });
+
+  test('an adapter whose clients can not be cut is an error, and no success', async () => {
+    const client = { send() {}, resume() {}, close() {} };
+    const { report } = await checkChat(({ advance }) => ({ advance, connect: () => client }), { runs: 3 });
+    expect(report).toContain('no errors: TypeError: the adapter must define cut, or use carry');
   });
 
   test('stops each server that it has made, also one that throws', async () => {

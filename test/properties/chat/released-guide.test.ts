@@ -42,40 +42,36 @@ function guideChat(clock: ChatClock): TestedChat {
   const sockets = start(clock);
   return {
     advance: clock.advance,
-    connect(name, screen) {
+    connect(name, screen, carry) {
       let key = '';
       let received = 0;
-      let socket = Object.assign(new EventEmitter(), { isAlive: false });
-      const transmit = (arrive: () => void, over = socket) => void clock.setTimeout(() => over.isAlive && arrive());
-      const send = (what: object) => transmit(() => socket.emit('message', JSON.stringify(what)));
+      let emit: (event: string, data?: unknown) => void;
+      const send = (what: object) => emit('message', JSON.stringify(what));
 
-      function read(said: Record<string, never>): void {
-        if (said['key']) [key, received] = [said['key'], 0];
-        if (said['people']) screen.people(said['people']);
-        if (said['who']) screen.presence(said['who'], said['status'] === 'gone' ? undefined : said['status']);
-        if (!said['from']) return;
-        screen.message(said['text']!);
+      function read(text: string): void {
+        const said = JSON.parse(text);
+        if (said.key) [key, received] = [said.key, 0];
+        if (said.people) screen.people(said.people);
+        if (said.who) screen.presence(said.who, said.status === 'gone' ? undefined : said.status);
+        if (!said.from) return;
+        screen.message(said.text);
         send({ received: (received += 1) });
       }
 
       function resume(): void {
-        const made = Object.assign(new EventEmitter(), {
-          isAlive: true,
-          send: (text: string) => transmit(() => read(JSON.parse(text)), made),
-          ping: () => transmit(() => made.emit('pong'), made),
-          terminate: () => void clock.setTimeout(() => made.emit('close', 1006)),
-        });
-        socket = made;
-        sockets.emit('connection', made, { url: `/?name=${name}&key=${key}&received=${received}` });
+        const socket = new EventEmitter();
+        const toServer = (emit = carry((event: string, data?: unknown) => socket.emit(event, data)));
+        const terminate = () => clock.setTimeout(() => socket.emit('close', 1006));
+        Object.assign(socket, { send: carry(read), ping: carry(() => toServer('pong')), terminate });
+        sockets.emit('connection', socket, { url: `/?name=${name}&key=${key}&received=${received}` });
       }
 
       resume();
       return {
         send: (to, text) => send({ to, text }),
         setStatus: (status) => send({ status }),
-        cut: () => void (socket.isAlive = false),
         resume,
-        close: () => transmit(() => socket.emit('close', 1000)),
+        close: () => emit('close', 1000),
       };
     },
   };
