@@ -1,4 +1,4 @@
-/** Joins a socket of the `ws` package to a hub. check-hub.ts runs the properties on this function. @module */
+/** Joins a socket of the `ws` package to a hub. The tests run `checkChat` on this function. @module */
 import type { Hub, HubSocket } from 'waystate/machines';
 
 /** What is used of a `WebSocket` of `ws`. */
