@@ -5,7 +5,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Node, Relation } from './nodes.ts';
-import type { NodeAffiliation } from '../store/node-operations.ts';
+import type { ItemRecord, NodeAffiliation } from '../store/node-operations.ts';
 import { optionOf } from './options.ts';
 
 /** An error with what XEP-0060 adds to it.
@@ -55,21 +55,43 @@ export function subscriptionOf({ options, affiliations }: Node, address: string)
   return jid === undefined || affiliations.has(jid.bare) ? 'subscribed' : 'pending';
 }
 
+/** What an affiliation may do with the items of a node (§4.1; docs/reference/access.md). */
+interface ItemRights {
+  /** Whether it may publish; with `model`, the node's `publish_model` decides. */
+  readonly publish: boolean | 'model';
+  /** Whose items it may replace and retract. */
+  readonly change: 'any' | 'own' | 'none';
+  /** Whose item its new one may push out of a full node. */
+  readonly displace: 'any' | 'own' | 'none';
+}
+
+const itemRights: Readonly<Record<NodeAffiliation | 'none', ItemRights>> = {
+  owner: { publish: true, change: 'any', displace: 'any' },
+  publisher: { publish: true, change: 'any', displace: 'any' },
+  'publish-only': { publish: true, change: 'own', displace: 'any' },
+  member: { publish: 'model', change: 'own', displace: 'own' },
+  none: { publish: 'model', change: 'own', displace: 'own' },
+  outcast: { publish: false, change: 'none', displace: 'none' },
+};
+
+/** What somebody may do with the items of a node. */
+export const rightsOf = (node: Node, relation: Relation, requester: Jid): ItemRights =>
+  itemRights[affiliationOf(node, relation, requester)];
+
+/** Whether a right to change or displace extends to an item. */
+export const covers = (right: ItemRights['change'], { publisher }: ItemRecord, { bare }: Jid): boolean =>
+  right === 'any' || (right === 'own' && publisher === bare);
+
 /** Whether somebody may publish at a node (§4.1, §16.4.3 `publish_model`). */
 export function mayPublish(node: Node, relation: Relation, publisher: Jid): boolean {
-  const affiliation = affiliationOf(node, relation, publisher);
-  if (
-    affiliation === 'outcast'
-    || affiliation === 'owner'
-    || affiliation === 'publisher'
-    || affiliation === 'publish-only'
-  )
-    return affiliation !== 'outcast';
+  const { publish } = rightsOf(node, relation, publisher);
+  if (publish !== 'model') return publish;
+  if (readingRefusal(node, relation, publisher) !== undefined) return false;
   const model = optionOf(node.options, 'publish_model');
-  if (model === 'subscribers')
-    return [publisher.bare, publisher.full].some(
-      (address) =>
-        address !== undefined && node.subscriptions.has(address) && subscriptionOf(node, address) === 'subscribed',
-    );
-  return model === 'open' && readingRefusal(node, relation, publisher) === undefined;
+  if (model !== 'subscribers') return model === 'open';
+  return [publisher.bare, publisher.full].some((address) => address !== undefined && node.subscriptions.has(address));
 }
+
+/** Whether somebody may read or publish. The requests of anybody else are refused without a look at the items. */
+export const hasAccess = (node: Node, relation: Relation, requester: Jid): boolean =>
+  readingRefusal(node, relation, requester) === undefined || mayPublish(node, relation, requester);

@@ -18,8 +18,9 @@ export interface Asked {
   /** The first child of `<pubsub/>`, which names the operation. */
   readonly element: Element;
   /** Sends an event to those who are interested in a node.
-   *  @param only the one address to tell */
-  tell(node: Node, event: Element, only?: string): void;
+   *  @param only the one address to tell
+   *  @param since when it happened, for an event that is not new (XEP-0203) */
+  tell(node: Node, event: Element, only?: string, since?: number): void;
   /** Sends a message to an address, whether or not it may read the node; for the approval of subscriptions
    *  (approval.ts). */
   readonly send?: (to: string, content: Element) => void;

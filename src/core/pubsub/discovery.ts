@@ -10,6 +10,7 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
 import { readingRefusal } from './access.ts';
+import { isExpired } from './expiry.ts';
 import type { Collection, Relation } from './nodes.ts';
 import { optionOf } from './options.ts';
 
@@ -49,6 +50,7 @@ export function* itemsOfNode(
   name: string,
   relation: Relation,
   reader: Jid,
+  now: number,
 ): Task<IqAnswer> {
   const query = new Element('query', { xmlns: NS.discoItems, node: name });
   const refusal = readingRefusal(collection?.nodes.get(name), relation, reader);
@@ -65,6 +67,8 @@ export function* itemsOfNode(
   // The reader may have lost access while the store was read.
   const since = readingRefusal(collection.nodes.get(name), collection.relationOf(reader), reader);
   if (since !== undefined) return collection.relationOf(reader).isSubscriber ? since : query;
-  for (const { id } of page?.items ?? []) query.c('item', { jid: collection.owner, name: id });
+  const options = collection.nodes.get(name)?.options ?? {};
+  for (const item of page?.items ?? [])
+    if (!isExpired(options, item, now)) query.c('item', { jid: collection.owner, name: item.id });
   return query;
 }

@@ -12,17 +12,31 @@ import type { Options } from './options.ts';
 export const typeOfEvents = (options: Options): 'headline' | undefined =>
   optionOf(options, 'notification_type') === 'normal' ? undefined : 'headline';
 
-/** A message from the owner of a node: a client believes no other address. */
-export function eventMessage(owner: string, { options }: Node, event: Element): Element {
+/** A message from the owner of a node: a client believes no other address.
+ *  @param since when it happened, for an event that is not new (§6.1.7) */
+export function eventMessage(owner: string, { options }: Node, event: Element, since?: number): Element {
   const message = new Element('message', { from: owner, type: typeOfEvents(options) });
   message.c('event', { xmlns: NS.pubsubEvent }).cnode(event);
+  if (since !== undefined) message.c('delay', { xmlns: NS.delay, from: owner, stamp: stampOf(since) });
   return message;
 }
 
-/** The `<items/>` of the event for a published item (§7.1.2). */
-export function itemsEvent({ name, options }: Node, { id, xml }: Pick<ItemRecord, 'id' | 'xml'>): Element {
+/** Whether the items of a node name their authors (§12.16). */
+const namesAuthors = (options: Options): boolean => optionOf(options, 'itemreply') === 'publisher';
+
+/** An item as it is published. */
+type Published = Pick<ItemRecord, 'id' | 'xml'> & Partial<Pick<ItemRecord, 'publisher'>>;
+
+/** An `<item/>` without its payload. */
+export const itemElement = (options: Options, { id, publisher }: Published): Element =>
+  new Element('item', { id, ...(publisher !== undefined && namesAuthors(options) && { publisher }) });
+
+/** The `<items/>` of the event for a published item; empty for a publication without an item (§7.1.2). */
+export function itemsEvent({ name, options }: Node, published: Published): Element {
+  const { id, xml } = published;
   const items = new Element('items', { node: name });
-  const item = items.c('item', id === '' ? {} : { id });
+  if (id === '') return items;
+  const item = items.cnode(itemElement(options, published));
   if (xml !== '' && isOn(options, 'deliver_payloads')) item.cnode(parse(xml));
   return items;
 }
@@ -34,13 +48,14 @@ export function lastItemXml(
   owner: string,
   node: string,
   options: Options,
-  { id, xml, at }: ItemRecord,
+  { id, xml, at, publisher }: ItemRecord,
 ): (to: string) => string {
   const from = attributeXml('from', owner);
   const named = typeOfEvents(options);
   const type = named === undefined ? '' : attributeXml('type', named);
   const payload = isOn(options, 'deliver_payloads') ? xml : '';
-  const item = `<item${id === '' ? '' : attributeXml('id', id)}${payload === '' ? '/>' : `>${payload}</item>`}`;
+  const author = namesAuthors(options) ? attributeXml('publisher', publisher) : '';
+  const item = `<item${attributeXml('id', id)}${author}${payload === '' ? '/>' : `>${payload}</item>`}`;
   const rest =
     `${from}${type}><event xmlns="${NS.pubsubEvent}"><items${attributeXml('node', node)}>${item}</items></event>`
     + `<delay xmlns="${NS.delay}"${from} stamp="${stampOf(at)}"/></message>`;

@@ -11,12 +11,15 @@ interface Known {
 }
 
 const many = { max_items: ['max'], send_last_published_item: ['never'] };
-const closed = { access_model: ['whitelist'] };
+/** For nodes that older clients read as a list or a vCard, in which nothing expires. */
+const lasting = { item_expire: ['max'] };
+const closed = { access_model: ['whitelist'], ...lasting };
 
 const known: readonly Known[] = [
   // Bookmarks, which include passwords, and read markers.
   { names: /^urn:xmpp:(bookmarks:1|mds:displayed:0)$/, usual: { ...many, ...closed }, fixed: closed },
   { names: /^storage:bookmarks$/, usual: closed, fixed: closed },
+  { names: /^urn:xmpp:avatar:(data|metadata)$/, usual: {}, fixed: lasting },
   // OMEMO keys, which strangers need in order to encrypt for the user.
   { names: /^eu\.siacs\.conversations\.axolotl\.|^urn:xmpp:omemo:2:devices$/, usual: { access_model: ['open'] } },
   { names: /^urn:xmpp:omemo:2:bundles$/, usual: { access_model: ['open'], max_items: ['max'] } },

@@ -19,7 +19,7 @@ import type { Asked } from './asked.ts';
 import { add, keep, newNode } from './nodes.ts';
 import type { NodeAffiliation } from '../store/node-operations.ts';
 import { fixedIn } from './known-nodes.ts';
-import { isOn, optionOf, optionsForm, readOptions, usualOptions } from './options.ts';
+import { isOn, optionOf, optionsForm, optionsResult, readOptions, usualOptions } from './options.ts';
 
 const affiliations: ReadonlySet<string> = new Set<NodeAffiliation>([
   'owner',
@@ -52,7 +52,8 @@ export function configuration(asked: Asked): IqAnswer {
   const node = ownNode(asked);
   if (node instanceof StanzaError) return node;
   const answer = new Element('pubsub', { xmlns: NS.pubsubOwner });
-  answer.c('configure', { node: node.name }).cnode(optionsForm(node.options, asked.collection.models));
+  const { collection } = asked;
+  answer.c('configure', { node: node.name }).cnode(optionsForm(node.options, collection.models, collection.groups?.()));
   return answer;
 }
 
@@ -79,7 +80,7 @@ export function* configure(asked: Asked): Task<IqAnswer> {
   });
   if (isOn(after, 'notify_config')) {
     const event = new Element('configuration', { node: node.name });
-    if (isOn(after, 'deliver_payloads')) event.cnode(optionsForm(after, asked.collection.models));
+    if (isOn(after, 'deliver_payloads')) event.cnode(optionsResult(after));
     asked.tell(node, event);
   }
   return null;

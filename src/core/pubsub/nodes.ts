@@ -2,6 +2,7 @@
  *  items, which stay in the store. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { PubsubLimits } from '../config.ts';
+import type { QueueState } from '../ordered-queue.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
@@ -51,6 +52,10 @@ export interface Collection {
   readonly models?: readonly string[];
   /** Options of a new node, where they aren't the usual ones. */
   readonly usual?: Options;
+  /** The requests that wait for a node, by its name (turns.ts). */
+  turns?: Map<string, QueueState<() => void>>;
+  /** The names of the owner's roster groups. */
+  groups?(): readonly string[];
   relationOf(somebody: Jid): Relation;
 }
 

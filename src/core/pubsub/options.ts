@@ -16,19 +16,23 @@ export type Options = NodeRecord['options'];
 type NodeLimits = Pick<PubsubLimits, 'items' | 'itemCharacters'>;
 
 interface Option {
-  readonly type: 'boolean' | 'text-single' | 'list-single' | 'text-multi';
+  readonly type: 'boolean' | 'text-single' | 'list-single' | 'list-multi';
   readonly label: string;
   readonly usual: readonly string[];
   /** The allowed values with their labels, for an option that has a fixed set. */
   readonly choices?: readonly (readonly [value: string, label: string])[];
   /** The maximum of a numeric option. */
   readonly bound?: (limits: NodeLimits) => number;
+  /** A value that the server can't honour. */
+  readonly refused?: string;
 }
 
 const yes = ['1'];
 const no = ['0'];
 const MOST_CHARACTERS = 1_023;
 const MOST_VALUES = 50;
+/** An item that is to last for a hundred years does not expire. */
+const MOST_SECONDS = 3_155_760_000;
 
 /** Every option that a client may set, or make a condition of. */
 const all: Readonly<Record<string, Option>> = {
@@ -47,7 +51,7 @@ const all: Readonly<Record<string, Option>> = {
       ['authorize', 'Whom an owner approves'],
     ],
   },
-  roster_groups_allowed: { type: 'text-multi', label: 'These groups', usual: [] },
+  roster_groups_allowed: { type: 'list-multi', label: 'These groups', usual: [] },
   publish_model: {
     type: 'list-single',
     label: 'Who may publish',
@@ -61,10 +65,22 @@ const all: Readonly<Record<string, Option>> = {
   persist_items: { type: 'boolean', label: 'Keep items', usual: yes },
   max_items: { type: 'text-single', label: 'How many', usual: yes, bound: ({ items }) => items },
   item_expire: {
-    type: 'list-single',
-    label: 'For how long',
+    type: 'text-single',
+    label: 'For how many seconds',
     usual: ['max'],
-    choices: [['max', 'Until others take their place']],
+    bound: () => MOST_SECONDS,
+    refused: '0',
+  },
+  purge_offline: { type: 'boolean', label: 'Remove items when their author goes offline', usual: no, refused: '1' },
+  itemreply: {
+    type: 'list-single',
+    label: 'Who gets replies to an item',
+    usual: ['none'],
+    choices: [
+      ['none', 'Nobody'],
+      ['owner', 'The owner'],
+      ['publisher', 'Its author, whom the item names'],
+    ],
   },
   max_payload_size: {
     type: 'text-single',
@@ -77,6 +93,7 @@ const all: Readonly<Record<string, Option>> = {
   notify_config: { type: 'boolean', label: 'Tell when options change', usual: no },
   notify_delete: { type: 'boolean', label: 'Tell when the node is removed', usual: yes },
   notify_retract: { type: 'boolean', label: 'Tell when items are removed', usual: yes },
+  notify_sub: { type: 'boolean', label: 'Tell owners when subscribers come and go', usual: no },
   notification_type: {
     type: 'list-single',
     label: 'Type of messages',
@@ -133,7 +150,8 @@ export function readOptions(
     const option = Object.hasOwn(all, name) ? all[name] : undefined;
     if (option === undefined) return new StanzaError('not-acceptable', `A node has no option ${field}.`); // §7.1.5
     const read = valuesOf(option, values, limits);
-    if (read === undefined || (name === 'access_model' && !models.includes(read[0] ?? '')))
+    const isRefused = option.refused !== undefined && read?.[0] === option.refused;
+    if (read === undefined || isRefused || (name === 'access_model' && !models.includes(read[0] ?? '')))
       return new StanzaError('not-acceptable', `'${values.join(' ')}' is no value of ${field}.`); // §8.2.5.2
     options[name] = read;
   }
@@ -145,7 +163,7 @@ function valuesOf(
   values: readonly string[],
   limits: NodeLimits,
 ): readonly string[] | undefined {
-  if (type === 'text-multi') return values;
+  if (type === 'list-multi') return values;
   const [value = ''] = values;
   if (values.length > 1) return undefined;
   if (type === 'boolean') {
@@ -167,19 +185,27 @@ export function unmetIn(options: Options, conditions: Options): string | undefin
   );
 }
 
-/** Writes the form of a node, or what everybody may know of it. */
-export function optionsForm(options: Options, models = personalModels): Element {
-  return formElement(
-    'form',
-    NS.pubsubNodeConfig,
-    Object.entries(all).map(([name, { type, label, choices }]): FormField => ({
-      var: `pubsub#${name}`,
-      type,
-      label,
-      values: options[name] ?? [],
-      ...(choices !== undefined && {
-        options: choices.filter(([choice]) => name !== 'access_model' || models.includes(choice)),
-      }),
-    })),
-  );
+/** The option that only owners may learn: it has the names of roster groups. */
+export const PRIVATE_OPTION = 'roster_groups_allowed';
+
+/** Writes the form in which an owner configures a node.
+ *  @param groups the owner's roster groups */
+export function optionsForm(options: Options, models = personalModels, groups: readonly string[] = []): Element {
+  const fields = Object.entries(all).map(([name, { type, label, choices = [] }]): FormField => {
+    const values = options[name] ?? [];
+    const offered =
+      name === PRIVATE_OPTION
+        ? [...new Set([...groups, ...values])].map((group) => [group, group] as const)
+        : choices.filter(([choice]) => name !== 'access_model' || models.includes(choice));
+    return { var: `pubsub#${name}`, type, label, values, options: offered };
+  });
+  return formElement('form', NS.pubsubNodeConfig, fields);
+}
+
+/** Writes the options of a node as its subscribers are told of them (§8.2.5.3). */
+export function optionsResult(options: Options): Element {
+  const fields = Object.entries(all)
+    .filter(([name]) => name !== PRIVATE_OPTION)
+    .map(([name, { type }]) => ({ var: `pubsub#${name}`, type, values: options[name] ?? [] }));
+  return formElement('result', NS.pubsubNodeConfig, fields, { isTyped: true });
 }

@@ -4,19 +4,20 @@ import type { IqAnswer } from '../kernel/feature.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { formIn } from '../stanzas/forms.ts';
 import { childElements, ownChildren } from '../stanzas/stanza.ts';
+import type { ItemRecord } from '../store/node-operations.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { detached } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-import { affiliationOf, mayPublish, pubsubError, readingRefusal } from './access.ts';
+import { affiliationOf, covers, hasAccess, mayPublish, pubsubError, readingRefusal, rightsOf } from './access.ts';
 import { ownNode } from './asked.ts';
 import type { Asked } from './asked.ts';
 import { itemsEvent } from './events.ts';
 import { add, newNode } from './nodes.ts';
 import type { Collection, Node } from './nodes.ts';
 import { fixedIn } from './known-nodes.ts';
-import { isOn, mostItems, optionOf, readOptions, unmetIn } from './options.ts';
+import { isOn, mostItems, optionOf, PRIVATE_OPTION, readOptions, unmetIn } from './options.ts';
 import type { Options } from './options.ts';
 
 /** Characters of an item's id. */
@@ -40,19 +41,48 @@ export function* publish(asked: Asked): Task<IqAnswer> {
     if (refusal !== undefined) return refusal;
   }
   const most = mostItems(node.options, collection.limits);
-  if (most > 0)
-    yield* ask({
-      op: 'item.write',
-      owner: collection.owner,
-      node: node.name,
-      item: { id: item.id, publisher: from.bare, at, xml: item.xml },
-      most,
-    });
-  if (isOn(node.options, 'deliver_notifications')) asked.tell(node, itemsEvent(node, item));
+  const record = { id: item.id, publisher: from.bare, at, xml: item.xml };
+  if (most > 0) {
+    const refusal = yield* overwritingFault(asked, node, item.id, most);
+    if (refusal !== undefined) return refusal;
+    yield* ask({ op: 'item.write', owner: collection.owner, node: node.name, item: record, most });
+  }
+  if (isOn(node.options, 'deliver_notifications')) asked.tell(node, itemsEvent(node, record));
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
-  answer.c('publish', { node: node.name }).c('item', { id: item.id });
+  const published = answer.c('publish', { node: node.name });
+  if (item.id !== '') published.c('item', { id: item.id });
   return answer;
 }
+
+const oneItem = { op: 'item.read', isLast: false, limit: 1, maxLength: 0 } as const;
+
+function* storedItem({ owner }: Collection, { name }: Node, id: string): Task<ItemRecord | undefined> {
+  return (yield* ask({ ...oneItem, owner, node: name, ids: [id] }))?.items[0];
+}
+
+/** The error for an item that would take the place of one that its publisher may not remove: of the item with its id,
+ *  or of the oldest item of a full node.
+ *  @param most how many items the node keeps */
+function* overwritingFault(
+  { collection, relation, from }: Asked,
+  node: Node,
+  id: string,
+  most: number,
+): Task<StanzaError | undefined> {
+  const { change, displace } = rightsOf(node, relation, from);
+  if (change === 'any') return undefined;
+  const replaced = yield* storedItem(collection, node, id);
+  if (replaced !== undefined && !covers(change, replaced, from)) return notOwn();
+  if (displace === 'any') return undefined;
+  const page = yield* ask({ ...oneItem, owner: collection.owner, node: node.name });
+  const [oldest] = page?.items ?? [];
+  // A node has more than `most` where the server's limit was lowered.
+  const excess = (page?.count ?? 0) + (replaced === undefined ? 1 : 0) - most;
+  const isAllowed = oldest === undefined || excess <= 0 || (excess === 1 && covers(displace, oldest, from));
+  return isAllowed ? undefined : pubsubError('conflict', 'node-full', `The node keeps no more than ${most} items.`);
+}
+
+const notOwn = (): StanzaError => new StanzaError('forbidden', 'You are not the author of this item.');
 
 /** The conditions of a publisher (§7.1.5). */
 function conditionsOf({ payload, collection }: Asked): Options | StanzaError {
@@ -68,14 +98,12 @@ const creationFault = ({ relation, from }: Asked): StanzaError | undefined =>
 
 function publicationFault({ relation, from }: Asked, node: Node, conditions: Options): StanzaError | undefined {
   if (!mayPublish(node, relation, from)) return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
+  if (PRIVATE_OPTION in conditions && affiliationOf(node, relation, from) !== 'owner')
+    return new StanzaError('forbidden', `Only an owner can make ${PRIVATE_OPTION} a condition.`);
   const unmet = unmetIn(node.options, fixedIn(node.name, conditions));
   return unmet === undefined
     ? undefined
-    : pubsubError(
-        'conflict',
-        'precondition-not-met',
-        `The node has another ${unmet}: ${(node.options[unmet] ?? []).join(' ')}.`,
-      );
+    : pubsubError('conflict', 'precondition-not-met', `The node has another ${unmet}.`);
 }
 
 interface Item {
@@ -93,6 +121,7 @@ function itemOf({ element, collection, at }: Asked, node: Node): Item | StanzaEr
     return isKept || isOn(node.options, 'deliver_payloads')
       ? pubsubError('bad-request', 'item-required')
       : { id: '', xml: '' };
+  if (!isKept && !isOn(node.options, 'deliver_payloads')) return pubsubError('bad-request', 'item-forbidden');
   const payloads = childElements(item);
   const [payload] = payloads;
   if (payloads.length > 1) return pubsubError('bad-request', 'invalid-payload');
@@ -117,14 +146,18 @@ export function* retract(asked: Asked): Task<IqAnswer> {
   const { collection, element, relation, from } = asked;
   const { node: name, notify } = element.attrs;
   if (name === undefined || name === '') return pubsubError('bad-request', 'nodeid-required');
-  const ids = ownChildren(element, 'item').flatMap(({ attrs: { id } }) => (id === undefined || id === '' ? [] : [id]));
+  const ids = [...new Set(ownChildren(element, 'item').map(({ attrs: { id = '' } }) => id))].filter((id) => id !== '');
   if (ids.length === 0) return pubsubError('bad-request', 'item-required');
   const node = collection.nodes.get(name);
   if (node === undefined) return readingRefusal(undefined, relation, from) ?? new StanzaError('item-not-found');
-  const affiliation = affiliationOf(node, relation, from);
-  if (affiliation !== 'owner' && affiliation !== 'publisher')
-    return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
+  if (!hasAccess(node, relation, from)) return readingRefusal(node, relation, from) ?? new StanzaError('forbidden');
   if (!isOn(node.options, 'persist_items')) return pubsubError('feature-not-implemented', 'unsupported');
+  const { change } = rightsOf(node, relation, from);
+  for (const id of change === 'any' ? [] : ids) {
+    const item = yield* storedItem(collection, node, id);
+    if (item === undefined && mayPublish(node, relation, from)) return new StanzaError('item-not-found');
+    if (item === undefined || !covers(change, item, from)) return notOwn();
+  }
   const removed = yield* ask({ op: 'item.remove', owner: collection.owner, node: name, ids });
   if (removed === 0) return new StanzaError('item-not-found');
   if (notify === 'true' || notify === '1' || isOn(node.options, 'notify_retract')) {

@@ -11,7 +11,8 @@ import { NS } from '../xml/namespaces.ts';
 import { affiliationOf, pubsubError, readingRefusal, subscriptionOf } from './access.ts';
 import { askOwners } from './approval.ts';
 import type { Asked } from './asked.ts';
-import { itemsEvent } from './events.ts';
+import { itemElement, itemsEvent } from './events.ts';
+import { isExpired } from './expiry.ts';
 import { keep } from './nodes.ts';
 import type { Node } from './nodes.ts';
 import type { ItemPage } from '../store/node-operations.ts';
@@ -63,15 +64,16 @@ export function* items(asked: Asked): Task<IqAnswer> {
   const refusal = readable({ ...asked, relation: asked.collection.relationOf(asked.from) });
   if (page === null || refusal instanceof StanzaError)
     return refusal instanceof StanzaError ? refusal : new StanzaError('item-not-found');
-  return answerOf(node, page, set !== undefined || page.more);
+  return answerOf(node, page, set !== undefined || page.more, asked.at);
 }
 
-function answerOf({ name }: Node, page: ItemPage, isPaged: boolean): Element {
+function answerOf({ name, options }: Node, page: ItemPage, isPaged: boolean, now: number): Element {
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   const list = answer.c('items', { node: name });
-  for (const { id, xml } of page.items) {
-    const item = list.c('item', { id });
-    if (xml !== '') item.cnode(parse(xml));
+  for (const item of page.items) {
+    if (isExpired(options, item, now)) continue;
+    const element = list.cnode(itemElement(options, item));
+    if (item.xml !== '') element.cnode(parse(item.xml));
   }
   if (isPaged) {
     const set = answer.c('set', { xmlns: NS.resultSets });
@@ -100,6 +102,7 @@ export function* subscribe(asked: Asked): Task<IqAnswer> {
       return beyond(collection.limits.people, 'subscribers of a node');
     node.subscriptions.add(address);
     yield* keep(collection, node, () => node.subscriptions.delete(address));
+    tellOwners(asked, node, address, subscriptionOf(node, address));
   }
   if (isPending) askOwners(asked, node, address);
   else if (optionOf(node.options, 'send_last_published_item') !== 'never' && isOn(node.options, 'persist_items')) {
@@ -112,7 +115,8 @@ export function* subscribe(asked: Asked): Task<IqAnswer> {
       maxLength: 0,
     });
     const [item] = page?.items ?? [];
-    if (item !== undefined) asked.tell(node, itemsEvent(node, item), from.full ?? from.bare);
+    if (item !== undefined && !isExpired(node.options, item, asked.at))
+      asked.tell(node, itemsEvent(node, item), from.full ?? from.bare, item.at);
   }
   const answer = new Element('pubsub', { xmlns: NS.pubsub });
   answer.c('subscription', { node: node.name, jid: address, subscription: subscriptionOf(node, address) });
@@ -123,14 +127,27 @@ export function* subscribe(asked: Asked): Task<IqAnswer> {
 export function* unsubscribe(asked: Asked): Task<IqAnswer> {
   const { collection, element, relation, from } = asked;
   const node = collection.nodes.get(element.attrs.node ?? '');
-  const address = subscriberIn(asked);
-  if (address instanceof StanzaError) return address;
+  const jid = parseJid(element.attrs.jid ?? '');
+  if (jid === undefined) return pubsubError('bad-request', 'invalid-jid');
+  if (jid.bare !== from.bare) return new StanzaError('forbidden'); // §6.2.3.3
+  const address = jid.full ?? jid.bare;
   if (node === undefined) return readingRefusal(undefined, relation, from) ?? new StanzaError('item-not-found');
   // To a requester who may not read the node, it looks like one that doesn't exist (THEOREMS T5).
   if (!node.subscriptions.delete(address))
     return readingRefusal(node, relation, from) ?? pubsubError('unexpected-request', 'not-subscribed');
   yield* keep(collection, node, () => node.subscriptions.add(address));
+  tellOwners(asked, node, address, 'none');
   return null;
+}
+
+/** Tells the owners of a node that a subscriber has come or gone, if they want that (§16.4.4 `notify_sub`). */
+function tellOwners(asked: Asked, node: Node, jid: string, subscription: string): void {
+  if (!isOn(node.options, 'notify_sub')) return;
+  const { owner } = asked.collection;
+  const owners = [...node.affiliations].flatMap(([each, affiliation]) => (affiliation === 'owner' ? [each] : []));
+  // The nodes of a service belong to a domain, which has no clients.
+  for (const each of owner.includes('@') ? [owner, ...owners] : owners)
+    asked.tell(node, new Element('subscription', { node: node.name, jid, subscription }), each);
 }
 
 /** The address to subscribe, which must be the requester's own (§6.1.3.1). */
@@ -147,8 +164,8 @@ export function ownSubscriptions({ collection: { nodes }, element, from }: Asked
   const list = answer.c('subscriptions', element.attrs);
   for (const node of nodes.values()) {
     if (element.attrs.node !== undefined && element.attrs.node !== node.name) continue;
-    for (const jid of [from.bare, from.full])
-      if (jid !== undefined && node.subscriptions.has(jid))
+    for (const jid of node.subscriptions)
+      if (jid === from.bare || jid.startsWith(`${from.bare}/`))
         list.c('subscription', { node: node.name, jid, subscription: subscriptionOf(node, jid) });
   }
   return answer;

@@ -1,10 +1,14 @@
 /** Dispatches requests to the nodes of one owner: one function for each child of `<pubsub/>`. Spec: XEP-0060 §5 to §8.
  *  Not here: whom the nodes belong to, and who is told of what is new (pep.ts, service.ts). @module */
 import type { IqAnswer } from '../kernel/feature.ts';
-import { StanzaError } from '../stanzas/error.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
+import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { NS } from '../xml/namespaces.ts';
+import { hasAccess, rightsOf } from './access.ts';
+import { expires, removeExpired } from './expiry.ts';
 import {
   affiliate,
   configuration,
@@ -19,6 +23,10 @@ import {
 import type { Asked } from './asked.ts';
 import { publish, purge, retract } from './publish.ts';
 import { items, ownAffiliations, ownSubscriptions, subscribe, unsubscribe } from './read.ts';
+import { inTurn } from './turns.ts';
+
+/** Requests that may wait for one node before those of anybody but its owners and publishers are refused. */
+const MOST_WAITING = 1_000;
 
 /** Does what one element asks. */
 export type Answering = (asked: Asked) => IqAnswer | Task<IqAnswer>;
@@ -44,11 +52,46 @@ const answering: ReadonlyMap<string, Answering> = new Map<string, Answering>([
 ]);
 
 /** Answers `<pubsub/>`. */
-export function answerPubsub(type: 'get' | 'set', asked: Omit<Asked, 'element'>): IqAnswer | Task<IqAnswer> {
-  const [element] = childElements(asked.payload);
+export function answerPubsub(
+  kernel: Kernel,
+  type: 'get' | 'set',
+  request: Omit<Asked, 'element'>,
+): IqAnswer | Task<IqAnswer> {
+  const { collection, payload, from, relation, at } = request;
+  const [element] = childElements(payload);
   if (element === undefined) return new StanzaError('bad-request');
-  const answer = answering.get(`${type} ${asked.payload.attrs.xmlns} ${element.name}`);
-  return answer === undefined
-    ? new StanzaError('feature-not-implemented', undefined, { name: 'unsupported', xmlns: NS.pubsubErrors })
-    : answer({ ...asked, element });
+  const answer = answering.get(`${type} ${payload.attrs.xmlns} ${element.name}`);
+  if (answer === undefined)
+    return new StanzaError('feature-not-implemented', undefined, { name: 'unsupported', xmlns: NS.pubsubErrors });
+  const asked = { ...request, element };
+  const { node: name = '' } = element.attrs;
+  const waiting = collection.turns?.get(name)?.queue.length;
+  if (waiting === undefined && !isExclusive(asked)) return answer(asked);
+  const named = collection.nodes.get(name);
+  if ((waiting ?? 0) >= MOST_WAITING && named !== undefined && rightsOf(named, relation, from).change !== 'any')
+    return beyond(MOST_WAITING, 'requests that wait for one node');
+  // The roster may change while the request waits.
+  const current = (): Asked => ({ ...asked, relation: collection.relationOf(from) });
+  return inTurn(
+    kernel,
+    collection,
+    name,
+    () => isExclusive(current()),
+    function* () {
+      const node = collection.nodes.get(name);
+      if (node !== undefined && hasAccess(node, current().relation, from)) yield* removeExpired(collection, node, at);
+      const given = answer(current());
+      return isTask(given) ? yield* given : given;
+    },
+  );
+}
+
+/** Whether a request waits for the store before it writes or removes items, and so needs its node to itself: it
+ *  creates the node, removes expired items, or must know the items' authors. */
+function isExclusive({ collection, element, relation, from }: Asked): boolean {
+  const node = collection.nodes.get(element.attrs.node ?? '');
+  if (node === undefined) return element.name === 'publish' && (relation.isOwner || relation.isCreator === true);
+  const changesItems = element.name === 'publish' || element.name === 'retract';
+  const needsItems = expires(node.options) || (changesItems && rightsOf(node, relation, from).change === 'own');
+  return needsItems && hasAccess(node, relation, from);
 }

@@ -301,3 +301,14 @@ test('clients find what they look for before they use it (XEP-0163 §6.1)', asyn
       ?.getChildren('item'),
   ).toEqual([]);
 });
+
+test('the domain lists the features by which Smack decides that PEP and OMEMO are available', async () => {
+  const { answer } = await ask(juliet, 'get', `<query xmlns="${NS.discoInfo}"/>`, 'localhost');
+  const wanted = ['', '#auto-create', '#auto-subscribe', '#filtered-notifications'].map((name) => NS.pubsub + name);
+  expect(
+    answer
+      .getChild('query')
+      ?.getChildElements()
+      .map(({ attrs }) => attrs.var),
+  ).toEqual(expect.arrayContaining(wanted));
+});

@@ -14,6 +14,7 @@ import { readingRefusal } from '../../pubsub/access.ts';
 import { audienceOf } from '../../pubsub/audience.ts';
 import type { Audience } from '../../pubsub/audience.ts';
 import { eventMessage, lastItemXml, typeOfEvents } from '../../pubsub/events.ts';
+import { isExpired } from '../../pubsub/expiry.ts';
 import { readNodes, restored } from '../../pubsub/nodes.ts';
 import type { Collection, Node, Relation } from '../../pubsub/nodes.ts';
 import type { LastItem, NodeRecord, ReaderStanding } from '../../store/node-operations.ts';
@@ -71,6 +72,7 @@ export class AccountNodes {
         limits: this.#limits,
         nodes,
         named: 0,
+        groups: () => [...(account.roster?.records.values() ?? [])].flatMap(({ groups }) => groups),
         relationOf: (somebody) => relationIn(account, somebody),
       });
       return yield* work({ account, collection });
@@ -80,15 +82,16 @@ export class AccountNodes {
   }
 
   /** Sends an event to those who are interested in a node and may read it.
-   *  @param only the one address to tell */
-  tell(account: Account, node: Node, event: Element, only?: string): void {
+   *  @param only the one address to tell
+   *  @param since when it happened, for an event that is not new */
+  tell(account: Account, node: Node, event: Element, only?: string, since?: number): void {
     const wanting =
       only === undefined ? this.#recipientsOf(account, node) : [parseJid(only)].filter((jid) => jid !== undefined);
     const recipients = wanting.filter((jid) => mayHear(this.#kernel, account, node, jid));
     const key = keyOf(account.jid, node.name);
     if (this.#lastItemsReaders.size > 0 && event.getChild('item') !== undefined)
       for (const { full = '' } of recipients) this.#lastItemsReaders.get(full)?.told.add(key);
-    const message = eventMessage(account.jid, node, event);
+    const message = eventMessage(account.jid, node, event, since);
     const { home } = this.#kernel;
     if (home !== undefined && only === undefined) {
       const told = tellHomes(home, account, node, message, (jid) => mayHear(this.#kernel, account, node, jid));
@@ -212,7 +215,7 @@ export class AccountNodes {
     )
       return true;
     const key = keyOf(owner, name);
-    if (told.has(key) || account?.isLeaving === true) return true;
+    if (told.has(key) || account?.isLeaving === true || isExpired(node.options, item, this.#kernel.at)) return true;
     const isLoaded = account?.exists !== undefined && account.roster !== undefined;
     if (!isLoaded && (standing === undefined || standing.isGuarded)) return false;
     const mayRead = isLoaded

@@ -6,8 +6,8 @@ import type { PubsubConfig } from '../../config.ts';
 import { defaultPubsubLimits } from '../../config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest, PrivateDocument } from '../../kernel/feature.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import { readingRefusal } from '../../pubsub/access.ts';
 import { aboutNode, itemsOfNode, listNodes } from '../../pubsub/discovery.ts';
+import { expires } from '../../pubsub/expiry.ts';
 import type { Relation } from '../../pubsub/nodes.ts';
 import { answerPubsub } from '../../pubsub/requests.ts';
 import { StanzaError } from '../../stanzas/error.ts';
@@ -64,6 +64,11 @@ const nodeFeatures = [
     'subscribe',
   ].map(feature),
 ];
+/** The features that clients look for at the domain: Smack before it uses PEP or OMEMO, others for XEP-0223. */
+const serverFeatures = [
+  NS.pubsub,
+  ...['auto-create', 'auto-subscribe', 'filtered-notifications', 'publish-options'].map(feature),
+];
 const bookmarkFeatures = [`${NS.bookmarks}#compat`, `${NS.bookmarks}#compat-pep`, 'urn:xmpp:bookmarks-conversion:0'];
 const avatarFeatures = ['urn:xmpp:pep-vcard-conversion:0'];
 const identity = { category: 'pubsub', type: 'pep' } as const;
@@ -82,14 +87,22 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
     ...(convertsAvatars ? avatarFeatures : []),
   ];
 
+  const allLimits = { ...defaultPubsubLimits, ...limits };
+
   function answer(host: Host, { type, payload, from, account: owner = from.bare }: IqRequest): Task<IqAnswer> {
     const nodes = nodesOf(host);
     const [element] = childElements(payload);
     const node = element?.attrs.node;
     return nodes.with<IqAnswer>(owner, function* (owned) {
       const isOwn = owner === from.bare;
-      if (owned === undefined)
-        return isOwn ? new StanzaError('not-allowed') : (readingRefusal(undefined, nobody, from) ?? null);
+      if (owned === undefined && isOwn) return new StanzaError('not-allowed');
+      if (owned === undefined) {
+        // A missing account answers as one without nodes does to a stranger, so that no request tells them apart.
+        const collection = { owner, limits: allLimits, nodes: new Map(), named: 0, relationOf: () => nobody };
+        const asked = { collection, from, relation: nobody, at: host.at, payload, tell: () => {} };
+        const given = answerPubsub(kernelOf(host), type, asked);
+        return isTask(given) ? yield* given : given;
+      }
       const { account, collection } = owned;
       const asked = {
         collection,
@@ -104,7 +117,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         return yield* answerAsList(nodes, owned, { ...asked, element });
       if (type === 'get' && isOwn && node === NS.bookmarks && element?.name === 'items' && !collection.nodes.has(node))
         return emptyNode();
-      const given = answerPubsub(type, asked);
+      const given = answerPubsub(kernelOf(host), type, asked);
       const answered = isTask(given) ? yield* given : given;
       if (convertsAvatars && type === 'set' && isOwn && node === NS.avatarMetadata) yield* changePhoto(nodes, account);
       if (convertsBookmarks && type === 'set' && node === NS.bookmarks && !(answered instanceof StanzaError))
@@ -125,6 +138,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
       && account.nodes?.nodes.has(node) === true
       && node !== NS.avatarMetadata
       && !hasBookmarks(node)
+      && !expires(account.nodes.nodes.get(node)?.options ?? {})
     );
   }
 
@@ -156,7 +170,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         const answered =
           about === 'info'
             ? aboutNode(owned?.collection, node, relation, from)
-            : yield* itemsOfNode(owned?.collection, node, relation, from);
+            : yield* itemsOfNode(owned?.collection, node, relation, from, host.at);
         // To a stranger, a node that it may not read looks like one that doesn't exist (XEP-0030 §8).
         if (relation.isSubscriber || !(answered instanceof StanzaError)) return answered;
         return about === 'info'
@@ -195,11 +209,10 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
   return {
     name: 'pep',
     ...(domain !== undefined && {
-      service: (host: Host) =>
-        new PubsubService(kernelOf(host), domain, { ...defaultPubsubLimits, ...limits }, publicFeatures),
+      service: (host: Host) => new PubsubService(kernelOf(host), domain, allLimits, publicFeatures),
     }),
     serverIdentities: [identity],
-    serverFeatures: [feature('publish-options')],
+    serverFeatures,
     accountIdentities: [identity],
     accountFeatures,
     iq: [NS.pubsub, NS.pubsubOwner].map((xmlns) => ({

@@ -115,16 +115,16 @@ export class PubsubService implements Service {
     if (xmlns === NS.discoItems && isGet)
       return node === undefined
         ? listNodes(collection, relation, from)
-        : yield* itemsOfNode(collection, node, relation, from);
+        : yield* itemsOfNode(collection, node, relation, from, this.#kernel.at);
     if (payload.name !== 'pubsub' || (xmlns !== NS.pubsub && xmlns !== NS.pubsubOwner))
       return new StanzaError('service-unavailable');
-    const answer = answerPubsub(type, {
+    const answer = answerPubsub(this.#kernel, type, {
       collection,
       from,
       relation,
       at: this.#kernel.at,
       payload,
-      tell: (about, event, only) => this.#tell(about, event, only),
+      tell: this.#tell.bind(this),
       send: (to, content) => this.#send(to, content),
     });
     return isTask(answer) ? yield* answer : answer;
@@ -137,11 +137,11 @@ export class PubsubService implements Service {
   }
 
   /** Sends an event to the subscribers who may still read the node. */
-  #tell(node: Node, event: Element, only?: string): void {
+  #tell(node: Node, event: Element, only?: string, since?: number): void {
     const recipients = [...(only === undefined ? node.subscriptions : [only])].flatMap((address) => {
       const jid = parseJid(address);
       return jid === undefined || readingRefusal(node, this.#relationOf(jid), jid) !== undefined ? [] : [jid];
     });
-    deliverCopies(this.#kernel, eventMessage(this.domain, node, event), recipients);
+    deliverCopies(this.#kernel, eventMessage(this.domain, node, event, since), recipients);
   }
 }
