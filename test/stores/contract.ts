@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
+import { clockContract } from './contract-clock.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
@@ -37,6 +38,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     archiveContract(perform);
     waitingContract(perform);
     retentionContract(perform);
+    clockContract(perform);
     nodeContract(perform);
     itemContract(perform);
     orderContract(perform);

@@ -11,8 +11,8 @@ import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
-import type { Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
+import { childElements } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { write } from '../kernel/write.ts';
@@ -44,24 +44,31 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
   if (read === null) return new StanzaError('item-not-found', 'The archive has no message of this id.'); // §4.1.3
   const { page, results } = writePage(read, parsed, { from: owner, to: resource.jid, ids });
+  const range = yield* rangeRead(parsed, page);
   for (const xml of results) write(host, resource, xml);
-  noteRead(resource, parsed, page);
+  if (range !== undefined) (resource.cursor.fetched ??= new Fetched()).add(...range);
   return finOf(page, whole?.count, ids);
 }
 
-/** Records the range that a client has read without a gap: the page, and up to the id from which it was requested. A
- *  page that is filtered by peer or ids has gaps. */
-function noteRead(
-  resource: Resource,
-  { query: { with: peer, ids, start, end, after, before, isLast } }: ParsedQuery,
+/** The range that a client reads without a gap: the page, and up to the id from which it was requested. A page that is
+ *  filtered by peer or ids has gaps. */
+function* rangeRead(
+  { query: { owner, with: peer, ids, start, end, after, before, isLast } }: ParsedQuery,
   { messages }: ArchivePage,
-): void {
+): Task<Fetched['range']> {
   const first = messages[0]?.id;
   const last = messages.at(-1)?.id;
-  if (peer !== undefined || ids !== undefined || first === undefined || last === undefined) return;
+  if (peer !== undefined || ids !== undefined || first === undefined || last === undefined) return undefined;
   const isBehind = !isLast && after !== undefined && start === undefined;
   const isBefore = isLast && before !== undefined && end === undefined;
-  (resource.cursor.fetched ??= new Fetched()).add(isBehind ? after : first - 1, isBefore ? before - 1 : last);
+  if (start !== undefined || end !== undefined) {
+    // A filter by time skips a message that was stamped by a wrong clock, and that one is still to be delivered.
+    const between = { after: isBehind ? after : first, before: isBefore ? before : last };
+    const countTo = messages.filter(({ id }) => id > between.after && id < between.before).length;
+    const all = yield* ask({ op: 'archive.read', owner, ...between, isLast: false, limit: 0, maxLength: 0, countTo });
+    if (all?.count !== countTo) return undefined;
+  }
+  return [isBehind ? after : first - 1, isBefore ? before - 1 : last];
 }
 
 function* metadata(host: Host, { resource }: CoreRequest): Task<IqAnswer> {
@@ -70,9 +77,12 @@ function* metadata(host: Host, { resource }: CoreRequest): Task<IqAnswer> {
   return yield* metadataOf(resource.account.jid, idsOf(host, resource.account.jid));
 }
 
-/** Everything is archived, whatever a client asks for: a message that is missing on one device is taken for lost. The
- *  answer says so (XEP-0441 §2). */
-function preferences(): Element {
+/** Everything is archived: a message that is missing on one device is taken for lost. A request for anything else is
+ *  refused (XEP-0441 §2). A list in `<always/>` is refused too, since Siskin writes its exclusions there. */
+function preferences(_host: Host, { type, payload }: CoreRequest): IqAnswer {
+  const hasList = childElements(payload).some((list) => childElements(list).length > 0);
+  if (type === 'set' && (payload.attrs.default !== 'always' || hasList))
+    return new StanzaError('feature-not-implemented', 'This server archives all messages.');
   const answer = new Element('prefs', { xmlns: NS.archive, default: 'always' });
   answer.c('always');
   answer.c('never');

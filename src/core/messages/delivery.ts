@@ -4,6 +4,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
+import { isWaiting } from '../stanzas/time.ts';
 import type { DeliveryEvent } from '../../../machines/delivery.ts';
 import { release } from '../accounts/account.ts';
 import { numberIn, textOf } from '../archive/marked.ts';
@@ -40,7 +41,7 @@ export function advanceDelivery(kernel: Kernel, resource: Resource, event: Deliv
 
 /** Whether the store may have messages that a resource has not had, and may be asked for them now. */
 export const isBehind = (kernel: Kernel, { account: { kept, forgotten }, cursor }: Resource): boolean =>
-  kept !== forgotten && kept !== cursor.upTo && kernel.at >= cursor.retryAt;
+  kept !== forgotten && kept !== cursor.upTo && !isWaiting(kernel.at, cursor.retryAt, RETRY_AFTER);
 
 /** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
  *  the store by itself, so one that does not read is in nobody's way. */

@@ -3,6 +3,7 @@
 import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { PRE_AUTH } from '../shards.ts';
+import { isWaiting } from '../stanzas/time.ts';
 
 /** Milliseconds between two times that it is looked for. */
 const PAUSE = 600_000;
@@ -20,7 +21,7 @@ export function tidy(kernel: Kernel): void {
     at,
     config: { archive, home },
   } = kernel;
-  if (archive === undefined || at < kernel.tidyAt || home?.shard === PRE_AUTH) return;
+  if (archive === undefined || isWaiting(at, kernel.tidyAt, PAUSE) || home?.shard === PRE_AUTH) return;
   kernel.tidyAt = at + PAUSE;
   const before = at - retentionOf(kernel.config);
   const bite = (): void =>

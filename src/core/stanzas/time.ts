@@ -12,3 +12,7 @@ export function timeOf(text: string | undefined): number | undefined {
 export function stampOf(at: number): string {
   return new Date(at).toISOString();
 }
+
+/** Whether a pause that ends at `until` still lasts. It is over, too, when the clock was set back to before its start.
+ *  All three are milliseconds. */
+export const isWaiting = (now: number, until: number, pause: number): boolean => now < until && until - now <= pause;

@@ -56,7 +56,8 @@ export interface ArchiveQuery {
 
 /** One message as it is kept. `id` is a whole number above 0 and below 2^53. It grows with each message of an archive,
  *  is that of no other message in the whole store, and never comes again. `at` is the time of the entry; a store may
- *  count time by its numbers, and give a message the time of the one before it when the clock has gone back. */
+ *  give a message the time of the one before it when the clock has gone back. The package's stores do that only for a
+ *  few seconds, so that a clock that was ahead does not change the times of later messages. */
 export interface ArchivedMessage extends Pick<ArchiveEntry, 'peer' | 'at' | 'xml' | 'sender'> {
   readonly id: number;
 }

@@ -2,7 +2,7 @@
  *  @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../core/store/archive-operations.ts';
-import { firstAt, numberAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
+import { numberAt, numbersIn, ownTime, partsOf, timeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
 
 /** One archived message. The offline queue shares this object, and with it the text.
@@ -24,7 +24,15 @@ export class Archives {
 
   append({ owner, peer, at, xml, sender }: Omit<ArchiveEntry, 'offline'>): Kept {
     const id = (this.#last = numberAt(at, this.#last));
-    const kept = { id, owner, peer, at: timeOf(id), xml, ...(sender !== undefined && { sender }), isExpired: false };
+    const kept = {
+      id,
+      owner,
+      peer,
+      at: ownTime(id, at) ?? timeOf(id),
+      xml,
+      ...(sender !== undefined && { sender }),
+      isExpired: false,
+    };
     const archive = this.#byOwner.get(owner) ?? new Map<number, Kept>();
     this.#byOwner.set(owner, archive.set(id, kept));
     this.#all.set(id, kept);
@@ -38,11 +46,13 @@ export class Archives {
   read(query: ArchiveQuery): ArchivePage | null {
     const { owner, with: peer, ids, countTo, isLast } = query;
     if (numbersIn(query).some((id) => this.find(owner, id) === undefined)) return null;
-    const [first, last] = rangeOf(query);
+    const { after = -1, before = Infinity, start = 0, end = Infinity } = query;
     const found = [...(this.#byOwner.get(owner)?.values() ?? [])].filter(
       (message) =>
-        message.id >= first
-        && message.id <= last
+        message.id > after
+        && message.id < before
+        && message.at >= start
+        && message.at <= end
         && (ids?.includes(message.id) ?? true)
         && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]),
     );
@@ -66,7 +76,8 @@ export class Archives {
   expire(before: number, limit: number): number {
     let count = 0;
     for (const kept of this.#all.values()) {
-      if (count >= limit || kept.id >= firstAt(before)) break;
+      if (count >= limit) break;
+      if (kept.at >= before) continue;
       kept.isExpired = true;
       this.#all.delete(kept.id);
       this.#byOwner.get(kept.owner)?.delete(kept.id);

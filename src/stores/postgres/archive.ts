@@ -1,7 +1,7 @@
 /** The archives of accounts and rooms, in PL/pgSQL. Not here: what numbers mean (../archive.ts), how this is written
  *  (procedure.ts). @module */
 import type { ArchivedMessage } from '../../core/store/archive-operations.ts';
-import { firstAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
+import { firstAt, messageTimeSql, numbersIn, partsOf, periodOf, rangeOf, timeOfSql, toleranceMs } from '../archive.ts';
 import { fitting } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { lockKeys } from './ownership.ts';
@@ -14,16 +14,24 @@ const unusedPeers =
   'FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL';
 
 const message =
-  "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml";
+  "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml, "
+  + `${messageTimeSql} AS at`;
 
 /** Reads a page and counts, both by one index. With `owner = _owner` the planner may walk through the messages of
  *  everybody, since they are in the right order too. With `= ANY` the column stays a part of the order, which only one
  *  index has. */
 function reading(condition: string, ...order: readonly string[]): string {
-  const range = `FROM archive WHERE ${condition} AND id BETWEEN (r->'range'->0)::bigint AND (r->'range'->1)::bigint`;
+  const range = `FROM archive WHERE ${condition} AND id BETWEEN (r->'range'->0)::bigint AND _last`;
+  const inPeriod = `${messageTimeSql} BETWEEN _start AND _end`;
+  const counting = (rows: string): string =>
+    `SELECT count(*) INTO _count FROM (SELECT ${rows} ORDER BY ${order.join()} `
+    + "LIMIT (r->'countTo')::bigint + 1) AS counted;";
+  // A count without a period needs only the index.
   return `
-    ${pagingBy(`SELECT ${message} ${range}`, ...order)}
-    IF r ? 'countTo' THEN SELECT count(*) INTO _count FROM (SELECT ${range} ORDER BY ${order.join()} LIMIT (r->'countTo')::bigint + 1) AS counted; END IF;`;
+    ${pagingBy(`SELECT ${message} ${range} AND (_start IS NULL OR ${inPeriod})`, ...order)}
+    IF r ? 'countTo' AND _start IS NULL THEN ${counting(range)}
+    ELSIF r ? 'countTo' THEN ${counting(`${range} AND ${inPeriod}`)}
+    END IF;`;
 }
 
 /** SQL that is needed only where other nodes write to the database too. */
@@ -114,7 +122,9 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
       IF _queued = 'full' AND (r->'offline'->'required')::boolean THEN RETURN '{"id": 0, "waits": false}'; END IF;
       IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
-      INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml');
+      INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted)
+      VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml',
+        CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
     END`,
   ),
@@ -125,8 +135,16 @@ export const archiveFunctions = (use: Use): readonly string[] => [
     DECLARE
       _owner bigint := (SELECT id FROM owner WHERE jid = r->>'owner'); _peer bigint := (SELECT id FROM peer WHERE jid = r->'with'->>0);
       _resource text := r->'with'->>1; _page jsonb[] := '{}'; _count bigint;
+      _start bigint := (r->'period'->0)::bigint; _end bigint := (r->'period'->1)::bigint;
+      _last bigint := (r->'range'->1)::bigint;
     BEGIN
       IF EXISTS (SELECT FROM jsonb_array_elements(r->'numbers') WHERE NOT is_archived(r->>'owner', value::bigint)) THEN RETURN NULL; END IF;
+      IF (r->'hasEnd')::boolean THEN
+        _last := coalesce((
+          SELECT id FROM archive WHERE owner = ANY (ARRAY[_owner]) AND accepted <= _end
+            AND id > _last AND id < coalesce((r->'before')::bigint, ${Number.MAX_SAFE_INTEGER})
+          ORDER BY owner DESC, id DESC LIMIT 1), _last);
+      END IF;
       IF r ? 'ids' THEN ${reading(`id = ANY (${texts('ids')}::bigint[]) ` + `AND (NOT r ? 'with' OR ` + 'peer = _peer) AND (_resource ' + 'IS NULL OR resource = _resource)', 'id')}
       ELSIF _resource IS NOT NULL THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner ' + '= _owner AND resource = _resource', 'archive.peer', 'id')}
       ELSIF r ? 'with' THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner = _owner', 'archive.peer', 'id')}
@@ -149,15 +167,14 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
     send: (query) => ({
       numbers: numbersIn(query),
       range: rangeOf(query),
+      period: periodOf(query),
+      hasEnd: query.end !== undefined,
       ...(query.with !== undefined && { with: partsOf(query.with) }),
     }),
     sql: 'BEGIN RETURN read_archive(r); END',
-    reply: (page: { rows: Omit<ArchivedMessage, 'at'>[]; count: number | null } | null, query) => {
+    reply: (page: { rows: ArchivedMessage[]; count: number | null } | null, query) => {
       if (page === null) return null;
-      const [messages, more] = fitting(
-        page.rows.map((row) => ({ ...row, at: timeOf(row.id) })),
-        query,
-      );
+      const [messages, more] = fitting(page.rows, query);
       return { messages, more, ...(page.count !== null && { count: page.count }) };
     },
   },
@@ -165,7 +182,10 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
     sql: found("UPDATE archive SET xml = r->>'xml' WHERE id = (r->'id')::bigint AND is_archived(r->>'owner', id)"),
   },
   'archive.expire': {
-    send: ({ before }) => ({ before: firstAt(before) }),
+    send: ({ before }) => ({
+      before: firstAt(before),
+      time: Math.min(Math.max(Math.ceil(before), 0), Number.MAX_SAFE_INTEGER),
+    }),
     sql: `
       DECLARE _limit bigint := (r->'limit')::bigint; _count bigint;
       BEGIN
@@ -174,7 +194,10 @@ export const archiveProcedures: ProceduresOf<'archive'> = {
         IF NOT FOUND THEN RETURN '0'; END IF;
         _count := clear_archives(_limit);
         _count := _count + clear_nodes(_limit - _count);
-        RETURN to_jsonb(_count + remove_messages(ARRAY(SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count)));
+        _count := _count + remove_messages(ARRAY(
+          SELECT id FROM archive WHERE id < (r->'before')::bigint ORDER BY id LIMIT _limit - _count));
+        RETURN to_jsonb(_count + remove_messages(ARRAY(
+          SELECT id FROM archive WHERE accepted < (r->'time')::bigint ORDER BY accepted LIMIT _limit - _count)));
       END`,
   },
 };

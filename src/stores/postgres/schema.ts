@@ -129,6 +129,11 @@ export const migrations: readonly string[] = [
   CREATE TABLE account_lock (account text COLLATE "C" PRIMARY KEY, life text COLLATE "C" NOT NULL REFERENCES life ON DELETE CASCADE);
   CREATE SEQUENCE archive_number;
   `,
+  `
+  ALTER TABLE archive ADD COLUMN accepted bigint;
+  CREATE INDEX archive_accepted ON archive (accepted) WHERE accepted IS NOT NULL;
+  CREATE INDEX archive_owner_accepted ON archive (owner, id, accepted) WHERE accepted IS NOT NULL;
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

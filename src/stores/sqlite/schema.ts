@@ -160,6 +160,12 @@ export const migrations: readonly string[] = [
   -- A page is one range of this index, which ends with the number of the row.
   CREATE INDEX item_node ON item (node);
   `,
+  `
+  -- The time of a message whose id is ahead of it, because the clock was set back; otherwise NULL (archive.ts).
+  ALTER TABLE archive ADD COLUMN accepted INTEGER;
+  CREATE INDEX archive_accepted ON archive (accepted) WHERE accepted IS NOT NULL;
+  CREATE INDEX archive_owner_accepted ON archive (owner, id, accepted) WHERE accepted IS NOT NULL;
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -3,7 +3,7 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchiveOutcome } from '../../core/store/archive-operations.ts';
-import { firstAt, numberAt, numbersIn, partsOf, rangeOf, timeOf } from '../archive.ts';
+import { firstAt, messageTimeSql, numberAt, numbersIn, ownTime, partsOf, periodOf, rangeOf } from '../archive.ts';
 import { fitting } from '../operations.ts';
 import type { OperationsOf } from '../operations.ts';
 import { lastNumber } from './sqlite-known.ts';
@@ -35,7 +35,7 @@ function appending(
   known: IdCache,
 ): OperationsOf<'archive'>['archive.append'] {
   const insert = database.prepare(
-    'INSERT INTO archive (id, owner, peer, resource, sender, xml) VALUES (?, ?, ?, ?, ?, ?)',
+    'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted) VALUES (?, ?, ?, ?, ?, ?, ?)',
   );
   const append = ({ owner: jid, peer, at, xml, sender, offline }: ArchiveEntry): ArchiveOutcome => {
     const owner = known.ensureOwner(jid);
@@ -45,7 +45,7 @@ function appending(
     if (place === 'full' && offline?.required === true) return { id: 0, waits: false };
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
-    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml);
+    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at));
     if (place === undefined) return { id };
     if (typeof place === 'string') return { id, waits: false };
     queue.fill(place, { at, xml: '', archived: id, ...offline });
@@ -64,6 +64,9 @@ const accessPaths = {
     + 'peer) AND resource IS ifnull(?, resource) AND id IN (SELECT value FROM json_each(?))',
 } as const;
 
+/** Without a period no row is read for this, so a count needs only the index. */
+const inPeriod = `(? IS NULL OR ${messageTimeSql} BETWEEN ? AND ?)`;
+
 interface PageStatements {
   readonly oldest: StatementSync;
   readonly newest: StatementSync;
@@ -72,12 +75,15 @@ interface PageStatements {
 
 function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'>['archive.read'] {
   const has = database.prepare('SELECT 1 FROM archive WHERE id = ? AND owner = ?');
+  const lastUntil = database.prepare(`
+    SELECT max(id) AS id FROM archive INDEXED BY archive_owner_accepted
+    WHERE owner = ? AND id > ? AND id < ? AND accepted <= ?`);
   const prepared = Object.fromEntries(
     Object.entries(accessPaths).map(([name, path]) => {
       const page =
         'SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, '
-        + `resource, sender, xml FROM ${path} ORDER BY id`;
-      const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} LIMIT ?)`;
+        + `resource, sender, xml, ${messageTimeSql} AS at FROM ${path} AND ${inPeriod} ORDER BY id`;
+      const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} AND ${inPeriod} LIMIT ?)`;
       return [
         name,
         {
@@ -96,12 +102,20 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
     const [bare, resource] = peer === undefined ? [null, null] : partsOf(peer);
     const number = bare === null ? null : (known.peer(bare) ?? 0);
     const path = ids !== undefined ? 'ids' : resource !== null ? 'resource' : number !== null ? 'peer' : 'owner';
+    const [first, last] = rangeOf(query);
+    const [start = null, end = null] = periodOf(query) ?? [];
+    const { before = Number.MAX_SAFE_INTEGER } = query;
+    const later = query.end === undefined ? null : (lastUntil.get(owner, last, before, end)?.['id'] as number | null);
     const values = [
       owner,
-      ...rangeOf(query),
+      first,
+      later ?? last,
       ...{ ids: [number, resource, JSON.stringify(ids)], resource: [number, resource], peer: [number], owner: [] }[
         path
       ],
+      start,
+      start,
+      end,
     ];
     const rows = prepared[path][isLast ? 'newest' : 'oldest'].iterate(
       ...values,
@@ -119,8 +133,9 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
 /** Rows one by one, so that no more is read than is asked for. */
 function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<ArchivedMessage> {
   for (const row of rows) {
-    const { id, peer, resource, sender, xml } = row as {
+    const { id, peer, resource, sender, xml, at } = row as {
       id: number;
+      at: number;
       peer: string;
       resource: string | null;
       sender: BareJid | null;
@@ -129,7 +144,7 @@ function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<Archive
     yield {
       id,
       peer: resource === null ? peer : `${peer}/${resource}`,
-      at: timeOf(id),
+      at,
       xml,
       ...(sender !== null && { sender }),
     };
@@ -178,10 +193,12 @@ function expiring(database: DatabaseSync, known: IdCache): OperationsOf<'archive
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
   const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ?');
+  const removeByTime = removing(database, known, 'SELECT id FROM archive WHERE accepted < ? ORDER BY accepted LIMIT ?');
   return ({ before, limit }) => {
     const messages = clear(limit);
     const cleared = messages + clearNodes(limit - messages);
-    return cleared + remove(firstAt(before), limit - cleared);
+    const count = cleared + remove(firstAt(before), limit - cleared);
+    return count + removeByTime(before, limit - count);
   };
 }
 

@@ -484,3 +484,50 @@ test('without an archive nothing is announced, and messages go as ever', async (
       .map((message) => [message.getChildText('body'), idIn(message)]),
   ).toEqual([['1', '']]);
 });
+
+test.each([
+  ['default="always"', '<always/><never/>', 'result'],
+  ['default="never"', '', 'feature-not-implemented'],
+  ['default="roster"', '', 'feature-not-implemented'],
+  ['default="always"', '<never><jid>nurse@localhost</jid></never>', 'feature-not-implemented'],
+  ['default="always"', '<always/><always><jid>nurse@localhost</jid></always>', 'feature-not-implemented'],
+])('preferences %s %s: %s, since everything is archived (XEP-0441 §2)', async (attribute, lists, outcome) => {
+  romeo.send(`<iq id="p" type="set"><prefs xmlns="${NS.archive}" ${attribute}>${lists}</prefs></iq>`);
+  const [answer] = await all(romeo);
+  expect(answer?.getChild('error')?.getChildElements()[0]?.name ?? answer?.attrs.type).toBe(outcome);
+});
+
+describe('a clock that was wrong', () => {
+  const day = 86_400_000;
+  async function sayAt(error: number, id: string, to = 'juliet@localhost') {
+    world.now += error;
+    say(to, id);
+    await world.settle();
+    world.now -= error;
+  }
+
+  test('does not hold up expiry', async () => {
+    await sayAt(3_650 * day, 'ahead');
+    await sayAt(0, 'right');
+    world.now += 31 * day;
+    await sayAt(0, 'later');
+    expect((await read(romeo)).bodies).toEqual(['ahead', 'later']);
+  });
+
+  test.each([
+    ['ahead', day, 'end', 60_000],
+    ['behind', -day, 'start', -60_000],
+  ])('%s: a stored message that a query by time has skipped is still delivered', async (_how, error, field, offset) => {
+    for (const [by, id] of [
+      [0, 'first'],
+      [error, 'wrong'],
+      [0, 'last'],
+    ] as const)
+      await sayAt(by, id, 'nurse@localhost');
+    const nurse = await world.connect('nurse', 'kitchen');
+    const { bodies } = await read(nurse, { [field]: new Date(world.now + offset).toISOString() });
+    expect(bodies).toEqual(['first', 'last']);
+    nurse.send('<presence/>');
+    expect((await all(nurse)).map((stanza) => stanza.getChildText('body'))).toContain('wrong');
+  });
+});

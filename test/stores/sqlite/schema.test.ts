@@ -75,6 +75,22 @@ test('schema: messages in a file of schema 4 wait as they did, and its accounts 
   expect(store['archive.read']({ owner: verona, isLast: true, limit: 9, maxLength: 9 })?.messages).toEqual([{ id: ids[1], peer: verona, at: 30, xml: '' }]);
 });
 
+test('schema: messages in a file of schema 6 keep their times, and one that is ahead changes no later time', () => {
+  migrate(database, migrations.slice(0, 6));
+  database.exec(`
+    INSERT INTO account (jid, roster_version, offline_sequence) VALUES ('${juliet}', 0, 0);
+    INSERT INTO owner (jid) VALUES ('${juliet}');
+    INSERT INTO peer (jid) VALUES ('${verona}');
+    INSERT INTO archive (id, owner, peer, xml) VALUES (10 * 1024, 1, 1, 'old'), (900000 * 1024, 1, 1, 'ahead')`);
+  migrate(database);
+  const store = sqliteOperations(database);
+  store['archive.append']({ entries: [{ owner: juliet, peer: verona, at: 20, xml: 'new' }] });
+  const read = (end: number) =>
+    store['archive.read']({ owner: juliet, end, isLast: false, limit: 9, maxLength: 99 })?.messages ?? [];
+  expect(read(1e6).map(({ xml, at }) => `${xml} ${at}`)).toEqual(['old 10', 'ahead 900000', 'new 20']);
+  expect(read(20).map(({ xml }) => xml)).toEqual(['old', 'new']);
+});
+
 test('schema: a migration that fails leaves the old schema whole', () => {
   migrate(database);
   const before = tables();
