@@ -14,6 +14,9 @@ interface Counted {
   readonly day: number;
 }
 
+/** The core gives a slot for a domain only to a component, which has no account and no quota. */
+const isComponent = ({ account }: Counted): boolean => !account.includes('@');
+
 /** The bytes of all accounts. */
 export class Usage {
   readonly #store: Store;
@@ -31,6 +34,7 @@ export class Usage {
   /** Adds a file to its account's usage.
    *  @returns the reason, if the file can't be added */
   add(file: Counted): Promise<'no account' | 'full' | undefined> {
+    if (isComponent(file)) return Promise.resolve(undefined);
     return this.#changes.run(file.account, async () => {
       const { account, size } = file;
       if (!(await this.#store.perform({ op: 'account.read', account })).exists) return 'no account';
@@ -43,6 +47,7 @@ export class Usage {
 
   /** Subtracts a file whose upload has failed. */
   remove(file: Counted): Promise<void> {
+    if (isComponent(file)) return Promise.resolve();
     return this.#changes.run(file.account, async () => {
       const document = await this.#store.perform({ op: 'document.read', account: file.account, ...usageDocument });
       // An account that was removed meanwhile has no usage.

@@ -9,6 +9,7 @@ import { standardFeatures } from '../../../src/core/features/all.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { parseBare } from '../../../src/core/stanzas/jid.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { Component } from '../../world/component.ts';
 import { InProcess, worldConfig } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
 
@@ -256,3 +257,19 @@ test('upload: what an upload gives back counts no more, and what is too old neit
   expect(fitsFrom(full, 1, 102 * dayMs, allowance)).toBe(102 * dayMs);
   expect(fitsFrom(withFile(full, -10, 100, 100 * dayMs, allowance), 10, 100 * dayMs, allowance)).toBe(100 * dayMs);
 });
+
+test.each(['gateway.localhost', 'tybalt@gateway.localhost/phone'])(
+  'upload: a component gets a secure address as %s, within the size of a file',
+  async (from) => {
+    const [domain, secret] = ['gateway.localhost', 'open sesame'];
+    await world.dispose();
+    world = new InProcess({ config: { files, components: [{ domain, secret }] } });
+    const gateway = new Component(world, domain, secret);
+    for (const size of ['1000', '1001'])
+      gateway.say(`<iq id="u" type="get" from="${from}" to="${service}">${request({ filename: 'a.png', size })}</iq>`);
+    await world.settle();
+    const { url, token } = slotIn(gateway.heard[0]!);
+    expect([url.protocol, tokens.read(token)?.account]).toEqual(['https:', domain]);
+    expect(String(gateway.heard[1])).toContain('<file-too-large');
+  },
+);

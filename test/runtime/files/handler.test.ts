@@ -93,6 +93,12 @@ async function said(text: string): Promise<string> {
 }
 
 describe('files over HTTP: an upload (§7)', () => {
+  test('of a component needs no account', async () => {
+    const slot = slotOf({ account: parseBare('gateway.localhost')! });
+    expect((await put(slot)).status).toBe(201);
+    expect(await (await fetch(at(slot.path))).text()).toBe('a rose');
+  });
+
   test('is answered with 201 when the file can be read, and counts', async () => {
     const slot = slotOf();
     expect((await put(slot)).status).toBe(201);

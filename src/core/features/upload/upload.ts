@@ -1,6 +1,7 @@
 /** The upload service: gives clients of this server an address to put a file at, and one to read it from. Spec:
  *  XEP-0363. Not here: the bytes (src/runtime/files). @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { filesOf } from '../../config.ts';
 import type { FilesConfig } from '../../config.ts';
 import type { IqAnswer } from '../../kernel/feature.ts';
@@ -54,19 +55,21 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   function* slotFor(request: Element, id: string, from: Jid): Task<IqAnswer> {
     const resource =
       from.resource === undefined ? undefined : kernel.accounts.get(from.bare)?.resources.get(from.resource);
-    if (resource?.account.exists !== true)
+    const isComponent = kernel.config.components?.some((component) => component.domain === from.domain) === true;
+    if (!isComponent && resource?.account.exists !== true)
       return new StanzaError('forbidden', `Only users of ${kernel.config.domain} can upload files.`);
     const wanted = wantedBy(request);
     if (wanted instanceof StanzaError) return wanted;
     const { name, size, type } = wanted;
     if (size > limits.maxBytes) return tooLarge(limits.maxBytes);
     const { at } = kernel;
-    const account = from.bare;
-    const used = yield* ask({ op: 'document.read', account, ...usageDocument });
+    // A component's files belong to its domain, and count towards no quota: it speaks for many people.
+    const account = isComponent ? (from.domain as BareJid) : from.bare;
+    const used = isComponent ? null : yield* ask({ op: 'document.read', account, ...usageDocument });
     const free = fitsFrom(used, size, at, limits);
     if (free > at) return overQuota(limits.accountBytes, free);
     slots += 1;
-    const file = tokens.nameFor(type, at, `${slots} ${resource.stream.id} ${from.full} ${id}`);
+    const file = tokens.nameFor(type, at, `${slots} ${resource?.stream.id ?? ''} ${from.full ?? from.bare} ${id}`);
     return slotElement(
       `${baseOf(config, resource)}/${file}/${escaped(name)}`,
       tokens.tokenFor({ id: file, name, size, type, account, until: at + slotMs }),
@@ -84,9 +87,10 @@ export function uploadService(kernel: Kernel, config: FilesConfig): Service {
   };
 }
 
-/** The base URL for a client; it depends on TLS, because a client without TLS is on this machine. */
-const baseOf = ({ url }: FilesConfig, { stream }: Resource): string =>
-  typeof url === 'function' ? url(stream.channel.secure) : url;
+/** The base URL for a client; it depends on TLS, because a client without TLS is on this machine. A component
+ *  passes the URL on to clients anywhere. */
+const baseOf = ({ url }: FilesConfig, resource: Resource | undefined): string =>
+  typeof url === 'function' ? url(resource?.stream.channel.secure ?? true) : url;
 
 /** §3. */
 function info(maxBytes: number): Element {
