@@ -35,7 +35,8 @@ export function serverInfo({ config, features }: Pick<Host, 'config' | 'features
   const query = infoOf(identities, features.flatMap(({ serverFeatures = [] }) => serverFeatures));
   const forms = features.flatMap((feature) => feature.serverForms?.(config) ?? []);
   for (const type of new Set(forms.map((form) => form.type))) {
-    const fields = forms.filter((form) => form.type === type).flatMap((form) => Object.entries(form.fields)).map(([name, values]) => ({ var: name, type: 'text-multi', values }));
+    const fields = forms.filter((form) => form.type === type).flatMap((form) => Object.entries(form.fields))
+      .map(([name, values]) => ({ var: name, type: 'list-multi', values }));
     query.cnode(formElement('result', type, fields));
   }
   return query;

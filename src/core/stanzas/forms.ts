@@ -55,7 +55,9 @@ export function formElement(type: 'form' | 'result', formType: string, fields: r
   if (instructions !== undefined) form.c('instructions').t(instructions);
   form.c('field', { var: 'FORM_TYPE', type: 'hidden' }).c('value').t(formType);
   for (const { var: name, type: fieldType, label, values = [], options = [], isRequired = false } of fields) {
-    const field = form.c('field', { var: name, ...(isTyped ? { type: fieldType } : {}), ...(label === undefined ? {} : { label }) });
+    // A field without a type may have one value only (XEP-0004 §3.2).
+    const typed = isTyped || values.length > 1 ? { type: fieldType } : {};
+    const field = form.c('field', { var: name, ...typed, ...(label === undefined ? {} : { label }) });
     for (const value of values) field.c('value').t(value);
     if (isRequired) field.c('required');
     if (type === 'form') for (const [value, text] of options) field.c('option', { label: text }).c('value').t(value);

@@ -114,6 +114,11 @@ function* withAccounts(
   return undefined;
 }
 
+/** A field that is registered as `text-single`, a type that can't have several values (XEP-0004 §3.2). */
+function texts(name: string, label: string, values: readonly string[]): FormField {
+  return { var: name, type: values.length > 1 ? 'text-multi' : 'text-single', label, values };
+}
+
 /** Reports the last logins, in the order of the accounts. */
 function* lastLogins(host: Host, call: CommandCall): Outcome {
   const known: [BareJid, string][] = [];
@@ -126,7 +131,11 @@ function* lastLogins(host: Host, call: CommandCall): Outcome {
   return {
     fields: [
       { ...accountsField, values: known.map(([jid]) => jid) },
-      { var: 'lastlogin', type: 'text-multi', label: 'Last login', values: known.map(([, at]) => at) },
+      texts(
+        'lastlogin',
+        'Last login',
+        known.map(([, at]) => at),
+      ),
     ],
     ...(others.length > 0 && {
       note: `The server knows no login of ${others.join(', ')}: it remembers logins only until it restarts.`,
@@ -172,12 +181,11 @@ function* rosters(host: Host, call: CommandCall): Outcome {
 function* statistics(host: Host, call: CommandCall): Outcome {
   const fields: FormField[] = [];
   const error = yield* withAccounts(host, call, { withContacts: true }, (jid, { contacts, resources }) => {
-    fields.push({ ...accountField, values: [jid] }, number('rostersize', 'Contacts', contacts.length), {
-      var: 'onlineresources',
-      type: 'text-multi',
-      label: 'Sessions',
-      values: resources,
-    });
+    fields.push(
+      { ...accountField, values: [jid] },
+      number('rostersize', 'Contacts', contacts.length),
+      texts('onlineresources', 'Sessions', resources),
+    );
   });
   return error ?? { fields };
 }
