@@ -87,11 +87,13 @@ function listOf({ attrs: { type } }: Element, services: readonly Attributes[]): 
 function credentialsFor(payload: Element, relays: readonly Attributes[]): IqAnswer {
   const { host, type, port } = ownChildren(payload, 'service')[0]?.attrs ?? {};
   if (host === undefined || type === undefined) return new StanzaError('bad-request');
-  const found = relays.filter(
+  const found = relays.find(
     (relay) => relay.host === host && relay.type === type && (port === undefined || relay.port === port),
   );
-  if (found.length === 0) return new StanzaError('item-not-found');
+  if (found === undefined) return new StanzaError('item-not-found');
+  // The credentials hold for every transport. Monal would apply a named one to each service that it asks about.
+  const service = Object.fromEntries(Object.entries(found).filter(([name]) => name !== 'transport'));
   const answer = new Element('credentials', { xmlns: NS.externalServices });
-  for (const relay of found) answer.c('service', relay);
+  answer.c('service', service);
   return answer;
 }

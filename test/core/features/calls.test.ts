@@ -85,8 +85,12 @@ test('what one logs in with is what coturn works out, good for a week, and fresh
 test.each([
   ['services of one kind (XEP-0215 §3.2)', services(' type="turn"'), ['turn udp 3478', 'turn tcp 3478']],
   ['services of a kind that there is none of', services(' type="ftp"'), []],
-  ['credentials (XEP-0215 §3.3)', credentials(`host="${host}" type="turns"`), ['turns tcp 5349']],
-  ['credentials for a port', credentials(`host="${host}" type="turn" port="3478"`), ['turn udp 3478', 'turn tcp 3478']],
+  ['credentials (XEP-0215 §3.3)', credentials(`host="${host}" type="turns"`), ['turns undefined 5349']],
+  [
+    'credentials for a port, which name no transport',
+    credentials(`host="${host}" type="turn" port="3478"`),
+    ['turn undefined 3478'],
+  ],
   ['credentials for what needs none', credentials(`host="${host}" type="stun"`), 'item-not-found'],
   ['credentials for somebody else', credentials('host="elsewhere.example" type="turn"'), 'item-not-found'],
   ['credentials for nobody', credentials('type="turn"'), 'bad-request'],
