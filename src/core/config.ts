@@ -8,6 +8,9 @@ export * from './config-services.ts';
 export interface Delays {
   /** From the transport's opening to resource binding (RFC 6120 §13.12). */
   readonly unauthenticatedTimeout: number;
+  /** The same for up to 100 clients under TLS at a time, whose users may be comparing a fingerprint; it counts only
+   *  where it is the longer of the two. 0 unless given. */
+  readonly slowLoginTimeout?: number;
   /** From the server's closing tag to the end of the connection (RFC 6120 §4.4). */
   readonly closeTimeout: number;
   /** How long a route waits for the answers that are owed to it (DESIGN D5). */
@@ -176,6 +179,7 @@ export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true
 
 /** In milliseconds. */
 export const defaultDelays: Required<Delays> = {
+  slowLoginTimeout: 0,
   unauthenticatedTimeout: 30_000, closeTimeout: 2_000, drainTimeout: 5_000, resumptionTimeout: 600_000, ackDelay: 1_000, requestTimeout: 60_000, linkTimeout: 30_000, idleTimeout: 600_000,
   returnTimeout: 10_000,
 };

@@ -104,9 +104,9 @@ describe.concurrent('header: what is served all the same', () => {
 });
 
 describe.concurrent('header: a second one', () => {
-  it('header: one inside an open stream is no first-level element there is (RFC 6120 §4.9.3.24)', async () => {
+  it('header: one inside an open stream ends it at once (RFC 6120 §4.9.3.1)', async () => {
     const client = await opened(await siege.tcp());
-    await expectExpelled(client.send(undeclared(header()) + closingTag), 'unsupported-stanza-type');
+    await expectExpelled(client.send(undeclared(header())), 'bad-format');
   });
 
   it('header: a stream that is over in one tag is closed without an error (RFC 6120 §4.4)', async () => {
@@ -146,15 +146,14 @@ describe.concurrent('header: a second one', () => {
 
   it('header: what came with SASL, before its success, is not the new stream\'s header (RFC 6120 §6.4.6)', async () => {
     const client = await opened(await siege.tcp());
-    await client.send(plain('mallory') + undeclared(header({ to: 'capulet.example' }))).hears('<success');
-    await client.send(header()).hears('</stream:features>');
-    expect(client.farewell().errors).toEqual([]);
-    client.destroy();
+    client.send(plain('mallory') + undeclared(header({ to: 'capulet.example' })));
+    await expectExpelled(client, 'bad-format');
   });
 
-  it('header: over a bound stream it changes nothing about who it is (RFC 6120 §4.9.3.24)', async () => {
+  it('header: over a bound stream it changes nothing about who it is (RFC 6120 §4.9.3.1)', async () => {
     const client = await authenticated(await siege.tcp(), 'mallory');
     await client.send(bind('twice')).hears('mallory@localhost/twice');
-    await expectExpelled(client.send(`<stream:stream from='juliet@localhost' to='localhost' version='1.0'/>`), 'unsupported-stanza-type');
+    client.send(`<stream:stream from='juliet@localhost' to='localhost' version='1.0'/>`);
+    await expectExpelled(client, 'bad-format');
   });
 });

@@ -82,6 +82,8 @@ export interface Config extends OtherDomains {
   readonly limits: Limits;
   readonly drainTimeoutMs: number;
   readonly unauthenticatedTimeoutMs: number;
+  /** Two minutes where neither this nor `unauthenticatedTimeoutMs` is given. */
+  readonly slowLoginTimeoutMs?: number;
   readonly offline: { readonly limit: number; readonly asideDays: number };
   /** Whose messages are archived, and for how long. */
   readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number };
@@ -167,6 +169,9 @@ function combine(sources: readonly ConfigSource[]): Config {
     data: resolve(sources[0]?.directory ?? '', config.data),
     admins: accountsOf('admins', config.admins, domain, sources),
     ...(config.pushText && { pushText: accountsOf('pushText', config.pushText, domain, sources) }),
+    // An operator who has chosen a time for logins gets no other unasked.
+    ...(sources.every(({ value }) => value['unauthenticatedTimeoutMs'] === undefined)
+      && { slowLoginTimeoutMs: config.slowLoginTimeoutMs ?? 120_000 }),
     registration: config.registration || config.openRegistration,
     inspector: inspectorOf(config.inspector, domain === 'localhost' && isLoopbackOnly(hosts)),
   };

@@ -38,6 +38,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...defaultConfig.delays,
     drainTimeout: drainTimeoutMs,
     unauthenticatedTimeout: unauthenticatedTimeoutMs,
+    slowLoginTimeout: config.slowLoginTimeoutMs ?? 0,
     closeTimeout: limits.closeTimeoutMs,
     linkTimeout: s2s.waitMs,
     idleTimeout: s2s.idleMs,

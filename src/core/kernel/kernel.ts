@@ -64,6 +64,10 @@ export class Kernel extends TaskRunner implements Host {
   readonly services = new Map<string, Service>();
   /** Of accounts that are away and were written to of late: to make them costs four times as much as an identifier. */
   readonly archiveIds = new Recent<ArchiveIds>(MOST_REMEMBERED);
+  /** The streams that have been given more time to log in (streams/login-time.ts). */
+  readonly slowLogins = new Set<StreamId>();
+  /** For each full account whose clients are being asked for a sign of life, the bindings that wait for that. */
+  readonly waitingToBind = new Map<BareJid, (() => void)[]>();
   /** When the archives are looked through next, in milliseconds since the epoch. */
   tidyAt = 0;
   /** How many messages the store was asked to keep for who is away. */

@@ -13,6 +13,12 @@ import { childElements, ownText } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
 import { Resource } from '../state/resources.ts';
 import type { Account, Stream } from '../state/resources.ts';
+import { askClient } from './sign-of-life.ts';
+import type { Task } from '../store/task.ts';
+
+/** How long the clients of a full account have to answer when one more wants to bind, in milliseconds. Smack waits
+ *  five seconds for the result. */
+const ANSWER_MS = 3_000;
 
 /** The `<bind/>` of a request to bind (RFC 6120 §7.4). */
 export function bindRequestOf(iq: Element): Element | undefined {
@@ -37,7 +43,7 @@ export function bindResource(kernel: Kernel, stream: Stream): void {
 export function bindAs(kernel: Kernel, stream: Stream, jid: BareJid, resourcepart: string): void {
   stream.isBusy = true;
   kernel.run(
-    acquire(kernel, jid),
+    prepare(kernel, stream, jid, resourcepart),
     (account) => {
       if (stream.state.matches('negotiating')) bind(kernel, stream, account, resourcepart);
       release(kernel, account);
@@ -50,13 +56,45 @@ export function bindAs(kernel: Kernel, stream: Stream, jid: BareJid, resourcepar
   );
 }
 
+/** Acquires the account. If it has no place for the resource, finds out which of its clients are dead. */
+function* prepare(kernel: Kernel, stream: Stream, jid: BareJid, resourcepart: string): Task<Account> {
+  const account = yield* acquire(kernel, jid);
+  const hasFormer = stream.client !== undefined && connectedOf(account).some(({ client }) => client === stream.client);
+  // While the clients are being asked, all are silent that have not answered yet.
+  const mustWait = stream.state.matches('negotiating') && !hasFormer && isFullFor(kernel, account, resourcepart)
+    && (kernel.waitingToBind.has(jid) || silentOf(account) === undefined);
+  if (mustWait) yield* kernel.until((done) => askClients(kernel, account, done));
+  return account;
+}
+
+/** Asks all clients of an account for a sign of life, once for all bindings that wait (RFC 6120 §4.6.1). */
+function askClients(kernel: Kernel, { jid, resources }: Account, done: () => void): void {
+  const { waitingToBind } = kernel;
+  if (waitingToBind.get(jid)?.push(done) !== undefined) return;
+  const waiting = [done];
+  waitingToBind.set(jid, waiting);
+  // The answer of a client that the server does not read from would not be heard.
+  for (const { stream } of [...resources.values()]) if (!stream.isPaused) askClient(kernel, stream);
+  kernel.startTimer(`bind ${jid}`, '', () => {
+    waitingToBind.delete(jid);
+    for (const goOn of waiting) goOn();
+  }, ANSWER_MS);
+}
+
+/** Those that are away take nobody's place (XEP-0198 §5). */
+const connectedOf = ({ resources }: Account): Resource[] =>
+  [...resources.values()].filter(({ isDetached }) => !isDetached);
+
+const isFullFor = ({ config }: Kernel, account: Account, resourcepart: string): boolean =>
+  !account.resources.has(resourcepart) && connectedOf(account).length >= config.resourceLimit;
+
+const silentOf = (account: Account): Resource | undefined => connectedOf(account).find(({ stream }) => stream.isSilent);
+
 function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: string): void {
   if (stream.login !== undefined) endFormer(kernel, stream, account);
-  const existing = account.resources.get(resourcepart);
-  // Those that are away take nobody's place (XEP-0198 §5).
-  const isFull = existing === undefined && [...account.resources.values()].filter(({ isDetached }) => !isDetached).length >= kernel.config.resourceLimit;
+  const isFull = isFullFor(kernel, account, resourcepart);
   // Who is probably dead gives its place to who is there.
-  const replaced = isFull ? [...account.resources.values()].find((resource) => resource.stream.isSilent) : existing;
+  const replaced = isFull ? silentOf(account) : account.resources.get(resourcepart);
   if (isFull && replaced === undefined) return fail(kernel, stream, 'resource-constraint'); // §7.6.2.1
   // The newer stream wins, and the older one is told (RFC 6120 §7.7.2.2 rule 3).
   if (replaced !== undefined) replace(kernel, replaced);

@@ -24,6 +24,7 @@ import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { resultOf } from '../stanzas/stanza.ts';
 import { streamErrorXml } from './error.ts';
 import { featuresXml } from './features.ts';
+import { extendLogin } from './login-time.ts';
 import { beginSasl, challengeXml, failureXml, isSasl, saslEvent, successXml } from './sasl.ts';
 import { answer, complete, sendOutcome } from './sasl2.ts';
 import { answerTo, isServed, OUR_VERSION } from './version.ts';
@@ -39,6 +40,7 @@ export function advanceStream(kernel: Kernel, stream: Stream, event: StreamEvent
   stream.state = state;
   if (stream.isBound && state.value !== 'bound') forgetRequest(kernel, stream);
   stream.isBound = state.value === 'bound';
+  if (kernel.slowLogins.size > 0 && !state.matches('negotiating')) kernel.slowLogins.delete(stream.id);
   if (state.value === 'closed') kernel.streams.delete(stream.id);
   // It has ended before it had the session that it asked for.
   if (stream.claims !== undefined && !state.matches('negotiating') && !stream.isBound) dropClaim(kernel, stream.claims);
@@ -115,6 +117,9 @@ function eventOf(kernel: Kernel, stream: Stream, element: Element): StreamEvent 
   if (isSasl(stream, xmlns)) return saslEvent(stream, element);
   if (xmlns === NS.streams && element.name === 'error') return { type: 'stream.ended' }; // RFC 6120 §4.9.1.1
   if (xmlns === NS.streamManagement && stream.state.matches({ negotiating: 'binding' })) return resumptionEvent(kernel, stream, element);
+  if (xmlns === NS.streamManagement && element.name === 'enable' && isBeforeLogin(stream)) {
+    return resumptionEvent(kernel, stream, element);
+  }
   if (xmlns === NS.server) return { type: 'stream.failed', condition: 'invalid-namespace' }; // RFC 6120 §4.8.3
   if (xmlns !== undefined || (element.name !== 'iq' && element.name !== 'message' && element.name !== 'presence')) {
     return { type: 'stream.failed', condition: 'unsupported-stanza-type' }; // RFC 6120 §4.9.3.24
@@ -126,6 +131,10 @@ function eventOf(kernel: Kernel, stream: Stream, element: Element): StreamEvent 
   if (element.name === 'iq' && isOpen(stream) && answerStranger(kernel, stream, element)) return undefined;
   return { type: 'stanza.received' };
 }
+
+/** Whether a stream is open, and neither a TLS handshake nor a login is under way. */
+const isBeforeLogin = ({ state }: Stream): boolean =>
+  (['unsecured', 'secured', 'unauthenticated'] as const).some((negotiating) => state.matches({ negotiating }));
 
 /** Only a session that was there before can be had without binding (XEP-0198 §3, §5). */
 function resumptionEvent(kernel: Kernel, stream: Stream, element: Element): StreamEvent | undefined {
@@ -241,7 +250,11 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       break;
     case 'startTimer': {
       const event = { type: effect.params.timer };
-      kernel.startTimer(timerOf(stream, event.type), effect.params.delay, () => advanceStream(kernel, stream, event));
+      const timer = timerOf(stream, event.type);
+      const timedOut = (): void => void advanceStream(kernel, stream, event);
+      kernel.startTimer(timer, effect.params.delay, () => {
+        if (!extendLogin(kernel, stream, timer, timedOut)) timedOut();
+      });
       break;
     }
     case 'cancelTimer':

@@ -2,9 +2,7 @@
  *  Spec: RFC 6120 §4.6.1, XEP-0199 §4.1. Not here: when it is asked, and when it is given up (src/runtime/connection/liveness.ts). @module */
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { advanceOutbox } from '../kernel/write.ts';
-import type { Stream } from '../state/resources.ts';
-import { pingXml } from '../stanzas/ping.ts';
+import { askClient } from '../sessions/sign-of-life.ts';
 
 /** Asks the other end of a stream, whatever it is. The question is marked as one: in a cluster the process that has
  *  the socket can't tell it from other output, and must not give up a peer that could not be asked. */
@@ -17,13 +15,4 @@ export function askPeer(kernel: Kernel, stream: StreamId): void {
   const at = effects.findLastIndex((effect) => effect.type === 'send' && effect.stream === stream);
   const question = effects[at];
   if (at >= before && question?.type === 'send') effects[at] = { ...question, isProbe: true };
-}
-
-/** One that has not bound a resource has a deadline anyway. */
-function askClient(kernel: Kernel, stream: Stream): void {
-  const { resource } = stream;
-  if (resource?.isReachable !== true) return;
-  stream.isSilent = true;
-  if (resource.outbox !== undefined) return advanceOutbox(kernel, resource, { type: 'ack.wanted' }); // no request that could be returned to the server later
-  kernel.send(stream, pingXml(kernel.config.domain, resource.jid, resource.nextRequestId()));
 }

@@ -6,6 +6,7 @@ import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { StreamHeader } from '../input.ts';
 import { dataOf, isSpace, malformed, sectionOf, StreamFault } from './characters.ts';
+import { NS } from './namespaces.ts';
 import { readStartTag } from './tag.ts';
 import { TokenReader } from './tokens.ts';
 import { appendText, openChild, openRoot } from './tree.ts';
@@ -152,6 +153,9 @@ export class StreamReader extends TokenReader {
     } else {
       if (this.#depth > this.limits.maxDepth) throw new StreamFault('policy-violation', 'elements nested too deeply');
       this.#open = openChild(tag, this.#open);
+      if (this.#depth === 1 && this.#open.namespace === NS.streams && this.#open.element?.name === 'stream') {
+        throw new StreamFault('bad-format', 'a stream header inside an open stream'); // RFC 6120 §4.9.3.1
+      }
       this.#declared = this.#open.declared + (this.#depth === 1 ? 0 : this.#declared);
       if (this.#declared > this.limits.maxStanzaBytes) throw new StreamFault('policy-violation', 'too many namespace declarations');
     }

@@ -43,7 +43,8 @@ export function hashedToken(channel: SaslChannel, mechanism: string, redeem: Red
       const end = message.indexOf(0);
       const proof = message.subarray(end + 1);
       const username = decodeUtf8(message.subarray(0, Math.max(end, 0)));
-      if (end < 1 || username === undefined || proof.length !== hashLength.sha256) return failure('malformed-request');
+      // After `not-authorized` a client uses its password; after `malformed-request` xmpp.js gives up.
+      if (end < 1 || username === undefined || proof.length !== hashLength.sha256) return failure('not-authorized');
       const account = accountOf(username, channel.domain);
       const redeemed =
         account && (await redeem(account, (token) => timingSafeEqual(proofOf(token, 'Initiator'), proof)));

@@ -158,6 +158,10 @@ function settled(socket: Socket, timeoutMs: number, begin: () => TLSSocket): Pro
       clearTimeout(deadline);
       secure.off('close', closed);
       secure.disableRenegotiation();
+      // That holds only for a server's socket. A client's socket reports a second handshake (RFC 6120 §5.3.5).
+      if (secure.getProtocol() === 'TLSv1.2') {
+        secure.once('secure', () => secure.destroy(new Error('the peer has renegotiated TLS')));
+      }
       resolve(secure);
     });
   });

@@ -48,6 +48,7 @@ const byDefault: Config = {
   limits: defaultLimits,
   drainTimeoutMs: 5000,
   unauthenticatedTimeoutMs: 30_000,
+  slowLoginTimeoutMs: 120_000,
   streamManagement: true,
   resumption: { seconds: 600, longestSeconds: 3600, sessions: 10, queueBytes: 4_194_304, waitingBytes: 268_435_456 },
   offline: { limit: 1000, asideDays: 30 },
@@ -88,6 +89,14 @@ describe('configuration: what holds', () => {
   test('an empty object is the whole configuration by default', () => {
     expect(parseConfig('{}', 'config.json')).toEqual(byDefault);
     expect(loadConfig({ options: {}, flags: new Map() })).toEqual(byDefault);
+  });
+
+  test.each([
+    [{ unauthenticatedTimeoutMs: 5_000 }, undefined],
+    [{ unauthenticatedTimeoutMs: 5_000, slowLoginTimeoutMs: 60_000 }, 60_000],
+    [{ slowLoginTimeoutMs: 0 }, 0],
+  ])('with %j a slow login gets %s ms', (written, ms) => {
+    expect(parseConfig(JSON.stringify(written), 'config.json').slowLoginTimeoutMs).toBe(ms);
   });
 
   test('the limits are those of the runtime, key by key', () => {

@@ -192,3 +192,27 @@ async function bound(more: string): Promise<Stranger> {
   for (const each of [header(), auth, header(` version="1.0"${more}`), bind]) await stranger.says(each);
   return stranger;
 }
+
+describe('negotiation: what comes at the wrong time', () => {
+  const enable = `<enable xmlns="${NS.streamManagement}"/>`;
+
+  test.each([['in the clear', clear, starttls, '<proceed'], ['under TLS', secure, auth, '<success']])(
+    '<enable/> before a login %s fails, and the stream goes on (XEP-0198 §3)',
+    async (_where, channel, next, answer) => {
+      const stranger = new Stranger(channel);
+      await stranger.says(header());
+      expect(sentIn(await stranger.says(enable))).toEqual([expect.stringMatching(/^<failed .*<unexpected-request/)]);
+      expect(sentIn(await stranger.says(next))).toEqual([expect.stringContaining(answer)]);
+    },
+  );
+
+  test.each([
+    ['before a login', [header()]],
+    ['before binding', [header(), auth, header()]],
+    ['in a session', [header(), auth, header(), bind]],
+  ])('a second header %s ends the stream (RFC 6120 §4.9.3.1)', async (_when, before) => {
+    const stranger = new Stranger(secure);
+    for (const text of before) await stranger.says(text);
+    expect(sentIn(await stranger.says(header()))).toEqual([expect.stringContaining('<bad-format')]);
+  });
+});

@@ -385,11 +385,20 @@ describe('SASL2: bad input has its answer', () => {
     await world.dispose();
     world = new InProcess({ config: { resourceLimit: 1 } });
     await world.account('juliet');
-    await world.connect('juliet', 'balcony');
-    const { client, answer } = await answerTo(asking(agent() + bind()));
+    const balcony = await world.connect('juliet', 'balcony');
+    const staysAlive = async () => {
+      expect(String(await balcony.next())).toContain('<ping');
+      balcony.send('<iq type="result" id="alive" to="localhost"/>');
+      world.fire('bind juliet@localhost');
+    };
+    const { client } = await opened();
+    client.send(asking(agent() + bind()));
+    await staysAlive();
+    const answer = await element(client);
     expect([jidIn(answer), answer.getChild('bound')]).toEqual(['juliet@localhost', undefined]);
     expect((await element(client)).getChild('bind', NS.bind)).toBeDefined();
     client.send(`<iq id="b" type="set"><bind xmlns="${NS.bind}"/></iq>`);
+    await staysAlive();
     expect((await element(client)).getChild('error')?.getChild('resource-constraint')).toBeDefined();
   });
 });

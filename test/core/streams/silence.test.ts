@@ -4,6 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { Component } from '../../world/component.ts';
 import { Federated } from '../../world/federated.ts';
 import { InProcess } from '../../world/in-process.ts';
+import type { Client } from '../../world/world.ts';
 
 const worlds: InProcess[] = [];
 afterEach(() => Promise.all(worlds.splice(0).map((world) => world.dispose())));
@@ -37,12 +38,51 @@ test('a client is pinged, and its answer is for nobody else (XEP-0199 §4.1)', a
   expect(String(await juliet.next())).toContain('id="mine"');
 });
 
+async function askToBind(world: InProcess, resource: string) {
+  const client = await world.logIn('juliet');
+  const bind = `<bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"><resource>${resource}</resource></bind>`;
+  client.send(`<iq id="b" type="set">${bind}</iq>`);
+  await world.settle();
+  return client;
+}
+
+async function answerPing(client: Client) {
+  client.send(`<iq type="result" id="${/ id="([^"]*)"/.exec(String(await client.next()))?.[1]}" to="localhost"/>`);
+}
+
+test('a full account asks its clients at once, and newcomers replace only those that do not answer', async () => {
+  const world = begin({ config: { resourceLimit: 2 } });
+  await world.account('juliet');
+  const alive = await world.connect('juliet', 'alive');
+  await world.connect('juliet', 'dead');
+  const newcomers = [await askToBind(world, 'first'), await askToBind(world, 'second')];
+  await answerPing(alive);
+  expect(world.timers.get('bind juliet@localhost')).toBe(3_000);
+  world.fire('bind juliet@localhost');
+  const answers = await Promise.all(newcomers.map(async (client) => String(await client.next())));
+  expect(answers).toEqual([expect.stringContaining('<jid>'), expect.stringContaining('<resource-constraint')]);
+  expect([...world.core.standing()].flatMap(({ jid }) => jid?.split('/')[1] ?? []))
+    .toEqual(expect.arrayContaining(['alive', 'first']));
+});
+
+test('a newcomer that leaves while the others are asked replaces nobody', async () => {
+  const world = begin({ config: { resourceLimit: 1 } });
+  await world.account('juliet');
+  await world.connect('juliet', 'slow');
+  (await askToBind(world, 'browser')).drop();
+  world.fire('bind juliet@localhost');
+  await world.settle();
+  expect(world.core.standing().map(({ jid }) => jid)).toEqual(['juliet@localhost/slow']);
+});
+
 test('where an account has as many clients as it may, the silent one gives its place; where none is silent, the newcomer is refused (RFC 6120 §7.6.2.1)', async () => {
   const world = begin({ config: { resourceLimit: 2 } });
   await world.account('juliet');
-  await world.connect('juliet', 'phone');
-  await world.connect('juliet', 'laptop');
-  await expect(world.connect('juliet', 'browser')).rejects.toThrow('no more than 2 connected clients');
+  const clients = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'laptop')];
+  const refused = await askToBind(world, 'browser');
+  for (const client of clients) await answerPing(client);
+  world.fire('bind juliet@localhost');
+  expect(String(await refused.next())).toContain('no more than 2 connected clients');
   const [phone = ''] = streamsOf(world);
   world.feed({ type: 'stream.silent', stream: phone });
   await world.connect('juliet', 'browser');

@@ -133,16 +133,16 @@ describe('tokens: the mechanisms', () => {
   });
 
   test.each<readonly [string, string | undefined, string]>([
-    ['nothing', undefined, 'malformed-request'],
+    ['nothing', undefined, 'not-authorized'],
     ['no base64', '!', 'incorrect-encoding'],
-    ['no name', encode(`\0${'x'.repeat(32)}`), 'malformed-request'],
-    ['a name alone', encode('juliet'), 'malformed-request'],
+    ['no name', encode(`\0${'x'.repeat(32)}`), 'not-authorized'],
+    ['a name alone', encode('juliet'), 'not-authorized'],
     [
       'a name that is no UTF-8',
       Buffer.concat([Buffer.of(0xff, 0), Buffer.alloc(32)]).toString('base64'),
-      'malformed-request',
+      'not-authorized',
     ],
-    ['a hash of another length', encode('juliet\0short'), 'malformed-request'],
+    ['a hash of another length', encode('juliet\0short'), 'not-authorized'],
     ['the name of nobody', shown('tybalt', 'x'), 'credentials-expired'],
     ["a name that can be nobody's", shown('a b@c', 'x'), 'credentials-expired'],
   ])('%s fails (RFC 6120 §6.5)', async (_what, data, condition) => {

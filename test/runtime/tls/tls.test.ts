@@ -1,12 +1,13 @@
 /** STARTTLS, direct TLS, and certificates that change. Spec: RFC 6120 §5.4, RFC 7590, XEP-0368. @module */
 import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { Socket } from 'node:net';
-import { connect as connectTls, createSecureContext } from 'node:tls';
+import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTls, createSecureContext, createServer } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { KeyAndCertificate } from '../../../src/runtime/tls/certificate.ts';
-import { tlsOptions } from '../../../src/runtime/tls/tls.ts';
+import { clientHandshake, Identity, tlsOptions } from '../../../src/runtime/tls/tls.ts';
 import { header, Peer } from '../peer.ts';
 import { certificate, running } from '../running.ts';
 import { send } from '../scripted-core.ts';
@@ -220,4 +221,22 @@ describe('tls: certificates', () => {
     expect(() => server.renew({ key: tls.key, cert: other.cert })).toThrow();
     expect(serialOf(await direct(port('c2sTls')))).toBe(serial(tls));
   });
+});
+
+it('tls: a link that this server has opened ends when its peer renegotiates (RFC 6120 §5.3.5)', async () => {
+  const server = createServer({ ...tls, maxVersion: 'TLSv1.2' }).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const accepted = once(server, 'secureConnection');
+  const plain = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  await once(plain, 'connect');
+  const link = await clientHandshake(plain, { identity: new Identity(tls), timeoutMs: 5_000 });
+  const [peer] = await accepted;
+  peer.on('error', () => {}).resume().write('before');
+  let read = '';
+  await once(link.on('data', (bytes) => (read += bytes)), 'data');
+  const closed = new Promise((resolve) => link.once('close', resolve));
+  peer.renegotiate({}, () => peer.write('after'));
+  await closed;
+  expect(read).toBe('before');
 });

@@ -1,0 +1,23 @@
+/** More time for a login during which a person compares the fingerprint of the server's certificate. Spec: RFC 6120
+ *  §13.12. Not here: what happens when the time is up (machines/stream.ts). @module */
+import type { Kernel } from '../kernel/kernel.ts';
+import type { Stream } from '../state/resources.ts';
+
+/** How many streams may have more time at once. A flood of connections finds these places taken, and is cut after
+ *  `unauthenticatedTimeout`. */
+export const MOST_SLOW_LOGINS = 100;
+
+/** Gives a stream whose `unauthenticatedTimeout` has run out the rest of `slowLoginTimeout`, if it is entitled to it.
+ *  @param timer the name of the timer that has fired
+ *  @returns false when the stream is to end now */
+export function extendLogin(kernel: Kernel, stream: Stream, timer: string, timedOut: () => void): boolean {
+  const { slowLogins, config } = kernel;
+  const restMs = (config.delays.slowLoginTimeout ?? 0) - config.delays.unauthenticatedTimeout;
+  const hasSeenCertificate = stream.channel.secure && stream.state.matches('negotiating');
+  // A stream may have left without ending: for another home of a cluster, or after a broken invariant.
+  for (const id of slowLogins) if (!kernel.streams.has(id)) slowLogins.delete(id);
+  if (restMs <= 0 || !hasSeenCertificate || slowLogins.size >= MOST_SLOW_LOGINS) return false;
+  slowLogins.add(stream.id);
+  kernel.startTimer(timer, '', timedOut, restMs);
+  return true;
+}
