@@ -64,7 +64,7 @@ export function compile(machine: AnyStateMachine, initial: Snapshot): EngineStep
   const guards = machine.implementations.guards as Readonly<Record<string, Guard>>;
   const actions = machine.implementations.actions as Readonly<Record<string, Action>>;
 
-  const events: ReadonlySet<string> = new Set(nodes.flatMap(({ transitions }) => [...transitions.keys()]));
+  const events: ReadonlySet<string> = new Set(machine.events);
   const places = new Map<string, Place>();
   /** The same by the value itself, which states that were made here share. */
   const known = new Map<unknown, Place>();

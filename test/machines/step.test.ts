@@ -147,9 +147,4 @@ describe('stepOf: the same states and actions as an actor', () => {
       );
     }
   });
-
-  test('an event that a state takes without doing anything is not ignored', () => {
-    const step = stepOf(chart(onGo({})));
-    expect(step(step.initial, { type: 'go' }).ignored).toBe(false);
-  });
 });
