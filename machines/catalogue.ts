@@ -9,6 +9,7 @@ import { stepFarewell } from './farewell.ts';
 import { stepHome } from './home.ts';
 import { stepIq } from './iq.ts';
 import { stepLink } from './link.ts';
+import { stepNotification } from './notification.ts';
 import { stepPeer } from './peer.ts';
 import { stepOccupant } from './occupant.ts';
 import { stepPresence } from './presence.ts';
@@ -123,6 +124,17 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'counting.begun', modulus: 3, window: 2 }, { type: 'stanza.written' }, { type: 'stanza.handled' }, { type: 'ack.requested' }, { type: 'ack.wanted' },
       { type: 'ack.received', h: 0 }, { type: 'ack.received', h: 1 }, { type: 'ack.received', h: 2 }, { type: 'stream.lost' },
       { type: 'stream.resumed', h: 0 }, { type: 'stream.resumed', h: 1 }, { type: 'queue.released' }, { type: 'xstate.after.ackDelay.acknowledged.due' },
+    ],
+  }),
+  entry({
+    name: 'notification', about: 'When the device of a session is sent a push notification.',
+    spec: 'XEP-0357 §7, XEP-0198 §4, §5', step: stepNotification,
+    alphabet: [
+      { type: 'message.sent', isUrgent: false }, { type: 'message.sent', isUrgent: true },
+      { type: 'message.acknowledged', isLast: false }, { type: 'message.acknowledged', isLast: true },
+      { type: 'session.detached' }, { type: 'session.resumed' }, { type: 'queue.overflowed' }, { type: 'push.ended' },
+      { type: 'xstate.after.pushDelay.notification.pending' },
+      { type: 'xstate.after.resumptionTimeout.notification.detached.expected' },
     ],
   }),
   entry({

@@ -37,6 +37,8 @@ export { iqMachine, stepIq } from './iq.ts';
 export type { IqEvent } from './iq.ts';
 export { linkMachine, stepLink } from './link.ts';
 export type { LinkEvent, LinkFailure, Offer } from './link.ts';
+export { notificationMachine, stepNotification } from './notification.ts';
+export type { NotificationContext, NotificationEvent } from './notification.ts';
 export { occupantMachine, stepOccupant } from './occupant.ts';
 export type { OccupantEvent } from './occupant.ts';
 export { peerMachine, stepPeer } from './peer.ts';

@@ -47,6 +47,10 @@ export class Conditions {
   hasGroups = false;
   /** Somebody has sent more than the default limits take. */
   isFlooded = false;
+  /** Somebody has said more in a room than is kept for a sleeping device. */
+  hasChatter = false;
+  /** The accounts of which a client has asked for push notifications, to any service. */
+  readonly withPush = new Set<string>();
   /** By account: when a session of it last began, ended or changed, and when one was last found unresponsive. */
   readonly #changedAt = new Map<string, number>();
   readonly #unresponsiveAt = new Map<string, number>();
@@ -106,7 +110,12 @@ export class Conditions {
 
   /** Whether nothing has happened to the account's sessions since the last rest. */
   isSteady(account: string): boolean {
-    return (this.#changedAt.get(account) ?? -Infinity) < this.restedAt && this.isResponsive(account, this.restedAt);
+    return this.isUnchanged(account) && this.isResponsive(account, this.restedAt);
+  }
+
+  /** The same, whether or not they read. */
+  isUnchanged(account: string): boolean {
+    return (this.#changedAt.get(account) ?? -Infinity) < this.restedAt;
   }
 
   /** Whether stanzas between two addresses have met no failure of a store or a link since a time. */

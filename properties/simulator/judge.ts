@@ -1,5 +1,6 @@
 /** What a judge of the simulation is shown: all that clients send and read, and each rest. @module */
 import type { Login } from './client/device.ts';
+import type { Notification } from './client/push-service.ts';
 import type { Message, Session } from './client/session.ts';
 import type { Heard } from './client/stream.ts';
 
@@ -13,6 +14,8 @@ export interface Judge {
   heard?(session: Session, heard: Heard): void;
   /** A login has ended; `session` is undefined where it has failed. */
   loggedIn?(login: Login, session: Session | undefined): void;
+  /** A push service has read a notification. */
+  notified?(notification: Notification): void;
   /** Nothing is under way. */
   rested?(phase: Phase): void;
 }

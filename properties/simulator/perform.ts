@@ -21,6 +21,8 @@ export const speeds = { stopped: 0, slow: 40_000, full: Infinity };
 
 /** How long a login can be under way: behind the longest stall of a store. */
 const DOUBT_MS = 20_000;
+/** How long a device stays awake before it dozes: mostly long enough to have acknowledged everything. */
+const DOZE_MS = 1_800;
 
 const deviceOf = ({ devices }: World, number: number): Device => devices[number] as Device;
 const siteOf = ({ sites }: World, number: number): Site => sites[number % sites.length] as Site;
@@ -61,7 +63,9 @@ export function messageOf(
   const target = !to.includes('@rooms.') ? 'account' : to.includes('/') ? 'occupant' : 'room';
   // A client may name itself (RFC 6120 §8.1.2.1).
   const sender = id.endsWith('7') ? ` from="${from.account}"` : '';
-  const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${contents[content].xml}</message>`;
+  // A push notification repeats the text, and so names its message.
+  const children = contents[content].xml.replace('<body>', `<body>${id} `);
+  const xml = `<message${sender} to="${to}" type="${type}" id="${id}">${children}</message>`;
   return { id, to, type, content, target, xml, from, sentAt: world.loop.now, isAccepted: false };
 }
 
@@ -161,6 +165,7 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
       full: deviceOf(world, to).jid,
       domain: deviceOf(world, by).domain,
     };
+    if (what.includes('push')) world.conditions.withPush.add(deviceOf(world, by).account);
     // What a client reads in its archive is not sent to it again.
     if (what === 'read the archive') change(world, by, (session) => session.request(requests[what]()));
     else deviceOf(world, by).online((session) => session.request(requests[what](addresses)));
@@ -186,6 +191,27 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
   },
   say: (world, { by, room }, id) =>
     deviceOf(world, by).online((from) => from.write([messageOf(world, id, from, roomOf(world, room), 'groupchat')])),
+  chatter: (world, { by, room }, id) => {
+    const jid = roomOf(world, room);
+    const ids = Array.from({ length: 46 }, (_, index) => `${id}.${index + 1}`);
+    world.conditions.hasChatter = true;
+    visit(world, by, jid, (from) => ids.map((each) => messageOf(world, each, from, jid, 'groupchat', 'long')));
+  },
+  visit: (world, { by, room }, id) =>
+    visit(world, by, roomOf(world, room), (from) => [messageOf(world, id, from, roomOf(world, room), 'groupchat')]),
+  push: (world, { by, is }) => deviceOf(world, by).online((session) => register(world, by, session, is)),
+  doze: (world, { by, room, how }) =>
+    change(world, by, (session) => {
+      const { stream, account } = session;
+      register(world, by, session, true);
+      if (!session.rooms.has(roomOf(world, room))) enter(session, roomOf(world, room), nickOf(deviceOf(world, by)));
+      world.loop.io(DOZE_MS, () => {
+        world.conditions.noteUnresponsive(account);
+        world.conditions.change(account);
+        if (how === 'frozen') stream.readAt(speeds.stopped);
+        else stream.cut(how);
+      });
+    }),
   moderate,
   read: (world, { by, speed }) =>
     change(world, by, ({ account, stream }) => {
@@ -208,7 +234,7 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     device.logIn(true);
     const { stream } = world.logins[length] ?? {};
     // The server may have made or resumed a session, and keeps it for a client that never heard of it.
-    world.conditions.noteUnresponsive(device.account, world.resumptionMs + DOUBT_MS);
+    world.conditions.noteUnresponsive(device.account, world.longestAbsenceMs(device.account) + DOUBT_MS);
     world.loop.io(Math.round(after * (1 + world.settings.latencyMs / 2)), () => stream?.cut('reset'));
   },
   link: (world, { how, forMs }) => {
@@ -239,14 +265,18 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
   password: (world, { by, who }) => {
     const device = deviceOf(world, by);
     const { account } = device;
+    const revoked = doubtRegistrations(world, account, who === 'user' ? device : undefined);
     if (who === 'operator') {
       note(world, 'password', account);
+      revoked();
       return homeOf(world, device).server.driver.feed({ type: 'password.changed', account: account as BareJid });
     }
     device.online((session) => {
       const fields = `<username>${account.split('@')[0]}</username><password>${PASSWORD}</password>`;
       note(world, 'password', account, false);
-      session.request(['set', `<query xmlns="${NS.register}">${fields}</query>`]);
+      session.request(['set', `<query xmlns="${NS.register}">${fields}</query>`], ({ attrs: { type } }) => {
+        if (type === 'result') revoked();
+      });
     });
   },
   remove: (world, { by, who }) => {
@@ -296,6 +326,36 @@ export function close(session: Session, how: ActOf<'close'>['how']): void {
   if (how === 'bad XML') stream.send('<a></b>');
   if (how === 'bad frame') stream.sendGarbage();
   stream.close(how === 'half-close');
+}
+
+function register(world: World, by: number, session: Session, isOn: boolean): void {
+  world.conditions.withPush.add(session.account);
+  deviceOf(world, by).registration.request(session, isOn);
+}
+
+/** The password of an account is about to be changed.
+ *  @param spared the device that changes it
+ *  @returns to be called when it has been: the other devices have no push then, unless the server or its store fails */
+function doubtRegistrations(world: World, account: string, spared: Device | undefined): () => void {
+  const { conditions, loop, devices } = world;
+  const { now } = loop;
+  const settles = devices.flatMap((device) => {
+    const settle = device.account === account ? device.registration.doubt(now) : undefined;
+    return device === spared ? [] : (settle ?? []);
+  });
+  return () =>
+    world.atNextRest.push(() => {
+      if (conditions.diskFailedUntil >= now || conditions.happened(['stop', 'crash'], account, conditions.restedAt))
+        return;
+      for (const settle of settles) settle('off', loop.now);
+    });
+}
+
+function visit(world: World, by: number, room: string, messagesOf: (from: Session) => Message[]): void {
+  change(world, by, (session) => {
+    if (!session.rooms.has(room)) enter(session, room, nickOf(deviceOf(world, by)));
+    session.write(messagesOf(session));
+  });
 }
 
 function burst(world: World, act: Omit<ActOf<'flood'>, 'do'> & { readonly count: number }, id: string): void {

@@ -72,9 +72,11 @@ class Run {
 
   async play(): Promise<void> {
     await this.world.populate();
+    this.world.connectPushServices();
     await this.#rest('acts');
     let pause: Pause = 'rest';
     for (const [index, act] of this.#history.acts.entries()) {
+      if (pause !== 'none' && pause !== 'moment' && this.world.connectPushServices()) await this.#rest('acts');
       // Where the history is at rest, a login that an act needs is a step of its own.
       const device = 'by' in act && act.do !== 'cut' && act.do !== 'abort' ? this.world.devices[act.by] : undefined;
       if (device !== undefined && device.session === undefined && pause !== 'none' && pause !== 'moment') {
@@ -122,8 +124,8 @@ class Run {
     const away = world.devices.filter(({ sessions }) => world.unresponsive.includes(sessions.at(-1) as Session));
     for (const [index, device] of away.entries()) if ((index + world.settings.seed) % 2 === 0) device.logIn(true);
     await this.#rest('acts');
-    const isAway = world.accounts.some((account) => !world.conditions.isResponsive(account, world.loop.now));
-    await this.#wait(isAway ? world.resumptionMs + 30_000 : 0, 'healed');
+    const absent = world.accounts.filter((account) => !world.conditions.isResponsive(account, world.loop.now));
+    await this.#wait(Math.max(0, ...absent.map((account) => world.longestAbsenceMs(account) + 30_000)), 'healed');
   }
 
   /** Everybody leaves, and each account logs in with a new device that becomes available and enters the rooms. */
@@ -182,6 +184,7 @@ class Run {
       if (kind === 'removal' && at >= conditions.restedAt) await world.siteOf(of)?.addAccount(of);
     }
     await world.readRosters();
+    for (const work of world.atNextRest.splice(0)) work();
     for (const judge of world.judges) judge.rested?.(phase);
     if (this.failure !== undefined) throw new Refuted();
     world.noteRest();

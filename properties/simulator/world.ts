@@ -12,6 +12,7 @@ import type { Heard as HeardMessage } from '../world/copies.ts';
 import { Device } from './client/device.ts';
 import type { DeviceHost, Login } from './client/device.ts';
 import { PASSWORD } from './client/login.ts';
+import { PushService } from './client/push-service.ts';
 import { COMPONENT_SECRET } from './client/scripted-peers.ts';
 import type { Message, Session } from './client/session.ts';
 import { ClientStream } from './client/stream.ts';
@@ -29,6 +30,9 @@ import { Random } from '../world/random.ts';
 import type { Judge } from './judge.ts';
 
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
+
+/** In place of 72 hours, which would take long to simulate: the server looks at its connections every five seconds. */
+const PUSH_SECONDS = 900;
 
 const subscriptionStates = Object.keys(stepSubscription.machine.states) as SubscriptionState[];
 
@@ -79,7 +83,10 @@ export class World implements DeviceHost {
   /** When the world was at rest, and the last of these times at which each session was connected and reading. */
   readonly rests: number[] = [];
   readonly readUntil = new Map<Session, number>();
+  /** What is done when nothing is under way any more, before the judges are asked. */
+  readonly atNextRest: (() => void)[] = [];
   judges: readonly Judge[] = [];
+  readonly #pushServices: readonly PushService[];
   readonly #random: Random;
   #numbers = 0;
 
@@ -91,13 +98,19 @@ export class World implements DeviceHost {
     this.conditions = new Conditions(loop, this.logins, Object.keys(settings.config));
     this.#random = random.fork();
     this.network = new Network(loop, random.fork(), settings, (domain) => this.siteOf(domain));
+    this.accounts = PEOPLE.map((name, index) => `${name}@${index < PEOPLE.length - 1 ? domains[0] : domains.at(-1)}`);
+    this.#pushServices = domains.map((domain) => {
+      return new PushService(domain, (notification) => this.judges.forEach((judge) => judge.notified?.(notification)));
+    });
     this.sites = domains.map((domain) => {
-      const components = [{ domain: `gateway.${domain}`, secret: COMPONENT_SECRET }];
+      const components = ['gateway', 'push'].map((name) => ({ domain: `${name}.${domain}`, secret: COMPONENT_SECRET }));
+      const pushText = this.accounts.filter((account) => account.endsWith(domain));
+      const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': PUSH_SECONDS };
       return new Site({
         loop,
         credentials,
         random: random.fork(),
-        config: configOf({ domain, components, 'ports.component': 5347, ...settings.config }),
+        config: configOf({ ...own, ...settings.config }),
         disk: new Disk(loop, random.fork(), settings, wrapStore),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,
@@ -110,11 +123,11 @@ export class World implements DeviceHost {
         onError: (source, sentence) => void this.errors.push({ source, sentence }),
       });
     });
-    this.accounts = PEOPLE.map((name, index) => `${name}@${index < PEOPLE.length - 1 ? domains[0] : domains.at(-1)}`);
     const owners = this.accounts.flatMap((account) => DEVICE_NAMES.map((name) => [account, name] as const));
     this.devices = owners.map(([account, name], index) => {
       return new Device(this, account, name, settings.profiles[index] ?? plainProfile);
     });
+    for (const { account, profile } of this.devices) if (profile.push) this.conditions.withPush.add(account);
   }
 
   /** Makes the accounts, and the subscriptions that they begin with. */
@@ -182,13 +195,45 @@ export class World implements DeviceHost {
     if (counts?.id !== undefined && this.conditions.isInDoubt(session.account)) return false;
     const isClosed = stream.hasClosingTag && (stream.closedAt !== undefined || stream.error !== undefined);
     if (counts === undefined || (counts.isEnabled && counts.id === undefined) || isClosed) return true;
-    return this.loop.now > stream.releasedAt + this.resumptionMs + 10_000;
+    return this.loop.now > stream.releasedAt + this.longestAbsenceMs(session.account) + 10_000;
   }
 
   /** How long a session may be resumed. */
   get resumptionMs(): number {
     const { seconds = 0, longestSeconds = 0 } = this.config.resumption ?? {};
     return Math.min(seconds, longestSeconds) * 1_000;
+  }
+
+  /** How long a session with push may be resumed. */
+  get pushResumptionMs(): number {
+    const { resumption, push } = this.config;
+    return push === false ? this.resumptionMs : Math.max(this.resumptionMs, (resumption?.pushSeconds ?? 0) * 1_000);
+  }
+
+  /** How long a lost session of an account lasts at most. One that loses its push begins the usual time anew. */
+  longestAbsenceMs(account: string): number {
+    return this.resumptionMs + (this.conditions.withPush.has(account) ? this.pushResumptionMs : 0);
+  }
+
+  pushServiceOf(account: string): PushService | undefined {
+    return this.#pushServices.find(({ domain }) => domain === siteOf(account));
+  }
+
+  /** Connects the push services that are not connected: at the beginning, and after a restart.
+   *  @returns whether there is one */
+  connectPushServices(): boolean {
+    const closed = this.#pushServices.filter(({ isOpen }) => !isOpen);
+    for (const service of closed) {
+      const stream = this.connect(service.domain, { kind: 'component', transport: 'starttls' });
+      if (stream !== undefined) service.connect(stream);
+      // A server forgets a service that has been missing for too many notifications.
+      for (const { domain, registration } of this.devices) {
+        if (domain === service.domain && registration.state === 'on' && this.messages.size > 10) {
+          registration.doubt(this.loop.now);
+        }
+      }
+    }
+    return closed.length > 0;
   }
 
   connect(domain: string, peer: Peer): ClientStream | undefined {

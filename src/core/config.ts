@@ -19,6 +19,11 @@ export interface Delays {
   readonly resumptionTimeout: number;
   /** How long after a stanza a client is asked what has arrived (XEP-0198 §4); 1,000 unless given. */
   readonly ackDelay?: number;
+  /** How long a connected device may leave a message unacknowledged before it is sent a push notification
+   *  (XEP-0357 §7); 15,000 unless given. */
+  readonly pushDelay?: number;
+  /** How long a lost session can be resumed if its device has a push service; 72 hours unless given. */
+  readonly pushResumptionTimeout?: number;
   /** How long a client may take to answer the server (RFC 6120 §8.2.3). */
   readonly requestTimeout: number;
   /** How long a stanza waits at most for a link to another server (RFC 6120 §8.3.3.17). */
@@ -181,7 +186,7 @@ export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true
 export const defaultDelays: Required<Delays> = {
   slowLoginTimeout: 0,
   unauthenticatedTimeout: 30_000, closeTimeout: 2_000, drainTimeout: 5_000, resumptionTimeout: 600_000, ackDelay: 1_000, requestTimeout: 60_000, linkTimeout: 30_000, idleTimeout: 600_000,
-  returnTimeout: 10_000,
+  returnTimeout: 10_000, pushDelay: 15_000, pushResumptionTimeout: 259_200_000,
 };
 
 /** The defaults of everything but the domain.

@@ -6,6 +6,7 @@ import { archive } from './features/archive.ts';
 import { calls } from './features/calls.ts';
 import { commands } from './features/commands/commands.ts';
 import { pep } from './features/pep/pep.ts';
+import { Notifier } from './features/push/notifier.ts';
 import { push } from './features/push/push.ts';
 import { uploadService } from './features/upload/upload.ts';
 import { arrive } from './routing/arrive.ts';
@@ -31,7 +32,7 @@ import { Stream } from './state/resources.ts';
 import { roomsService } from './rooms/service.ts';
 import type { Service } from './kernel/service.ts';
 import { advanceRoute, advanceSession } from './sessions/end.ts';
-import { endSessions, expel, outdated } from './sessions/expel.ts';
+import { expel, lockOut } from './sessions/expel.ts';
 import { removeAccount } from './sessions/removal.ts';
 import { request } from './routing/questions.ts';
 import { submit } from './routing/submit.ts';
@@ -120,6 +121,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to) => federation.transmit(stanza, from, to),
   }));
+  if (config.push === true) kernel.push = new Notifier(kernel);
   const federation = new Federation(kernel);
   if (config.rooms !== undefined) kernel.services.set(config.rooms.domain, roomsService(kernel, config.rooms));
   if (config.files !== undefined) addService(kernel, 'upload', uploadService(kernel, config.files));
@@ -255,7 +257,7 @@ function dispatch(kernel: Kernel, federation: Federation, input: Input | Order):
     case 'account.removing':
       return kernel.run(removeAccount(kernel, input.account), (isRemoved) => void (isRemoved && kernel.expel(input.account)), () => {});
     case 'password.changed':
-      return endSessions(kernel, input.account, outdated);
+      return lockOut(kernel, input.account);
     case 'groups.changed':
       return regroupLater(kernel, input.groups);
     case 'errand.arrived': // only a home has a request queue

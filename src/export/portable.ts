@@ -167,6 +167,13 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     params: { sendStreamError: fault },
     events: [failed],
   },
+  notification: {
+    guards: {
+      isUrgent: all(on('message.sent'), event('isUrgent')),
+      isLast: all(on('message.acknowledged'), event('isLast')),
+    },
+    updates: { noteOverflow: { isOverflowed: true } },
+  },
   transport: {
     guards: { isListening: context('isListening') },
     updates: { noteDeaf: { isListening: false } },

@@ -85,7 +85,7 @@ export interface RunningServer {
    *  } */
   removeAccount(account: BareJid): Promise<boolean>;
   /** Ends every session of an account that you have given another password: whoever got in with the old one is out. They hear the
-   *  stream error `reset` (RFC 6120 §4.9.3.16).
+   *  stream error `reset` (RFC 6120 §4.9.3.16). The account's devices get no push notifications until they enable them again.
    *  @example
    *  async function lockOut(server: RunningServer, store: Store, account: BareJid): Promise<void> {
    *    await store.perform({ op: 'credentials.write', account, credentials: await deriveCredentials('known to nobody') });

@@ -91,6 +91,17 @@ const afterResumed = changed((effects) => {
   return at < 0 ? effects : effects.filter((effect, index) => index < at || !matches(/^<message/)(effect));
 });
 
+const withDelay = (timer: RegExp, delayOf: (ms: number) => number) =>
+  changed((effects) =>
+    effects.map((each) =>
+      each.type === 'startTimer' && timer.test(each.timer) ? { ...each, delayMs: delayOf(each.delayMs) } : each,
+    ),
+  );
+
+const keepingPush = withoutOrder('password.changed');
+const woken = 'a device is woken for what it has not acknowledged';
+const notWoken = 'nothing else wakes a device';
+
 export const wrongServers: readonly (readonly [about: string, wrong: CheckOptions, refutedBy: string])[] = [
   [
     'takes the route away with unavailable presence',
@@ -200,4 +211,11 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ],
   ['sends no copies', without(/<received xmlns="urn:xmpp:carbons/), 'each device that wants copies has one'],
   ['leaves the archive identifier out', rewritten(/<stanza-id [^>]*\/>/, () => ''), 'every device has every message'],
+  ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
+  ['wakes nobody for an invitation', without(/<notification.*New message/), woken],
+  ['waits for a frozen app without end', deafTo(/^push /), woken],
+  ['wakes twice', twice(/<notification/), notWoken],
+  ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
+  ['keeps push services when the operator changes a password', keepingPush, notWoken],
+  ['gives a sleeping device ten minutes', withDelay(/^session /, () => 600_000), 'a sleeping device keeps its session'],
 ];

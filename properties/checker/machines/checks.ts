@@ -8,6 +8,7 @@ import { farewellCheck } from './farewell.ts';
 import { homeCheck } from './home.ts';
 import { iqCheck } from './iq.ts';
 import { linkCheck } from './link.ts';
+import { notificationCheck } from './notification.ts';
 import { occupantCheck } from './occupant.ts';
 import { peerCheck } from './peer.ts';
 import { presenceCheck } from './presence.ts';
@@ -20,7 +21,7 @@ import { transportCheck } from './transport.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
+export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];

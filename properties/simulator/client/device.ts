@@ -5,9 +5,9 @@ import type { Peer } from '../environment/server.ts';
 import type { Profile } from '../generator/settings.ts';
 import { enableOf, logIn } from './login.ts';
 import type { LoginOutcome } from './login.ts';
+import { Registration } from './push-service.ts';
 import { Session } from './session.ts';
 import type { SessionListener } from './session.ts';
-import { requests } from './stanzas.ts';
 import { StreamEnded } from './stream.ts';
 import type { ClientStream } from './stream.ts';
 import { View } from './view.ts';
@@ -15,6 +15,8 @@ import { View } from './view.ts';
 /** One attempt to log in. */
 export interface Login {
   readonly account: string;
+  /** The name of the device. */
+  readonly device: string;
   readonly stream: ClientStream;
   readonly begunAt: number;
   /** The session that the client asks for. */
@@ -35,6 +37,7 @@ export class Device {
   readonly domain: string;
   readonly name: string;
   readonly profile: Profile;
+  readonly registration: Registration;
   /** The oldest first. */
   readonly sessions: Session[] = [];
   /** What it does once the login that is under way has succeeded. */
@@ -48,6 +51,7 @@ export class Device {
     this.domain = account.slice(account.indexOf('@') + 1);
     this.name = name;
     this.profile = profile;
+    this.registration = new Registration(`${account}/${name}`, `push.${this.domain}`);
   }
 
   /** The session over which the client believes that it can send. */
@@ -75,7 +79,7 @@ export class Device {
     const last = this.sessions.at(-1);
     const isResumable = last?.counts?.id !== undefined && last.stream.closedAt === undefined && !last.stream.error;
     const resuming = mayResume && isResumable ? last : undefined;
-    const login = { account: this.account, stream, resuming, begunAt: stream.line.loop.now };
+    const login = { account: this.account, device: this.name, stream, resuming, begunAt: stream.line.loop.now };
     // What the old stream brings from now on would not be in the count.
     resuming?.stream.cut('silence');
     this.#waiting = [];
@@ -126,7 +130,7 @@ export class Device {
     session.isActive = !profile.inactive;
     if (bound === undefined && profile.carbons) session.request(['set', `<enable xmlns="${NS.carbons}"/>`]);
     if (bound === undefined && profile.inactive) stream.send(`<inactive xmlns="${NS.clientState}"/>`);
-    if (profile.push) session.request(requests['enable push']({ domain: this.domain, bare: '', full: '' }));
+    if (profile.push) this.registration.request(session, true);
     if (profile.roster) session.requestRoster();
     if (profile.presence !== null) session.broadcast(profile.presence);
     // The server has said how far it got in the old session, so the rest can be sent again without repeating anything.

@@ -41,8 +41,11 @@ export const stages = {
   'a server that claims a domain by certificate': ['server', claimedByCertificate],
   'a server of its own domain': ['server', authenticatedServer],
   'a new component': ['component', () => {}],
-  'a component with a stream': ['component', openComponent],
-  'a component with a wrong secret': ['component', (stream, target) => shakeHands(stream, target, 'wrong')],
+  'a component with a stream': ['component', (stream, { domain }) => openComponent(stream, `gateway.${domain}`)],
+  'a component with a wrong secret': [
+    'component',
+    (stream, { domain }) => shakeHands(stream, `gateway.${domain}`, 'wrong'),
+  ],
   'a component': ['component', gateway],
 } satisfies Record<string, readonly [PeerKind, Step]>;
 
@@ -121,18 +124,20 @@ async function authenticatedServer(stream: ClientStream, target: Target): Promis
   if ((await ask(stream, auth('EXTERNAL', OWN_DOMAIN))).name === 'success') await opened(stream, own);
 }
 
-async function openComponent(stream: ClientStream, { domain }: Target): Promise<void> {
-  stream.open(`to='gateway.${domain}'`, NS.component);
+async function openComponent(stream: ClientStream, domain: string): Promise<void> {
+  stream.open(`to='${domain}'`, NS.component);
   // The header is no element, so nothing else tells that it has come.
   await new Promise<void>((resolve) => stream.line.loop.io(200, resolve));
 }
 
-async function shakeHands(stream: ClientStream, target: Target, secret: string): Promise<void> {
-  await openComponent(stream, target);
-  await ask(stream, `<handshake>${hash('sha1', stream.id + secret)}</handshake>`);
+/** Logs in as the component of a domain.
+ *  @returns the server's answer */
+export async function shakeHands(stream: ClientStream, domain: string, secret = COMPONENT_SECRET): Promise<Element> {
+  await openComponent(stream, domain);
+  return ask(stream, `<handshake>${hash('sha1', stream.id + secret)}</handshake>`);
 }
 
 async function gateway(stream: ClientStream, target: Target): Promise<void> {
-  await shakeHands(stream, target, COMPONENT_SECRET);
+  await shakeHands(stream, `gateway.${target.domain}`);
   stream.send(`<message from="bot@gateway.${target.domain}" to="${target.account}"><body>x</body></message>`);
 }

@@ -4,21 +4,24 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 const body = '<body>x</body>';
 const composing = `<composing xmlns="${NS.chatStates}"/>`;
 const hint = (name: string): string => `<${name} xmlns="${NS.hints}"/>`;
-const lasting = { isStored: true, isArchived: true, isCopied: true };
-const passing = { isStored: false, isArchived: false, isCopied: true };
+const lasting = { wakes: false, isStored: true, isArchived: true, isCopied: true };
+const passing = { wakes: false, isStored: false, isArchived: false, isCopied: true };
 
 /** The contents of messages. `isStored`: it waits for an absent user (XEP-0160 §3, XEP-0334). `isArchived`: XEP-0313
- *  §6.1.1. `isCopied`: XEP-0280 §6.1. */
+ *  §6.1.1. `isCopied`: XEP-0280 §6.1. `wakes`: a person would want a notification of it. */
 export const contents = {
-  text: { ...lasting, xml: body },
+  text: { ...lasting, wakes: true, xml: body },
   receipt: { ...lasting, xml: '<received xmlns="urn:xmpp:receipts" id="x"/>' },
   'chat state': { ...passing, xml: composing },
   'stored chat state': { ...lasting, xml: composing + hint('store') },
-  'no-store': { ...passing, xml: body + hint('no-store') },
-  'no-permanent-store': { ...lasting, xml: body + hint('no-permanent-store'), isArchived: false },
-  private: { ...lasting, xml: `${body}<private xmlns="${NS.carbons}"/>`, isCopied: false },
+  'no-store': { ...passing, wakes: true, xml: body + hint('no-store') },
+  'no-permanent-store': { ...lasting, wakes: true, xml: body + hint('no-permanent-store'), isArchived: false },
+  private: { ...lasting, wakes: true, xml: `${body}<private xmlns="${NS.carbons}"/>`, isCopied: false },
   event: { ...passing, xml: `<event xmlns="${NS.pubsubEvent}"><items node="n"/></event>` },
-  long: { ...lasting, xml: `<body>${'x'.repeat(6_000)}</body>` },
+  call: { ...lasting, wakes: true, xml: '<propose xmlns="urn:xmpp:jingle-message:0" id="x"/>' },
+  invitation: { ...lasting, wakes: true, xml: '<x xmlns="jabber:x:conference" jid="hall@rooms.padua.test"/>' },
+  correction: { ...lasting, xml: `${body}<replace xmlns="urn:xmpp:message-correct:0" id="x"/>` },
+  long: { ...lasting, wakes: true, xml: `<body>${'x'.repeat(6_000)}</body>` },
 };
 
 export type Content = keyof typeof contents;

@@ -67,6 +67,13 @@ const parameters = {
   /** Presence to a room that is no request to enter. */
   status: { by: device, room },
   say: { by: device, room },
+  /** More than is kept for a device that has slept for long. */
+  chatter: { by: sender, room },
+  push: { by: device, is: oneOf(true, true, true, false) },
+  /** A device enables push and enters a room; then its app is frozen, or loses its connection. */
+  doze: { by: device, room, how: oneOf('frozen', 'frozen', 'reset', 'reset', 'reset', 'silence') },
+  /** Somebody else enters the room, and speaks. */
+  visit: { by: sender, room },
   moderate: {
     by: device,
     room,

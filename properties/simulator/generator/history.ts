@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
 import { oneOf, settings } from './settings.ts';
-import type { Settings } from './settings.ts';
+import type { Profile, Settings } from './settings.ts';
 
 /** All that decides a run. It is plain JSON, and the same history gives the same bytes. */
 export interface History {
@@ -41,6 +41,8 @@ const subjects: readonly Weights[] = [
   { restart: 2 },
   { password: 2, remove: 2, groups: 1 },
   { peer: 24 },
+  { doze: 6, visit: 5, message: 6, read: 2, cut: 3, push: 2, password: 1 },
+  { doze: 10, visit: 8, chatter: 2, login: 4 },
 ];
 
 /** A flood takes as long as ten other histories, so it is rarer than any subject. */
@@ -65,6 +67,8 @@ function narrowed(act: Act, cast: readonly number[], room: number | undefined): 
     ...('by' in act && { by: cast[act.by] }),
     ...('to' in act && typeof act.to === 'number' && act.do !== 'moderate' && { to: cast[act.to] }),
     ...('room' in act && room !== undefined && { room }),
+    // A night is longer than a session without push lasts.
+    ...(act.do === 'doze' && act.how === 'reset' && act.then === 'rest' && { then: 700 }),
   } as Act;
 }
 
@@ -89,7 +93,16 @@ export function histories(length = 40): fc.Arbitrary<History> {
         { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' },
       );
     });
-  return fc.record({ settings, acts });
+  return fc.record({ settings, acts }).map(withTelephones);
+}
+
+/** A device that dozes is a telephone, and those can resume their sessions. */
+function withTelephones({ settings: drawn, acts }: History): History {
+  const dozes = (device: number): boolean => acts.some((act) => act.do === 'doze' && act.by === device);
+  const profiles = drawn.profiles.map((profile, device): Profile => {
+    return dozes(device) ? { ...profile, management: 'resumption' } : profile;
+  });
+  return { settings: { ...drawn, profiles }, acts };
 }
 
 /** The history of a seed. */

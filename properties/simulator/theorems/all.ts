@@ -3,6 +3,7 @@ import type { Theorem } from '../theorem.ts';
 import { archives, conservation, once, order, setAside } from './conservation.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
+import { lasting, notWoken, woken } from './push.ts';
 import { choice, copies, reach } from './reach.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
@@ -37,4 +38,7 @@ export const theorems: readonly Theorem[] = [
   monitors,
   copies,
   archives,
+  woken,
+  notWoken,
+  lasting,
 ];

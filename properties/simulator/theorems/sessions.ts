@@ -10,7 +10,7 @@ import type { World } from '../world.ts';
 const AFTERMATH_MS = 30_000;
 
 /** Whether the operator, the user or a failure has given the server a reason to end a session. */
-const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
+export const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
   conditions.happened(['crash', 'stop', 'password', 'removal'], jid, since - AFTERMATH_MS) !== undefined;
 
 export const resumption: Theorem = {

@@ -1,6 +1,7 @@
 /** An operator's operations on accounts: inside the server that has the store, through its control socket, or on the
  *  store alone. Not here: the commands (account.ts), how they reach a server that runs (control.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { revocationOf } from '../../core/accounts/push-services.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 
@@ -31,7 +32,10 @@ export function accountsOf(
     },
     async changePassword(account, credentials, endsSessions) {
       const isKnown = await store.perform({ op: 'credentials.write', account, credentials });
-      if (isKnown && endsSessions) server.endSessions(account);
+      if (!isKnown || !endsSessions) return isKnown;
+      // No server may be running that would forget the push services of a lost telephone.
+      await store.perform(revocationOf(account));
+      server.endSessions(account);
       return isKnown;
     },
     remove: (account) => server.removeAccount(account),

@@ -43,6 +43,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     linkTimeout: s2s.waitMs,
     idleTimeout: s2s.idleMs,
     ...(resumption !== undefined && { resumptionTimeout: resumption.seconds * 1000 }),
+    ...(resumption !== undefined && { pushResumptionTimeout: resumption.pushSeconds * 1000 }),
   };
   return {
     ...defaultConfig,

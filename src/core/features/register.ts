@@ -9,7 +9,7 @@ import type { Feature, Host, IqAnswer, IqHandler, IqRequest } from '../kernel/fe
 import { NS } from '../xml/namespaces.ts';
 import { childElements, ownChildren, ownText } from '../stanzas/stanza.ts';
 import { createAccount } from '../sessions/creation.ts';
-import { endSessions, outdated } from '../sessions/expel.ts';
+import { lockOut } from '../sessions/expel.ts';
 import { removeAccount } from '../sessions/removal.ts';
 import { StanzaError } from '../stanzas/error.ts';
 import { ask } from '../store/task.ts';
@@ -63,10 +63,10 @@ function forMembers(mayLeave: boolean): IqHandler {
     answer: (host, request) => (isRemoval(request.payload) && !mayLeave ? new StanzaError('not-allowed') : answerMember(host, request)), // §3.2
     afterwards(host, { type, payload, resource }, answer) {
       if (type !== 'set' || answer !== null || resource === undefined) return;
-      const { account, stream } = resourceOf(resource);
+      const { account } = resource;
       invariant(host instanceof Kernel, 'sessions belong to the core');
       if (isRemoval(payload)) host.expel(account.jid);
-      else endSessions(host, account.jid, outdated, stream);
+      else lockOut(host, account.jid, resourceOf(resource));
     },
   };
 }

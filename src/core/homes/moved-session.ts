@@ -43,6 +43,7 @@ interface MovedOutbox {
   readonly waiting: readonly MovedStanza[];
   readonly resumption: NonNullable<Outbox['resumption']>;
   readonly expiresAt: number;
+  readonly detachedAt?: number;
 }
 
 export interface MovedSession extends Plain {
@@ -55,6 +56,8 @@ export interface MovedSession extends Plain {
   readonly route: MovedState;
   readonly outbox: MovedOutbox;
   readonly deferred: readonly string[];
+  /** Where its device has a push service. */
+  readonly push?: { readonly isOverflowed: boolean } | undefined;
   readonly requests: readonly string[];
   readonly unanswered: readonly string[] | undefined;
   readonly lastPresence: Packed | undefined;
@@ -111,7 +114,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     outbox?.resumption !== undefined && resource.session.value === 'detached' && tasks === 0,
     'a session moves when nothing of its stream is left',
   );
-  const { state, written, waiting, resumption, expiresAt } = outbox;
+  const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
   const { seen, coming, had, copied, fetched } = resource.cursor;
   return {
     ...plainOf(resource),
@@ -128,8 +131,10 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
       waiting: waiting.map((each) => stanzas.pack(each)),
       resumption,
       expiresAt,
+      detachedAt,
     },
     deferred: resource.deferred?.take().map(({ xml }) => xml) ?? [],
+    push: resource.push?.state.context,
     requests: [...resource.requests.keys()],
     unanswered: unanswered && [...unanswered],
     lastPresence: lastPresence && pack(lastPresence),
@@ -173,6 +178,8 @@ export function unpackSession(
     if (farewells.size > 0) kernel.farewells.set(resource.jid, farewells);
     outbox.movedAt = kernel.at;
     countWaiting(kernel, outbox, outbox.length);
+    outbox.detachedAt = moved.outbox.detachedAt ?? kernel.at;
+    if (moved.push !== undefined) kernel.push?.restored(resource, moved.push.isOverflowed);
     awaitReturn(kernel, resource, Math.max(0, expiresAt - now));
   };
   return { resource, admit };

@@ -10,7 +10,7 @@ import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import { submit } from '../routing/submit.ts';
-import { endSessions, outdated } from '../sessions/expel.ts';
+import { lockOut } from '../sessions/expel.ts';
 import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessions/removal.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
@@ -86,7 +86,7 @@ export const handlers: {
     return isRemoved;
   },
   'account.bar'(kernel, { account, outcome }) {
-    endSessions(kernel, account, outdated);
+    lockOut(kernel, account);
     if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
   'contact.leave': (kernel, { from, to, kind: type }) =>
@@ -97,7 +97,7 @@ export const handlers: {
   'account.expel': (kernel, { account }) => kernel.expel(account),
   *'account.rekey'(kernel, { account, credentials }) {
     const isKnown = yield* ask({ op: 'credentials.write', account, credentials });
-    if (isKnown) endSessions(kernel, account, outdated);
+    if (isKnown) lockOut(kernel, account);
     return isKnown;
   },
   'groups.fill': (kernel) => regroup(kernel),

@@ -21,7 +21,7 @@ import type { Farewell } from '../state/presence-records.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import type { Service } from './service.ts';
-import type { PeerStream, Wiring } from './wiring.ts';
+import type { PeerStream, Push, Wiring } from './wiring.ts';
 import { TaskRunner } from './task-runner.ts';
 
 /** Accounts of which it is remembered when they were there last. */
@@ -33,6 +33,8 @@ export class Kernel extends TaskRunner implements Host {
   /** Those that are asked about stanzas. */
   readonly interceptors: readonly Feature[];
   readonly extensions: Extensions;
+  /** Absent where push notifications are switched off. */
+  push: Push | undefined;
   /** Absent where this core is the whole server. */
   readonly home: Home | undefined;
   /** What the server has asked, by whom it has asked and the request's `id`. */

@@ -8,6 +8,7 @@ import type { StreamEvent } from '../../../machines/stream.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import type { Question } from './feature.ts';
+import type { Notice, OwedMessage } from '../state/outbox.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
@@ -45,6 +46,34 @@ export interface Wiring {
   request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
   /** Takes a stanza for an address of a domain that is not of this server. */
   transmit(stanza: Element, from: Jid, to: Jid): void;
+}
+
+/** Whom a message is for. */
+export interface Addressees {
+  /** The sessions that are sent it, or a copy of it. */
+  readonly routes: readonly Resource[];
+  /** It is for the user, and not only for these sessions. */
+  readonly isForAll: boolean;
+}
+
+/** What the core tells push notifications (features/push/notifier.ts). */
+export interface Push {
+  /** A session has begun. */
+  bound(resource: Resource): void;
+  /** A detached session with push has come from another home. */
+  restored(resource: Resource, isOverflowed: boolean): void;
+  /** A message is about to be sent, or has been stored; absent devices are notified.
+   *  @returns what the sessions that get it are to track; undefined when it causes no notification */
+  reached(account: BareJid, message: Element, addressees: Addressees): Notice | undefined;
+  /** A copy of a message is held back, perhaps for long; no notification waits for that.
+   *  @returns to be called when the copy has been decided about */
+  held(message: Element, copy: Element, to: Jid): () => void;
+  /** A message is about to be decided about again; without its notice it causes no notification. */
+  repeated(message: Element, notice: Notice | undefined): void;
+  /** Messages for a client that doesn't acknowledge turn out not to have left the process. */
+  returned(resource: Resource, messages: readonly OwedMessage[]): void;
+  /** Forgets the registrations of an account, but for those that one session has made. */
+  revoke(account: BareJid, spared: Resource | undefined): void;
 }
 
 /** A stream whose other end is no client. */

@@ -17,6 +17,7 @@ import { detached, flat } from '../xml/detached.ts';
 /** Sends a stanza to a client.
  *  @param receipt told what came of it; nothing more is done about a stanza without one */
 export function write(kernel: Kernel, resource: Resource, xml: string, receipt?: Receipt): void {
+  if (resource.push?.discards(xml) === true) return receipt?.(false);
   const { deferred } = resource;
   if (deferred !== undefined) {
     if (deferred.defer(xml, receipt, resource.jid)) return;
@@ -49,6 +50,7 @@ function writeNow(kernel: Kernel, resource: Resource, xml: string, receipt?: Rec
   if (outbox.isDetached) {
     outbox.waiting.push({ xml: detached(xml), receipt });
     countWaiting(kernel, outbox, outbox.length);
+    resource.push?.limitQueue();
   } else {
     outbox.written.push({ xml: flat(xml), receipt });
     kernel.send(resource.stream, xml);
@@ -200,11 +202,24 @@ export function screen(kernel: Kernel, resource: Resource, isToBeSaid: (xml: str
   countWaiting(kernel, outbox, outbox.length);
 }
 
+/** Takes stanzas out of what is queued for a detached session, and tells their senders. */
+export function discardWaiting(kernel: Kernel, resource: Resource, isDiscarded: (xml: string) => boolean): void {
+  const { outbox, deferred } = resource;
+  if (outbox === undefined) return;
+  deferred?.screen((xml) => !isDiscarded(xml));
+  const discarded = outbox.waiting.filter(({ xml }) => isDiscarded(xml));
+  outbox.waiting = outbox.waiting.filter(({ xml }) => !isDiscarded(xml));
+  for (const { xml } of discarded) outbox.length -= xml.length;
+  countWaiting(kernel, outbox, outbox.length);
+  for (const { receipt } of discarded) receipt?.(false);
+}
+
 /** The stream is lost. What was written is kept for longer than the reads that it came in. */
 export function keepForReturn(kernel: Kernel, resource: Resource): void {
   const { outbox } = resource;
   if (outbox === undefined) return;
   for (const parcel of outbox.written) parcel.xml = detached(parcel.xml);
+  outbox.detachedAt = kernel.at;
   resource.deferred ??= new DeferredStanzas();
   countWaiting(kernel, outbox, outbox.length);
   advanceOutbox(kernel, resource, { type: 'stream.lost' });

@@ -38,6 +38,7 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
   const resource = kernel.sockets.get(stream);
   if (resource === undefined) return;
   const lost = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas));
+  kernel.push?.returned(resource, lost);
   const messages = lost.map((owed) => heldOf(kernel, owed));
   if (messages.length === 0) return;
   congest(kernel, resource);

@@ -89,10 +89,10 @@ export function isArchived(message: Element): boolean {
 export const isLasting = (message: Element): boolean =>
   childIn(message, 'no-permanent-store', NS.hints) === undefined && passesBy(message) === undefined;
 
+/** Whether a child of a message is something to read, encrypted or not. */
+export const isText = (child: Element): boolean => worthOf(child) === 'words';
+
 /** Whether there is something to read in a message, and it may be kept for who comes later. */
 export function hasWords(message: Element): boolean {
-  return (
-    childIn(message, 'no-store', NS.hints) === undefined
-    && childElements(message).some((child) => worthOf(child) === 'words')
-  );
+  return childIn(message, 'no-store', NS.hints) === undefined && childElements(message).some(isText);
 }

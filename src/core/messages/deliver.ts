@@ -16,7 +16,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { OwedMessage, Receipt } from '../state/outbox.ts';
 import { flush, hasHad } from './delivery.ts';
-import { Recipients } from './recipients.ts';
+import { Recipients, tracked } from './recipients.ts';
 import type { Outcome, UnderWay } from './recipients.ts';
 import { copyFor, keep, noteCopied, stamp } from './offline.ts';
 import type { Account, Resource } from '../state/resources.ts';
@@ -84,7 +84,9 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
   }
   const settled = (isReceived: boolean): void => settle(kernel, message, to, isReceived ? { fate: 'delivered', routes: [route.jid] } : { fate: 'dropped', rule: forWhoHasGone });
   if (route.isDetached && kernel.extensions.hasMessageHooks) kernel.extensions.hasReached(account.jid, whole(), route);
-  put(kernel, route, write(route.jid), kernel.onFate === undefined ? undefined : settled);
+  const mayWake = route.push !== undefined && message.attrs.type !== 'headline';
+  const notice = mayWake ? kernel.push?.reached(account.jid, whole(), { routes: [route], isForAll: false }) : undefined;
+  put(kernel, route, write(route.jid), tracked(route, notice, kernel.onFate === undefined ? undefined : settled));
   return undefined;
 }
 
@@ -107,19 +109,21 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
     // It was set aside when it was first written, and the store has brought it since.
     if (hasHad(kernel, route, message)) return settle(kernel, message, to, { fate: 'delivered', routes: [route.jid] });
   }
-  kernel.extensions.hasReached(account.jid, message, isForAnybody || first === undefined || messageTypeOf(message) === 'chat' ? undefined : first);
+  const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
+  kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : first);
   const copies = account.resources.size > routes.length ? copiesOf(kernel, account, message, routes, xml) : [];
   // A copy comes behind what is stored, too.
   for (const { route } of copies) if (!route.hasOptedOut) flush(kernel, route);
   const holders = copies.length === 0 ? routes : [...routes, ...copies.map(({ route }) => route)];
+  const notice = kernel.push?.reached(account.jid, message, { routes: holders, isForAll });
   const copy = isForAnybody ? copyFor(kernel, account, message, holders) : undefined;
   if (first !== undefined && holders.length === 1 && first.outbox === undefined && first.written === undefined) {
     // The one client needs no record: if its socket gives the message back, nobody has it.
-    put(kernel, first, xml);
+    put(kernel, first, xml, tracked(first, notice, undefined));
     copy?.(holders);
   } else {
     const isAcknowledged = holders.some(({ outbox }) => outbox !== undefined);
-    const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to) };
+    const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to), notice };
     if (first?.outbox !== undefined && holders.length === 1 && copy === undefined) {
       return put(kernel, first, xml, receiptOf(kernel, first, underWay)) as undefined;
     }
@@ -135,8 +139,8 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
 function receiptOf(kernel: Kernel, route: Resource, message: UnderWay): Receipt {
   const receipt: Receipt = (isReceived) =>
     (isReceived ? received(kernel, route, message) : decideAgain(kernel, message));
-  if (kernel.home !== undefined) receipt.message = message;
-  return receipt;
+  if (kernel.home !== undefined || route.push !== undefined) receipt.message = message;
+  return tracked(route, message.notice, receipt);
 }
 
 /** The record of who receives a message that these routes get, itself or as a carbon.
@@ -177,13 +181,14 @@ function decideUnlessAwaited(kernel: Kernel, message: Element, to: Jid): Task | 
   return mustWait ? wait(kernel, account, message, to) : decide(kernel, message, to);
 }
 
-function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof decide): void {
+function decideOwed(kernel: Kernel, { xml, to, at, notice }: OwedMessage, how: typeof decide): void {
   const message = parse(xml);
   const type = messageTypeOf(message);
   // A chat state lasts where its sender has asked for that (XEP-0334 §4.4).
   const isOutdated = isPassing(message) && passesBy(message) !== undefined;
   if ((type !== 'chat' && type !== 'normal') || isOutdated) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });
   stamp(kernel, message, at);
+  kernel.push?.repeated(message, notice);
   run(kernel, how(kernel, message, to));
 }
 
@@ -192,7 +197,13 @@ function decideOwed(kernel: Kernel, { xml, to, at }: OwedMessage, how: typeof de
 export function wait(kernel: Kernel, account: Account, message: Element, to: Jid, behind?: number, complete = (held: Element): Element => held): undefined {
   const xml = detached(serialize(message));
   const copy = parse(xml);
-  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, to, written: () => serialize(complete(copy)), decide: () => run(kernel, decide(kernel, complete(copy), to)) });
+  const decided = kernel.push?.held(message, copy, to);
+  const decideInTurn = (): void => {
+    run(kernel, decide(kernel, complete(copy), to));
+    decided?.();
+  };
+  const written = (): string => serialize(complete(copy));
+  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, to, written, decide: decideInTurn });
 }
 
 /** Carries out a delivery for which no stream waits. */
@@ -213,11 +224,12 @@ function* store(kernel: Kernel, message: Element, to: Jid): Task {
 
 /** A message has been stored, also by who has archived it. Clients that get no messages by themselves have copies of them all the same (XEP-0280 §6). One that has come meanwhile has the message from the store. */
 export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefined {
+  const notice = kernel.push?.reached(to.bare, message, { routes: [], isForAll: true });
   const account = kernel.accounts.get(to.bare);
   if (account !== undefined && account.resources.size > 0) {
     const others = [...account.resources.values()].filter(({ hasOptedOut }) => !hasOptedOut);
     for (const { route, xml } of copiesOf(kernel, account, message, others, serialize(message))) {
-      put(kernel, route, xml);
+      put(kernel, route, xml, tracked(route, notice, undefined));
       noteCopied(kernel, route, message);
     }
   }

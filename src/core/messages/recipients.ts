@@ -3,7 +3,7 @@
  *  what a dead socket gives back (congested.ts). @module */
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Fate } from '../kernel/observer.ts';
-import type { OwedMessage, Receipt } from '../state/outbox.ts';
+import type { Notice, OwedMessage, Receipt } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
 
@@ -27,6 +27,13 @@ export interface Outcome {
   readonly lost: () => void;
 }
 
+/** The receipt for a route, which also spares its device a push notification when the message is acknowledged. */
+export const tracked = <R extends Receipt | undefined>(
+  { push }: Resource,
+  notice: Notice | undefined,
+  receipt: R,
+): Receipt | R => (push === undefined || notice === undefined ? receipt : push.track(notice, receipt));
+
 /** The clients that get one message, itself or as a carbon. */
 export class Recipients {
   readonly #kernel: Kernel;
@@ -39,9 +46,9 @@ export class Recipients {
   #isReported = false;
   #isSetAside = false;
 
-  constructor(kernel: Kernel, routes: readonly Resource[], { xml, to, at }: OwedMessage, outcome: Outcome) {
+  constructor(kernel: Kernel, routes: readonly Resource[], { xml, to, at, notice }: OwedMessage, outcome: Outcome) {
     this.#kernel = kernel;
-    this.#message = { xml, to, at, isForAside: outcome.setAside !== undefined, isReceived: false };
+    this.#message = { xml, to, at, notice, isForAside: outcome.setAside !== undefined, isReceived: false };
     this.#outcome = outcome;
     this.#open = new Set(routes);
   }
@@ -53,8 +60,8 @@ export class Recipients {
       if (isReceived && route.outbox === undefined) this.#noteWritten(route, xml);
       this.#settle(route, isReceived);
     };
-    if (this.#kernel.home !== undefined) receipt.message = this.#message;
-    return receipt;
+    if (this.#kernel.home !== undefined || route.push !== undefined) receipt.message = this.#message;
+    return tracked(route, this.#message.notice, receipt);
   }
 
   #settle(route: Resource, isReceived: boolean): void {

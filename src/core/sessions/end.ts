@@ -1,7 +1,6 @@
 /** The end of a session, carried from machine to machine: the session ends the presence, and drains
  *  or closes the route; the route's end lets the stream close. Spec: RFC 6120 §4.4, RFC 6121 §4.5.2,
  *  DESIGN D1, D5. Not here: the order of it, which is the machines'. @module */
-import { parse } from 'ltx';
 import { wires } from '../../../machines/wires.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
@@ -21,16 +20,18 @@ import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
-import { conclude, limitAway } from './resumption.ts';
+import { conclude, limitAway, resumptionTimeOf } from './resumption.ts';
 
 /** Advances a session by one event and carries out what follows. */
 export function advanceSession(kernel: Kernel, resource: Resource, event: SessionEvent): void {
+  const before = resource.session.value;
   const { state, effects } = kernel.transit('session', resource.jid, stepSession, resource.session, isWithoutReturn(resource, event) ? { type: 'session.abandoned', reason: event.type } : event);
   resource.session = state;
+  notePush(resource, before);
   for (const effect of effects) {
     switch (effect.type) {
       case 'startTimer':
-        awaitReturn(kernel, resource, resource.outbox?.resumption?.time ?? kernel.config.delays.resumptionTimeout);
+        awaitReturn(kernel, resource);
         continue;
       case 'cancelTimer':
         kernel.cancelTimer(returnTimerOf(resource));
@@ -47,12 +48,23 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   }
 }
 
+/** Tells the notifications of a session where it is now. That comes before its route hears of it, so that all that is
+ *  not acknowledged causes one notification together. */
+function notePush({ push, session: { value } }: Resource, before: Resource['session']['value']): void {
+  if (push === undefined || value === before) return;
+  if (value === 'ended') push.advance({ type: 'push.ended' });
+  else if (push.state.matches('detached')) {
+    if (value === 'resumable') push.advance({ type: 'session.resumed' });
+  } else if (value === 'detached') push.advance({ type: 'session.detached' });
+}
+
 /** Whether a client that acknowledges will not come back: what it has not received needs another fate before others are told. */
 const isWithoutReturn = ({ outbox, session }: Resource, { type }: SessionEvent): boolean =>
   outbox !== undefined && (type === 'resource.replaced' || (type === 'stream.lost' && session.value === 'connected'));
 
 /** A client that is away has so long to come back. */
-export function awaitReturn(kernel: Kernel, resource: Resource, timeMs: number): void {
+export function awaitReturn(kernel: Kernel, resource: Resource, timeMs = resumptionTimeOf(kernel, resource)): void {
+  kernel.cancelTimer(returnTimerOf(resource));
   if (resource.outbox !== undefined) resource.outbox.expiresAt = kernel.at + timeMs;
   kernel.startTimer(returnTimerOf(resource), '', () => advanceSession(kernel, resource, { type: 'session.abandoned', reason: 'resumptionTimeout' }), timeMs);
 }
@@ -133,14 +145,12 @@ function releaseOutbox(kernel: Kernel, resource: Resource): void {
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
-  const unread = !kernel.extensions.hasMessageHooks ? undefined : resource.outbox?.written.findLast(({ xml }) => xml.startsWith('<message') && xml.includes('<body'));
   keepForReturn(kernel, resource);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);
   suspendRequests(kernel, resource);
   kernel.detached.add(resource);
   limitAway(kernel, resource.account);
-  if (unread !== undefined) kernel.extensions.hasReached(resource.account.jid, parse(unread.xml), resource);
 }
 
 /** Only so many routes drain at a time; when there are more, the oldest is told in the rooms' names. */

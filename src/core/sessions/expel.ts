@@ -1,9 +1,10 @@
 /** Ends the sessions of an account that was removed or whose password was changed. Spec: XEP-0077 §3.2, RFC
  *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import { revokeStored } from '../accounts/push-services.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { endDirected } from '../presence/directed.ts';
-import type { Stream } from '../state/resources.ts';
+import type { Resource, Stream } from '../state/resources.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Removal } from '../kernel/observer.ts';
@@ -12,7 +13,7 @@ import type { Removal } from '../kernel/observer.ts';
 export const removed: StreamErrorContent = { condition: 'not-authorized', text: 'The account is no more.' };
 
 /** The stream error for sessions that logged in with the former password. */
-export const outdated: StreamErrorContent = { condition: 'reset', text: 'The password has been changed.' };
+const outdated: StreamErrorContent = { condition: 'reset', text: 'The password has been changed.' };
 
 /** Ends every session of an account, and what is about to become one.
  *  @param spared the stream of a session that goes on */
@@ -25,6 +26,18 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
     // A SASL exchange in progress may have read the old credentials.
     else if (stream.state.matches({ negotiating: 'authenticating' })) (stream.barred ??= new Set()).add(account);
   }
+}
+
+/** The password has been changed: whoever got in with the former one is out, and gets no more push notifications. A
+ *  lost telephone could not switch them off.
+ *  @param spared the session that has changed it */
+export function lockOut(kernel: Kernel, account: BareJid, spared?: Resource): void {
+  // First, since a session that ends may cause a notification.
+  if (kernel.home?.owns(account) !== false) {
+    if (kernel.push === undefined) kernel.run(revokeStored(account));
+    else kernel.push.revoke(account, spared);
+  }
+  endSessions(kernel, account, outdated, spared?.stream);
 }
 
 /** Ends the detached sessions of an account, so that they can't be resumed. */

@@ -4,6 +4,7 @@
  *  @module */
 import { isWithin } from '../../../machines/acknowledged.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import { defaultDelays } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { Outbox } from '../state/outbox.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
@@ -40,7 +41,11 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
   const { resumption } = outbox;
   return new Element('enabled', {
     xmlns: NS.streamManagement,
-    ...(resumption && { id: resumption.id, resume: 'true', max: String(Math.floor(resumption.time / 1000)) }),
+    ...(resumption && {
+      id: resumption.id,
+      resume: 'true',
+      max: String(Math.floor(resumptionTimeOf(kernel, resource) / 1000)),
+    }),
   });
 }
 
@@ -53,6 +58,14 @@ export function beginCounting(kernel: Kernel, resource: Resource): void {
 function timeFor({ config, resumptionLimits: { longest } }: Kernel, max: string | undefined): number {
   const asked = max !== undefined && /^\d{1,9}$/.test(max) ? Number(max) * 1000 : config.delays.resumptionTimeout;
   return Math.min(asked, longest);
+}
+
+/** For how many milliseconds a session can be resumed. A device with push needs its session to be woken for what is
+ *  said in its rooms, and may sleep for days. */
+export function resumptionTimeOf({ config: { delays } }: Kernel, { outbox, push }: Resource): number {
+  const time = outbox?.resumption?.time ?? delays.resumptionTimeout;
+  const { pushResumptionTimeout = defaultDelays.pushResumptionTimeout } = delays;
+  return push === undefined ? time : Math.max(time, pushResumptionTimeout);
 }
 
 /** Finds the session that a stream asks for, and claims it. */
@@ -71,7 +84,10 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
   stream.claims = resource;
   stream.isBusy = true;
   kernel.wiring.session(resource, { type: 'session.claimed' });
-  proceed(kernel, resource);
+  // It has missed stanzas, so its client must begin anew, enter its rooms and ask their archives.
+  if (resource.push?.state.context.isOverflowed === true)
+    kernel.dismiss(resource, { condition: 'resource-constraint' });
+  else proceed(kernel, resource);
 }
 
 /** Moves a session to the resuming stream once the old stream's stanzas are all handled, since `<resumed/>` reports

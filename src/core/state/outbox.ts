@@ -11,6 +11,17 @@ export interface Receipt {
   message?: OwedMessage | undefined;
 }
 
+/** One message that is worth a notification. It goes along when the message is decided about again, so that no device
+ *  is notified of it twice. */
+export interface Notice {
+  readonly isCall: boolean;
+  /** Who has sent it, and how it begins; only where push services may learn that. */
+  readonly sender: string | undefined;
+  readonly text: string | undefined;
+  /** The devices that have acknowledged it or been notified, by name. */
+  readonly settled: Set<string>;
+}
+
 /** A message that is decided about once more unless a client receives it. */
 export interface OwedMessage {
   readonly xml: string;
@@ -21,6 +32,7 @@ export interface OwedMessage {
   readonly isForAside?: boolean;
   /** One of several clients has it. */
   isReceived?: boolean;
+  readonly notice?: Notice | undefined;
 }
 
 export interface Parcel {
@@ -67,6 +79,8 @@ export class Outbox {
   resumption: { readonly id: string; readonly time: number } | undefined;
   /** While the client is away: when its time is over, in milliseconds since the epoch. */
   expiresAt = 0;
+  /** And since when it has been away. */
+  detachedAt = 0;
   /** What the client had handled when it came back. */
   returnedWith = 0;
 

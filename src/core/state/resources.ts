@@ -24,6 +24,7 @@ import type { Privacy } from '../privacy/list.ts';
 import type { Collection, Node } from '../pubsub/nodes.ts';
 import type { Recent } from '../recent.ts';
 import type { ResourceView } from './resource-view.ts';
+import type { SessionPush } from './session-push.ts';
 import { StoreCursor } from './store-cursor.ts';
 import type { Login } from './login.ts';
 import type { AwaitedPresence, Parting, Roster } from './presence-records.ts';
@@ -192,6 +193,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;
   claim: Claim | undefined;
+  /** While its device has a push service (XEP-0357). */
+  push: SessionPush | undefined;
   /** It wants copies of what its account sends and gets elsewhere (XEP-0280). */
   hasCarbons = false;
   /** What can wait, while nobody looks at the client (XEP-0352). */

@@ -1,10 +1,12 @@
 /** Who is woken, for what, and how often. XEP-0357. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Service } from '../../../src/core/kernel/service.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
+import { accountsOf } from '../../../src/cli/control/accounts.ts';
+import { passwordChange } from '../../../src/core/features/register.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
@@ -42,7 +44,7 @@ beforeEach(async () => {
   };
   world = new InProcess({
     config: { archive: {}, push: true, pushText: ['romeo@localhost'] },
-    features: [...standardFeatures, appServer],
+    features: [...standardFeatures, passwordChange, appServer],
   });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   phone = await world.connect('juliet', 'phone');
@@ -226,5 +228,239 @@ test.each([
   expect(Object.fromEntries(fields.map((field) => [field.attrs.var, field.getChildText('value')]))).toMatchObject({
     'last-message-sender': 'juliet@localhost/phone',
     'last-message-body': text,
+  });
+});
+
+const withResumption = async (): Promise<string> => {
+  phone.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+  await world.settle();
+  return /id="([^"]+)"/.exec(sentToClients().findLast((xml) => xml.startsWith('<enabled')) ?? '')?.[1] ?? '';
+};
+const sentToClients = (): string[] => world.effects.flatMap((effect) => (effect.type === 'send' ? effect.xml : []));
+const timerOf = (kind: string) => [...world.timers].find(([name]) => name.startsWith(kind));
+/** Lets the time of a timer pass, if it runs. */
+const pass = async (kind: string): Promise<void> => {
+  const [name, delayMs = 0] = timerOf(kind) ?? [];
+  world.now += delayMs;
+  if (name !== undefined) world.fire(name);
+  await world.settle();
+};
+const drop = async (): Promise<void> => {
+  phone.drop();
+  await world.settle();
+};
+
+const BODY = '<body>x</body>';
+const CALL = '<propose xmlns="urn:xmpp:jingle-message:0" id="1"/>';
+const kinds = [
+  ['text', 1, BODY, 'chat'],
+  ['encrypted text', 1, '<encrypted xmlns="urn:xmpp:omemo:2"/>', 'chat'],
+  ['a call', 1, CALL, 'chat'],
+  ['a direct invitation', 1, '<x xmlns="jabber:x:conference" jid="a@b"/>', 'normal'],
+  ['a mediated invitation', 1, `<x xmlns="${NS.mucUser}"><invite from="a@b"/></x>`, 'normal'],
+  ['text that claims to be old', 1, `${BODY}<delay xmlns="${NS.delay}" from="localhost"/>`, 'chat'],
+  ['a declined invitation', 0, `<x xmlns="${NS.mucUser}"><decline from="a@b"/></x>`, 'normal'],
+  ['a correction', 0, `${BODY}<replace xmlns="urn:xmpp:message-correct:0" id="1"/>`, 'chat'],
+  ['a retraction', 0, `${BODY}<retract xmlns="urn:xmpp:message-retract:1" id="1"/>`, 'chat'],
+  ['a reaction', 0, `${BODY}<reactions xmlns="urn:xmpp:reactions:0" id="1"/>`, 'chat'],
+  ['a marker', 0, '<displayed xmlns="urn:xmpp:chat-markers:0" id="1"/>', 'chat'],
+  ['a headline', 0, BODY, 'headline'],
+  ['an error', 0, BODY, 'error'],
+] as const;
+/** What happens to the phone before a message, and after it. */
+const situations: Record<string, readonly [before: () => Promise<unknown>, after: () => Promise<unknown>]> = {
+  'is gone': [leave, async () => {}],
+  'is detached': [() => withResumption().then(drop), async () => {}],
+  'is frozen': [withResumption, () => pass('push')],
+  'is frozen, and then given up': [withResumption, () => pass('push').then(drop)],
+  'loses its connection': [withResumption, drop],
+  'closes its stream without acknowledging': [withResumption, leave],
+  'loses a session that it could not resume': [async () => phone.send('<enable xmlns="urn:xmpp:sm:3"/>'), drop],
+};
+
+describe.each(Object.entries(situations))('a phone that %s', (_situation, [before, after]) => {
+  test.each(kinds)('is woken for %s %i times', async (_what, times, content, type) => {
+    await before();
+    await say(content, `type="${type}" to="juliet@localhost"`);
+    await after();
+    expect(told).toHaveLength(times);
+    // Wherever the message goes when the session ends, it has had its notification.
+    await pass('session');
+    expect(told).toHaveLength(times);
+  });
+});
+
+test('a connected phone is woken for a call at once, and not for text that it acknowledges in time', async () => {
+  await withResumption();
+  await say(BODY);
+  expect(timerOf('push')?.[1]).toBe(15_000);
+  phone.send('<a xmlns="urn:xmpp:sm:3" h="1"/>');
+  expect([timerOf('push'), told]).toEqual([undefined, []]);
+  await say(CALL);
+  expect(String(told)).toContain('Incoming call');
+});
+
+test('all that is unacknowledged when a connection drops is one notification, whatever came last', async () => {
+  await withResumption();
+  for (const content of [CALL.replace('propose', 'retract'), '<encrypted xmlns="urn:xmpp:omemo:2"/>', BODY])
+    await say(content);
+  await say('<received xmlns="urn:xmpp:receipts" id="1"/>');
+  await drop();
+  expect(told).toHaveLength(1);
+});
+
+test('a frozen phone is woken for a copy, but not for what its user writes on another device', async () => {
+  await ask(phone, 'set', `<enable xmlns="${NS.carbons}"/>`);
+  await withResumption();
+  const desk = await world.connect('juliet', 'desk');
+  desk.send('<presence/>');
+  for (const to of ['romeo', 'juliet']) desk.send(`<message type="chat" to="${to}@localhost">${BODY}</message>`);
+  await world.settle();
+  expect(timerOf('push')).toBeUndefined();
+  await say(BODY);
+  await pass('push');
+  expect(told).toHaveLength(1);
+});
+
+test('a device is woken for a message that was on its way when it enabled push', async () => {
+  await ask(phone, 'set', `<disable xmlns="${NS.push}" jid="push.localhost"/>`);
+  await withResumption();
+  await say(BODY);
+  phone.send(`<iq id="e" type="set">${enabling('n1')}</iq>`);
+  await world.settle();
+  await drop();
+  expect(told).toHaveLength(1);
+});
+
+test('a device has push in a later session without asking again', async () => {
+  await leave();
+  phone = await world.connect('juliet', 'phone');
+  await withResumption();
+  await drop();
+  expect(timerOf('session')?.[1]).toBe(72 * 3_600_000);
+});
+
+describe('a phone that sleeps in a room', () => {
+  const room = 'family@rooms.localhost';
+  let id: string;
+  const chat = (text: string) => say(`<body>${text}</body>`, `type="groupchat" to="${room}"`);
+  const resume = async (): Promise<string[]> => {
+    const client = await world.logIn('juliet');
+    world.effects.length = 0;
+    client.send(`<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
+    await world.settle();
+    return sentToClients();
+  };
+  const enter = (client: Client, nick: string) =>
+    client.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
+
+  beforeEach(async () => {
+    enter(romeo, 'romeo');
+    romeo.send(
+      `<iq id="c" type="set" to="${room}"><query xmlns="${NS.mucOwner}"><x xmlns="jabber:x:data" type="submit"/></query></iq>`,
+    );
+    await chat('history');
+    id = await withResumption();
+    enter(phone, 'juliet');
+    await world.settle();
+    phone.send(`<message type="groupchat" to="${room}"><body>her own</body></message>`);
+    await world.settle();
+    await drop();
+  });
+
+  test('is woken for each message for 72 hours, and has them all when it resumes', async () => {
+    expect([told, timerOf('session')?.[1]]).toEqual([[], 72 * 3_600_000]);
+    for (const text of ['first', 'second']) {
+      await pass('push');
+      await chat(text);
+    }
+    expect(told).toHaveLength(2);
+    expect((await resume()).join()).toMatch(/^<resumed.*first.*second/);
+  });
+
+  test('keeps a message from the account’s other clients for no longer than without push', async () => {
+    await pass('push');
+    await say('<body>for Juliet</body>');
+    expect(timerOf('push')?.[1]).toBe(600_000);
+    await pass('push');
+    const desk = await world.connect('juliet', 'desk');
+    desk.send('<presence/>');
+    await world.settle();
+    expect(sentToClients().join()).toContain('for Juliet');
+    expect(told).toHaveLength(1);
+  });
+
+  test('sleeps on when another client has received a message', async () => {
+    await world.connect('juliet', 'desk');
+    await say(BODY);
+    await pass('push');
+    expect((await resume())[0]).toMatch(/^<resumed/);
+  });
+
+  test('is still woken when more was said than is kept, and then begins a new session without losing its own', async () => {
+    await pass('push');
+    for (let n = 0; n < 100; n += 1) await chat('x'.repeat(50_000));
+    await say('<body>for Juliet</body>');
+    expect(told).toHaveLength(101);
+    expect((await resume())[0]).toMatch(/^<failed[^>]* h="2"/);
+    phone = await world.connect('juliet', 'phone');
+    phone.send('<presence/>');
+    await world.settle();
+    expect(sentToClients().join()).toContain('for Juliet');
+  });
+
+  test('has the usual time once its push service is disabled', async () => {
+    await ask(await world.connect('juliet', 'desk'), 'set', `<disable xmlns="${NS.push}" jid="push.localhost"/>`);
+    expect([timerOf('push'), timerOf('session')?.[1]]).toEqual([undefined, 600_000]);
+  });
+});
+
+describe('a new password ends the notifications of a lost phone (§9)', () => {
+  const account = 'juliet@localhost' as BareJid;
+  const change = `<query xmlns="${NS.register}"><username>juliet</username><password>another one</password></query>`;
+
+  test('also for what it has not acknowledged, and the client that changes it keeps its own', async () => {
+    await withResumption();
+    await say(BODY);
+    const desk = await world.connect('juliet', 'desk');
+    await ask(desk, 'set', enabling('desk'));
+    await ask(desk, 'set', change);
+    desk.close();
+    await say(BODY);
+    expect(woken()).toEqual(['desk']);
+  });
+
+  test('also of one that had the same resource as the client that changes it', async () => {
+    await leave();
+    phone = await world.connect('juliet', 'phone');
+    await ask(phone, 'set', change);
+    await leave();
+    await say(BODY);
+    expect(woken()).toEqual([]);
+  });
+
+  test.each([true, false])('when the operator changes it, in the store too (push: %s)', async (push) => {
+    const other = new InProcess({ store: world.store, config: { push } });
+    other.feed({ type: 'password.changed', account });
+    await other.settle();
+    expect(await world.store.perform({ op: 'document.read', account, space: NS.push, key: '' })).not.toContain('n1');
+  });
+
+  test('when the command line changes it while no server runs', async () => {
+    const stopped = { endSessions() {}, setGroups() {}, removeAccount: async () => false };
+    const credentials = await world.store.perform({ op: 'credentials.read', account });
+    await accountsOf(world.store, stopped).changePassword(account, credentials!, true);
+    expect(await world.store.perform({ op: 'document.read', account, space: NS.push, key: '' })).not.toContain('n1');
+  });
+
+  test('also when the store fails at first', async () => {
+    const { perform } = world.store;
+    world.store.perform = () => Promise.reject(new Error('full'));
+    world.feed({ type: 'password.changed', account });
+    await world.settle();
+    world.store.perform = perform;
+    await pass('revoke');
+    await say(BODY);
+    expect(woken()).toEqual([]);
   });
 });

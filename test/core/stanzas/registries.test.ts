@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { expect, test } from 'vitest';
 import { standardFeatures } from '../../../src/core/features/all.ts';
-import { summaryOf } from '../../../src/core/features/push/push-summary.ts';
+import { noticeOf, summaryOf } from '../../../src/core/features/push/push-summary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { InProcess } from '../../world/in-process.ts';
 import { ask, options, pubsub } from '../pubsub/asking.ts';
@@ -92,7 +92,7 @@ async function everything() {
     effect.type === 'send' && effect.xml.includes(NS.dataForms) ? effect.xml : [],
   );
   const message = parse('<message from="romeo@localhost/orchard"><body>Lady</body></message>');
-  return [...sent.map((xml) => parse(xml)), summaryOf(message, true)];
+  return [...sent.map((xml) => parse(xml)), summaryOf(noticeOf(message, true))];
 }
 
 test('forms: every field is registered, has its registered type, and as many values as that type allows', async () => {

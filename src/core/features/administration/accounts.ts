@@ -7,7 +7,7 @@ import { kernelOf, resourceOf } from '../kernel-of.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
 import { createAccount } from '../../sessions/creation.ts';
-import { endSessions, outdated } from '../../sessions/expel.ts';
+import { endSessions, lockOut } from '../../sessions/expel.ts';
 import { removeAccount } from '../../sessions/removal.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
@@ -78,7 +78,7 @@ function* changePassword(host: Host, call: CommandCall): Outcome {
       : unknown([account]);
   if (!(yield* ask({ op: 'credentials.write', account, credentials }))) return unknown([account]);
   // An administrator who changes their own password keeps the current session (XEP-0077 §3.3).
-  return { note, afterwards: () => endSessions(kernelOf(host), account, outdated, ownClient(call, account)?.stream) };
+  return { note, afterwards: () => lockOut(kernelOf(host), account, ownClient(call, account)) };
 }
 
 /** The client that runs the command, if it is one of this account's. */

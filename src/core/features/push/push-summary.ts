@@ -1,48 +1,66 @@
 /** Which messages cause a push notification, and what the push service learns of them. Not here: who is woken
  *  (push.ts). @module */
 import type { Element } from 'ltx';
-import { hasWords } from '../../messages/content.ts';
+import type { Notice } from '../../state/outbox.ts';
+import { isText } from '../../messages/content.ts';
 import { formElement, textIn } from '../../stanzas/forms.ts';
-import { childElements } from '../../stanzas/stanza.ts';
+import { childElements, ownChildren } from '../../stanzas/stanza.ts';
+import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 
 /** Matches as much of a body as a notification shows, in whole characters. */
 const beginning = /^.{1,200}/su;
 
-const isCall = (message: Element): boolean =>
-  childElements(message).some(
-    ({ name, attrs: { xmlns = '' } }) => name === 'propose' && xmlns.startsWith('urn:xmpp:jingle-message:'),
-  );
+/** Corrections (XEP-0308), retractions (XEP-0424, XEP-0422) and reactions (XEP-0444) concern a message that has had its
+ *  notification. They have a body for older clients. */
+const amendments = /^urn:xmpp:(message-correct|message-retract|fasten|reactions):/;
+
+/** XEP-0353 §3.1. */
+const isCall = ({ name, attrs: { xmlns = '' } }: Element): boolean =>
+  name === 'propose' && xmlns.startsWith('urn:xmpp:jingle-message:');
+
+/** XEP-0249 §2, XEP-0045 §7.8.2. */
+const isInvitation = (child: Element): boolean =>
+  child.attrs.xmlns === 'jabber:x:conference'
+  || (child.attrs.xmlns === NS.mucUser && ownChildren(child, 'invite').length > 0);
 
 /** The body of such a message only says that it is encrypted. */
-const isEncrypted = (message: Element): boolean =>
-  childElements(message).some(
-    ({ name, attrs }) => ['encrypted', 'encryption', 'openpgp'].includes(name) || attrs.xmlns === 'jabber:x:encrypted',
-  );
+const isEncrypted = ({ name, attrs }: Element): boolean =>
+  ['encrypted', 'encryption', 'openpgp'].includes(name) || attrs.xmlns === 'jabber:x:encrypted';
 
-/** Whether a message causes a notification: text and calls do. A message with this server's `<delay/>` has caused one
- *  already. */
-export function isWorthwhile(message: Element, domain: string): boolean {
-  return (
-    (hasWords(message) || isCall(message))
-    && !childElements(message).some(
-      ({ name, attrs }) => name === 'delay' && attrs.xmlns === NS.delay && attrs.from === domain,
-    )
-  );
+/** Whether a person would want to be woken for a message: a call, an invitation, or something new to read. */
+export function isWorthwhile(message: Element): boolean {
+  const { type, from = '' } = message.attrs;
+  if (type === 'error' || type === 'headline') return false;
+  const children = childElements(message);
+  if (type === 'groupchat') {
+    // A room's history (XEP-0045 §7.2.13) is sent to a client that has just asked for it.
+    const room = from.split('/')[0];
+    if (children.some(({ attrs }) => attrs.xmlns === NS.delay && attrs.from === room)) return false;
+  } else if (children.some((child) => isCall(child) || isInvitation(child))) return true;
+  return children.some(isText) && !children.some(({ attrs: { xmlns = '' } }) => amendments.test(xmlns));
 }
 
-/** The form of a notification (XEP-0357 §7). It always has a text: without one, some telephones show nothing.
+/** What is kept of a message for its notifications.
  *  @param isOpen whether the service may learn who has written what */
-export function summaryOf(message: Element, isOpen: boolean): Element {
-  const words = isOpen && !isEncrypted(message) ? beginning.exec(textIn(message, 'body') ?? '')?.[0] : undefined;
-  const sender = isOpen ? message.attrs.from : undefined;
+export function noticeOf(message: Element, isOpen: boolean): Notice {
+  const { type, from } = message.attrs;
+  const children = childElements(message);
+  const text = isOpen && !children.some(isEncrypted) ? beginning.exec(textIn(message, 'body') ?? '')?.[0] : undefined;
+  return {
+    isCall: type !== 'groupchat' && children.some(isCall),
+    sender: isOpen && from !== undefined ? detached(from) : undefined,
+    text: text && detached(text),
+    settled: new Set(),
+  };
+}
+
+/** The form of a notification (XEP-0357 §7). It always has a text: without one, some telephones show nothing. */
+export function summaryOf(notice: Notice): Element {
+  const { sender, text = 'New message' } = notice;
   return formElement('result', 'urn:xmpp:push:summary', [
     { var: 'message-count', type: 'text-single', values: ['1'] },
     ...(sender === undefined ? [] : [{ var: 'last-message-sender', type: 'jid-single', values: [sender] }]),
-    {
-      var: 'last-message-body',
-      type: 'text-single',
-      values: [isCall(message) ? 'Incoming call' : (words ?? 'New message')],
-    },
+    { var: 'last-message-body', type: 'text-single', values: [notice.isCall ? 'Incoming call' : text] },
   ]);
 }

@@ -1,13 +1,14 @@
 /** The push services that an account's clients have enabled: a stored document of the account, with a cache. Not here:
- *  when they are told (push.ts). @module */
+ *  when they are told (features/push/notifier.ts). @module */
 import { Element, parse } from 'ltx';
-import type { BareJid } from '../../../../machines/vocabulary.ts';
-import { Recent } from '../../recent.ts';
-import { ownChildren } from '../../stanzas/stanza.ts';
-import { ask } from '../../store/task.ts';
-import type { Task } from '../../store/task.ts';
-import { NS } from '../../xml/namespaces.ts';
-import { serialize } from '../../xml/writer.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { Recent } from '../recent.ts';
+import { ownChildren } from '../stanzas/stanza.ts';
+import type { StoreRequest } from '../store/store.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { NS } from '../xml/namespaces.ts';
+import { serialize } from '../xml/writer.ts';
 
 /** Accounts whose services are remembered. */
 const MOST_ACCOUNTS = 10_000;
@@ -22,6 +23,34 @@ export interface Enabled {
   readonly client: string;
   /** The form that goes with each publication. */
   readonly options: string;
+}
+
+/** One node of a service, or all of them. */
+export interface Named {
+  readonly jid: string;
+  readonly node: string | undefined;
+}
+
+/** Gives the registrations that an account is to have; the same array where nothing changes. */
+export type Change = (services: readonly Enabled[]) => readonly Enabled[];
+
+/** The registrations that remain when some are dropped. */
+export function without(services: readonly Enabled[], { jid, node }: Named): readonly Enabled[] {
+  const left = services.filter((each) => each.jid !== jid || (node !== undefined && each.node !== node));
+  return left.length < services.length ? left : services;
+}
+
+/** The request that makes a store forget all registrations of an account, for where no core with push is running. */
+export const revocationOf = (account: BareJid): Extract<StoreRequest, { op: 'document.write' }> => ({
+  op: 'document.write',
+  account,
+  ...place,
+  xml: documentOf([]),
+});
+
+/** Forgets all registrations of an account, in a core without push: a later start may have it. */
+export function* revokeStored(account: BareJid): Task {
+  if ((yield* ask({ op: 'document.read', account, ...place })) !== null) yield* ask(revocationOf(account));
 }
 
 /** The push registrations of all accounts of a core. */
@@ -45,8 +74,11 @@ export class PushServices {
 
   /** Changes an account's registrations: in memory at once, so that another client's change builds on this one, and
    *  durably before the task goes on. */
-  *change(account: BareJid, changed: (services: readonly Enabled[]) => readonly Enabled[]): Task {
-    const services = changed(yield* this.read(account));
+  *change(account: BareJid, changed: Change): Task {
+    const before = yield* this.read(account);
+    const services = changed(before);
+    // Anybody can ask for some changes, so the store is written only if there is one.
+    if (services === before) return;
     this.#known.set(account, services);
     try {
       yield* ask({ op: 'document.write', account, ...place, xml: documentOf(services) });

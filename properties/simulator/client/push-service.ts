@@ -1,0 +1,102 @@
+/** A push service, which is a component of its server, and what a device knows of its registration there. Spec:
+ *  XEP-0357 §5 to §7, XEP-0114. @module */
+import type { Element } from 'ltx';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { shakeHands } from './scripted-peers.ts';
+import type { Session } from './session.ts';
+import { StreamEnded } from './stream.ts';
+import type { ClientStream, Heard } from './stream.ts';
+
+/** One notification, as the service has read it. */
+export interface Notification {
+  /** The device's account and name, as in a full JID. */
+  readonly node: string;
+  readonly sender: string;
+  readonly text: string;
+  readonly at: number;
+}
+
+export class PushService {
+  readonly domain: string;
+  #stream: ClientStream | undefined;
+  #readySince = Infinity;
+  readonly #notified: (notification: Notification) => void;
+
+  /** @param domain that of its server */
+  constructor(domain: string, notified: (notification: Notification) => void) {
+    this.domain = domain;
+    this.#notified = notified;
+  }
+
+  get isOpen(): boolean {
+    return this.#stream?.state === 'open' && this.#stream.releasedAt === undefined;
+  }
+
+  /** Since when it has read all that its server has sent it. */
+  get readySince(): number {
+    return this.isOpen ? this.#readySince : Infinity;
+  }
+
+  connect(stream: ClientStream): void {
+    this.#stream = stream;
+    this.#readySince = Infinity;
+    shakeHands(stream, `push.${this.domain}`).then(
+      ({ name }) => {
+        if (name === 'handshake') this.#readySince = stream.line.loop.now;
+        stream.listen((heard) => this.#hear(stream, heard));
+      },
+      (error: unknown) => (error instanceof StreamEnded ? undefined : Promise.reject(error)),
+    );
+  }
+
+  #hear(stream: ClientStream, heard: Heard): void {
+    if (typeof heard === 'string' || heard.name !== 'iq') return;
+    const { id, from, to } = heard.attrs;
+    stream.send(`<iq type="result" id="${id}" from="${to}" to="${from}"/>`);
+    const publish = heard.getChild('pubsub', NS.pubsub)?.getChild('publish');
+    const form = publish?.getChild('item')?.getChild('notification', NS.push)?.getChild('x');
+    if (form === undefined) return;
+    const [sender, text] = [valueOf(form, 'last-message-sender'), valueOf(form, 'last-message-body')];
+    this.#notified({ node: publish?.attrs.node ?? '', sender, text, at: stream.line.loop.now });
+  }
+}
+
+function valueOf(form: Element, name: string): string {
+  const field = form.getChildren('field').find(({ attrs }) => attrs['var'] === name);
+  return field?.getChildText('value') ?? '';
+}
+
+export class Registration {
+  readonly node: string;
+  /** `unsure` while a request is under way, and after one has failed or raced with something. */
+  state: 'on' | 'off' | 'unsure' = 'off';
+  changedAt = -1;
+  readonly #service: string;
+  #changes = 0;
+  #unanswered = 0;
+
+  constructor(node: string, service: string) {
+    this.node = node;
+    this.#service = service;
+  }
+
+  /** Enables or disables notifications. */
+  request(session: Session, isOn: boolean): void {
+    const isAlone = (this.#unanswered += 1) === 1;
+    const { loop } = session.stream.line;
+    const settle = this.doubt(loop.now);
+    const payload = `<${isOn ? 'enable' : 'disable'} xmlns="${NS.push}" jid="${this.#service}" node="${this.node}"/>`;
+    session.request(['set', payload], ({ attrs: { type } }) => {
+      this.#unanswered -= 1;
+      if (isAlone && type === 'result') settle(isOn ? 'on' : 'off', loop.now);
+    });
+  }
+
+  /** Something is under way that may change the registration.
+   *  @returns tells what has come of it; that counts only if nothing else has begun since */
+  doubt(now: number): (state: 'on' | 'off', at: number) => void {
+    const change = (this.#changes += 1);
+    Object.assign(this, { state: 'unsure', changedAt: now });
+    return (state, at) => void (change === this.#changes && Object.assign(this, { state, changedAt: at }));
+  }
+}

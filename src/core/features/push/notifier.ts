@@ -1,0 +1,230 @@
+/** The rule of push notifications: a message that is worth one (push-summary.ts) wakes each device that it is for and
+ *  that has not acknowledged it, once. A device without a session is notified at once; one with a session when its
+ *  machine says so (push-session.ts). Spec: XEP-0357 §7. Not here: registrations (accounts/push-services.ts), the
+ *  request to a service (publisher.ts). @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { which } from '../../../../machines/which.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Notice, OwedMessage } from '../../state/outbox.ts';
+import type { Resource } from '../../state/resources.ts';
+
+import type { Addressees, Push } from '../../kernel/wiring.ts';
+import { isPrivate } from '../../messages/carbons.ts';
+import { passesBy } from '../../messages/content.ts';
+import { reachOf } from '../../messages/reach.ts';
+import { admits } from '../../privacy/filter.ts';
+import { awaitReturn } from '../../sessions/end.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import { messageTypeOf } from '../../stanzas/stanza.ts';
+import type { Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { Publisher } from './publisher.ts';
+import { PushServices } from '../../accounts/push-services.ts';
+import type { Change, Enabled } from '../../accounts/push-services.ts';
+import { deviceOf, PushSession } from './push-session.ts';
+import { isWorthwhile, noticeOf } from './push-summary.ts';
+
+/** Milliseconds before a store that has failed is asked again to forget registrations. */
+const RETRY_MS = 10_000;
+
+export class Notifier implements Push {
+  readonly services = new PushServices();
+  readonly #kernel: Kernel;
+  readonly #publisher: Publisher;
+  /** What is to be done for accounts whose registrations are being read. */
+  readonly #waiting = new Map<BareJid, ((services: readonly Enabled[]) => void)[]>();
+  /** Messages that are decided about again; null where they cause no further notification. */
+  readonly #repeated = new WeakMap<Element, Notice | null>();
+  /** The services and nodes that each session has enabled itself. */
+  readonly #enabledBy = new WeakMap<Resource, readonly Enabled[]>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+    this.#publisher = new Publisher(kernel, (account, change) => this.change(account, change));
+  }
+
+  /** Changes an account's registrations, and with them which of its sessions have push. */
+  *change(account: BareJid, change: Change, by?: Resource): Task {
+    yield* this.services.change(account, (before) => {
+      const after = change(before);
+      const isOwn = (each: Enabled): boolean =>
+        by !== undefined && (!before.includes(each) || isAmong(this.#enabledBy.get(by), each));
+      if (by !== undefined) this.#enabledBy.set(by, after.filter(isOwn));
+      return after;
+    });
+    this.#withServices(account, (services) => this.#update(account, services));
+  }
+
+  bound({ account }: Resource): void {
+    if (account.exists === true) this.#withServices(account.jid, (services) => this.#update(account.jid, services));
+  }
+
+  restored(resource: Resource, isOverflowed: boolean): void {
+    this.#attach(resource);
+    if (isOverflowed) resource.push?.advance({ type: 'queue.overflowed' });
+  }
+
+  reached(account: BareJid, message: Element, { routes, isForAll }: Addressees): Notice | undefined {
+    if (this.services.cached(account)?.length === 0) return undefined;
+    const notice = this.#noticeOf(account, message, routes);
+    // A room sends a private message to each session in it, and an absent device can't fetch what nobody keeps.
+    const isForOthers = isForAll && !(routes.length > 0 && isPrivate(message));
+    if (notice === undefined || !isForOthers || (!notice.isCall && passesBy(message) !== undefined)) return notice;
+    const kernel = this.#kernel;
+    const owner = kernel.accounts.get(account);
+    const sessions = [...(owner?.resources.values() ?? [])].filter(({ isDraining }) => !isDraining);
+    const isSpared = (session: Resource): boolean => {
+      if (routes.includes(session)) return session.push !== undefined || !session.isDetached;
+      // A session that takes messages, though this one was stored, has begun since and may never acknowledge it.
+      const isAbsent = session.isDetached || (routes.length === 0 && !session.hasOptedOut);
+      return !isAbsent || !admits(kernel, session, message);
+    };
+    const spared = sessions.filter(isSpared).map(deviceOf);
+    const admitted = owner === undefined || admits(kernel, owner, message) ? undefined : sessions.map(deviceOf);
+    this.#withServices(account, (services) => {
+      const due = services.filter(({ client }) => {
+        return !spared.includes(client) && !notice.settled.has(client) && admitted?.includes(client) !== false;
+      });
+      for (const { client } of due) notice.settled.add(client);
+      for (const service of due) this.#publisher.publish(account, service, notice);
+    });
+    return notice;
+  }
+
+  held(message: Element, copy: Element, to: Jid): () => void {
+    const known = this.#repeated.get(message);
+    if (known !== undefined) this.#repeated.set(copy, known);
+    const addressees = this.services.cached(to.bare)?.length === 0 ? undefined : this.#addresseesOf(message, to);
+    const notice = addressees && this.reached(to.bare, copy, addressees);
+    if (addressees === undefined || notice === undefined) return () => {};
+    this.#repeated.set(copy, notice);
+    const releases = addressees.routes.map(({ push, isHeldBack, isDetached }) => {
+      return push instanceof PushSession && (isHeldBack || isDetached) ? push.expect(notice) : undefined;
+    });
+    return () => releases.forEach((release) => release?.());
+  }
+
+  /** The sessions that a message would go to as things stand; undefined where it would go to none. */
+  #addresseesOf(message: Element, to: Jid): Addressees | undefined {
+    const reach = reachOf(this.#kernel, message, to);
+    const type = messageTypeOf(message);
+    if (reach.reach === 'route') return { routes: [reach.route], isForAll: type === 'chat' };
+    return reach.reach === 'eligible' ? { routes: which(type, reach.routes), isForAll: true } : undefined;
+  }
+
+  repeated(message: Element, notice: Notice | undefined): void {
+    this.#repeated.set(message, notice ?? null);
+  }
+
+  returned(resource: Resource, messages: readonly OwedMessage[]): void {
+    const { jid } = resource.account;
+    if (this.services.cached(jid)?.length === 0) return;
+    const notices = messages.map(({ xml }) => this.#noticeOf(jid, parse(xml), [resource]));
+    // A call had its notification when it was written.
+    const latest = notices.findLast((notice) => notice?.isCall === false);
+    if (latest !== undefined) this.#send(resource, latest);
+  }
+
+  revoke(account: BareJid, spared: Resource | undefined): void {
+    const kept = spared && this.#enabledBy.get(spared);
+    this.#revoke(account, (service) => isAmong(kept, service));
+  }
+
+  #revoke(account: BareJid, isKept: (service: Enabled) => boolean): void {
+    const kernel = this.#kernel;
+    // Every session that there is by then has logged in with the new password.
+    const isOfSession = (service: Enabled): boolean =>
+      [...(kernel.accounts.get(account)?.resources.values() ?? [])].some((session) => {
+        return !session.isDraining && isAmong(this.#enabledBy.get(session), service);
+      });
+    const retry = (): void => {
+      kernel.cancelTimer(`revoke ${account}`);
+      kernel.startTimer(`revoke ${account}`, '', () => this.#revoke(account, isOfSession), RETRY_MS);
+    };
+    kernel.run(
+      this.change(account, (services) => (services.every(isKept) ? services : services.filter(isKept))),
+      undefined,
+      retry,
+    );
+  }
+
+  #noticeOf(account: BareJid, message: Element, routes: readonly Resource[]): Notice | undefined {
+    const known = this.#repeated.get(message);
+    if (known !== undefined) return known ?? undefined;
+    this.#publisher.hear(account, message);
+    if (!isWorthwhile(message) || !this.#isFromOther(account, message, routes)) return undefined;
+    return noticeOf(message, this.#kernel.config.pushText?.includes(account) === true);
+  }
+
+  /** The user's own messages wake nobody, also as an occupant of a room; nor does a room that the user is not in. */
+  #isFromOther(account: BareJid, { attrs: { from = '', type } }: Element, [route]: readonly Resource[]): boolean {
+    const sender = parseJid(from);
+    if (type !== 'groupchat') return sender?.bare !== account;
+    if (sender === undefined || route === undefined) return false;
+    return this.#kernel.isInRoom(route, sender) && route.directed?.has(from) !== true;
+  }
+
+  /** Gives push to the sessions of registered devices, and takes it from the others. */
+  #update(account: BareJid, services: readonly Enabled[]): void {
+    const kernel = this.#kernel;
+    for (const resource of [...(kernel.accounts.get(account)?.resources.values() ?? [])]) {
+      const { push, isDraining, session } = resource;
+      const isRegistered = services.some(({ client }) => client === deviceOf(resource));
+      if (isDraining || session.value === 'ended' || isRegistered === (push !== undefined)) continue;
+      if (push === undefined) this.#trackEarlier(resource, this.#attach(resource));
+      else push.advance({ type: 'push.ended' });
+      if (push?.state.context.isOverflowed === true) kernel.dismiss(resource, { condition: 'resource-constraint' });
+      else if (session.value === 'detached') awaitReturn(kernel, resource);
+    }
+  }
+
+  #attach(resource: Resource): PushSession {
+    const push = new PushSession(this.#kernel, resource, (notice) => this.#send(resource, notice));
+    resource.push = push;
+    if (resource.isDetached) push.advance({ type: 'session.detached' });
+    return push;
+  }
+
+  /** Messages may be on their way already when a client enables push. Those with a `<delay/>` are not new. */
+  #trackEarlier(resource: Resource, push: PushSession): void {
+    for (const parcel of resource.outbox?.written ?? []) {
+      const { xml, receipt } = parcel;
+      const isNew = xml.startsWith('<message') && !xml.includes(NS.delay) && !xml.includes(' type="groupchat"');
+      if (!isNew) continue;
+      const notice = receipt?.message?.notice ?? this.#noticeOf(resource.account.jid, parse(xml), [resource]);
+      if (notice !== undefined) parcel.receipt = push.track(notice, receipt);
+    }
+  }
+
+  #send(resource: Resource, notice: Notice): void {
+    const { jid, isLeaving } = resource.account;
+    if (isLeaving) return;
+    this.#withServices(jid, (services) => {
+      const own = services.filter(({ client }) => client === deviceOf(resource));
+      for (const service of own) this.#publisher.publish(jid, service, notice);
+    });
+  }
+
+  /** The store is asked once, however much comes meanwhile. When it fails, nothing is done. */
+  #withServices(account: BareJid, use: (services: readonly Enabled[]) => void): void {
+    const known = this.services.cached(account);
+    if (known !== undefined) return use(known);
+    const waiting = this.#waiting.get(account);
+    if (waiting !== undefined) return void waiting.push(use);
+    const all = [use];
+    this.#waiting.set(account, all);
+    const useAll = (services: readonly Enabled[]): void => {
+      this.#waiting.delete(account);
+      // A session may have begun while the store was failing.
+      this.#update(account, services);
+      for (const each of all) each(services);
+    };
+    this.#kernel.run(this.services.read(account), useAll, () => this.#waiting.delete(account));
+  }
+}
+
+const isAmong = (services: readonly Enabled[] | undefined, { jid, node }: Enabled): boolean =>
+  services?.some((each) => each.jid === jid && each.node === node) === true;

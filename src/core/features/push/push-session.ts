@@ -1,0 +1,122 @@
+/** Runs the notification machine of one session. Spec: XEP-0357 §7, XEP-0198 §5. Not here: the states
+ *  (machines/notification.ts), who has a push service (push.ts). @module */
+import { parse } from 'ltx';
+import { stepNotification } from '../../../../machines/notification.ts';
+import type { NotificationEvent } from '../../../../machines/notification.ts';
+import type { TimerEvent } from '../../../../machines/step.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Notice, Parcel, Receipt } from '../../state/outbox.ts';
+import type { Resource } from '../../state/resources.ts';
+import type { SessionPush } from '../../state/session-push.ts';
+import { discardWaiting } from '../../kernel/write.ts';
+import { isWorthwhile } from './push-summary.ts';
+
+/** Characters that are queued for a session that has been detached for longer than one without push could be. */
+const MOST_QUEUED = 262_144;
+
+/** What goes to nobody else when a session ends (XEP-0198 §5). A client gets it anew when it enters its rooms. */
+const isDiscardable = (xml: string): boolean => /^<(presence|message[^>]* type="(groupchat|headline)")/.test(xml);
+
+/** Whether a person waits for a queued message that no client has received. */
+const isOwed = ({ xml, receipt }: Parcel): boolean =>
+  receipt !== undefined
+  && receipt.message?.isReceived !== true
+  && xml.startsWith('<message')
+  && !isDiscardable(xml)
+  && isWorthwhile(parse(receipt.message?.xml ?? xml));
+
+/** A device, by the name that it has given itself (XEP-0388 §2.3) or else by its resourcepart. */
+export const deviceOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
+
+export class PushSession implements SessionPush {
+  state = stepNotification.initial;
+  readonly #kernel: Kernel;
+  readonly #resource: Resource;
+  readonly #send: (notice: Notice) => void;
+  /** The messages that are neither acknowledged nor notified, oldest first, and how many receipts each one has. */
+  readonly #pending = new Map<Notice, number>();
+
+  /** @param send sends a notification to the device's push services */
+  constructor(kernel: Kernel, resource: Resource, send: (notice: Notice) => void) {
+    this.#kernel = kernel;
+    this.#resource = resource;
+    this.#send = send;
+  }
+
+  advance(event: NotificationEvent | TimerEvent): void {
+    const [kernel, resource] = [this.#kernel, this.#resource];
+    const { state, effects } = kernel.transit('notification', resource.jid, stepNotification, this.state, event);
+    this.state = state;
+    if (state.value === 'ended') resource.push = undefined;
+    const timer = `push ${resource.generation}`;
+    // Timers come first: the other effects may end the session, and must then find its timer to cancel.
+    for (const effect of effects) {
+      if (effect.type === 'cancelTimer') kernel.cancelTimer(timer);
+      if (effect.type !== 'startTimer') continue;
+      const { delay, timer: type } = effect.params;
+      const delayMs = delay === 'resumptionTimeout' ? resource.outbox?.resumption?.time : undefined;
+      kernel.startTimer(timer, delay, () => this.advance({ type }), delayMs);
+    }
+    for (const { type } of effects) {
+      if (type === 'notify') this.#notify();
+      if (type === 'reviewQueue') this.#review();
+      if (type === 'discardQueue') discardWaiting(kernel, resource, isDiscardable);
+    }
+  }
+
+  track(notice: Notice, receipt?: Receipt): Receipt {
+    const release = this.expect(notice);
+    const tracked: Receipt = (isReceived) => {
+      if (isReceived) notice.settled.add(deviceOf(this.#resource));
+      release();
+      receipt?.(isReceived);
+    };
+    tracked.message = receipt?.message;
+    return tracked;
+  }
+
+  /** Notes that a message is due to the session.
+   *  @returns to be called when it no longer is */
+  expect(notice: Notice): () => void {
+    if (notice.settled.has(deviceOf(this.#resource))) return () => {};
+    this.#pending.set(notice, (this.#pending.get(notice) ?? 0) + 1);
+    this.advance({ type: 'message.sent', isUrgent: notice.isCall });
+    return () => {
+      const count = this.#pending.get(notice);
+      if (count === undefined) return;
+      if (count > 1) return void this.#pending.set(notice, count - 1);
+      this.#pending.delete(notice);
+      this.advance({ type: 'message.acknowledged', isLast: this.#pending.size === 0 });
+    };
+  }
+
+  discards(xml: string): boolean {
+    return this.state.context.isOverflowed && isDiscardable(xml);
+  }
+
+  limitQueue(): void {
+    const { at, resumptionLimits } = this.#kernel;
+    const { outbox } = this.#resource;
+    if (outbox?.resumption === undefined || this.state.context.isOverflowed) return;
+    const isLong = at - outbox.detachedAt >= outbox.resumption.time;
+    if (outbox.length <= Math.min(resumptionLimits.queue, isLong ? MOST_QUEUED : Infinity)) return;
+    if (outbox.waiting.some(({ xml }) => isDiscardable(xml))) this.advance({ type: 'queue.overflowed' });
+  }
+
+  #notify(): void {
+    const notices = [...this.#pending.keys()];
+    const latest = notices.at(-1);
+    this.#pending.clear();
+    for (const { settled } of notices) settled.add(deviceOf(this.#resource));
+    if (latest !== undefined) this.#send(latest);
+  }
+
+  /** A message is queued in memory only, and hidden from the account's other clients. Push doesn't prolong that. */
+  #review(): void {
+    const { outbox, isHeldBack } = this.#resource;
+    if (!isHeldBack && outbox?.written.some(isOwed) !== true && outbox?.waiting.some(isOwed) !== true) {
+      return this.limitQueue();
+    }
+    this.#kernel.wiring.session(this.#resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+  }
+}

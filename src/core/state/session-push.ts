@@ -1,0 +1,16 @@
+/** What the core asks of the push notifications of one session. Not here: the answers (features/push). @module */
+import type { NotificationEvent, stepNotification } from '../../../machines/notification.ts';
+import type { Notice, Receipt } from './outbox.ts';
+
+/** The notifications of a session whose device has a push service. */
+export interface SessionPush {
+  readonly state: typeof stepNotification.initial;
+  advance(event: NotificationEvent): void;
+  /** Notes that a message is on its way to the session.
+   *  @returns the receipt to send it with, which calls the one that is given */
+  track(notice: Notice, receipt?: Receipt): Receipt;
+  /** Whether a stanza is discarded, and not queued. */
+  discards(xml: string): boolean;
+  /** Discards what rooms have said if too much of it is queued. */
+  limitQueue(): void;
+}
