@@ -84,7 +84,13 @@ describe.concurrent('bind: what is refused, and the stream goes on', () => {
     const clients: RawClient[] = [];
     for (let n = 0; n < 20; n += 1) clients.push(await bound(await siege.tcp(), 'tybalt', `r${n}`));
     const late = await authenticated(await siege.tcp(), 'tybalt');
-    expect(await late.send(bind('late')).hears('</iq>')).toContain(`<error type="wait"><resource-constraint xmlns="${NS.stanzas}"/>`);
+    late.send(bind('late'));
+    // Each shows that it is alive, or it would lose its place.
+    for (const client of clients) {
+      const id = / id="([^"]*)"/.exec(await client.hears('<ping'))?.[1];
+      client.send(`<iq type='result' id='${id}' to='localhost'/>`);
+    }
+    expect(await late.hears('</iq>')).toContain(`<error type="wait"><resource-constraint xmlns="${NS.stanzas}"/>`);
     const [first] = clients;
     first?.send(closingTag);
     await first?.ended;
