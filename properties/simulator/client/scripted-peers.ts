@@ -74,6 +74,7 @@ export const endings = {
   },
   'resumes an unknown session': (stream) =>
     stream.send(`<resume xmlns="${NS.streamManagement}" previd="x" h="0"/>`.repeat(8)),
+  'enables acknowledgements': (stream) => stream.send(`<enable xmlns="${NS.streamManagement}"/>`),
   registers: (stream) => {
     const fields = `<username>mercutio</username><password>${PASSWORD}</password>`;
     stream.send(`<iq type="set" id="r"><query xmlns="${NS.register}">${fields}</query></iq>`);
