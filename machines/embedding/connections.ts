@@ -149,7 +149,11 @@ export class Connections {
       });
       return connections.map((each) => this.#add(user, each, each.lifecycle));
     });
-    for (const { lifecycle } of restored) lifecycle.advance('session', { type: 'stream.lost' });
+    for (const { lifecycle } of restored) {
+      // A hub without a timeout has saved no timer, and this one may have a timeout.
+      if (lifecycle.stateOf('session') === 'detached' && !lifecycle.hasTimer) lifecycle.resume();
+      lifecycle.advance('session', { type: 'stream.lost' });
+    }
   }
 }
 

@@ -185,6 +185,10 @@ export class Lifecycle<Message> {
     };
   }
 
+  get hasTimer(): boolean {
+    return this.#timer !== undefined;
+  }
+
   cancelTimer(): void {
     if (this.#timer !== undefined) this.#settings.clock.clearTimeout(this.#timer.handle);
     this.#timer = undefined;

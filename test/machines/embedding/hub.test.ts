@@ -230,6 +230,15 @@ describe('hub: sockets and restarts', () => {
     expect(net.clock.timers.size).toBe(0);
   });
 
+  test('a connection that had no timeout gets that of the hub that restores it', async () => {
+    const net = new Network({ resumptionTimeout: Infinity });
+    await net.connect('romeo');
+    const hub = createHub({ restore: await net.hub.stop(), clock: net.clock, resumptionTimeout: 1_000 });
+    expect(hub.connectionsOf('romeo')).toHaveLength(1);
+    net.clock.advance(1_000);
+    expect(hub.connectionsOf('romeo')).toEqual([]);
+  });
+
   test('a late hello of an old socket does not take the connection', async () => {
     const net = new Network();
     const [romeo] = await net.connect('romeo');
