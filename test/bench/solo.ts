@@ -8,6 +8,7 @@ const solo: Readonly<Record<string, string>> = {
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   files: '',
   growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
+  hub: '[--cuts N] [--restarts N] [--messages N]',
   inspector: '[--rounds N] [--turns N] [--seconds S] [--profile DIR]',
   lifecycle: '[--turns N] [--clients N]',
   micro: '[WORD]',

@@ -1,0 +1,66 @@
+/** The server of the hub's benchmark, in a process of its own: a hub over `ws`, or Socket.IO with connection state
+ *  recovery. It answers its parent's orders with its port, its CPU time and its heap. @module */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { IncomingMessage, Server as HttpServer } from 'node:http';
+import type { AddressInfo, Socket } from 'node:net';
+import { Server } from 'socket.io';
+import { WebSocketServer } from 'ws';
+import { createHub } from '../../../machines/index.ts';
+
+const userOf = ({ url = '' }: IncomingMessage) => new URLSearchParams(url.split('?')[1]).get('user') ?? '';
+
+/** Each starts to serve, and returns how to stop. What that returns is all that the next start gets. */
+const servers = {
+  hub(http: HttpServer, saved?: string) {
+    const hub = createHub({ restore: saved && JSON.parse(saved) });
+    new WebSocketServer({ server: http }).on('connection', (socket, request) => {
+      const link = hub.accept(userOf(request), socket);
+      socket
+        .on('message', (data) => link.receive(String(data)))
+        .on('close', link.closed)
+        .on('error', link.closed);
+    });
+    return async () => JSON.stringify(await hub.stop());
+  },
+  'socket.io'(http: HttpServer) {
+    const io = new Server(http, { connectionStateRecovery: {} });
+    io.on('connection', (socket) => {
+      const from = userOf(socket.request);
+      void socket.join(from);
+      // Recovery needs an event that the client has received.
+      if (!socket.recovered) socket.emit('welcome');
+      socket.on('chat', (to, text, confirm) => {
+        io.to(to).emit('chat', from, text);
+        confirm?.();
+      });
+    });
+    return async () => void io.close();
+  },
+};
+
+async function serve(port: number, saved?: string): Promise<{ port: number; restart(): ReturnType<typeof serve> }> {
+  const http = createServer();
+  const sockets = new Set<Socket>();
+  http.on('connection', (socket) => sockets.add(socket.on('close', () => sockets.delete(socket))));
+  const stop = servers[process.argv[2] as keyof typeof servers](http, saved);
+  await once(http.listen(port, '127.0.0.1'), 'listening');
+  const { port: chosen } = http.address() as AddressInfo;
+  async function restart() {
+    const state = await stop();
+    http.close();
+    for (const socket of sockets) socket.destroy();
+    return serve(chosen, state);
+  }
+  return { port: chosen, restart };
+}
+
+let running = await serve(0);
+async function obey(order: unknown): Promise<void> {
+  if (order === 'restart') running = await running.restart();
+  if (order === 'collect') gc!();
+  const { user, system } = process.cpuUsage();
+  process.send!({ port: running.port, cpu: user + system, heap: process.memoryUsage().heapUsed });
+}
+process.on('message', (order) => void obey(order)).on('disconnect', () => process.exit());
+await obey('start');
