@@ -37,12 +37,6 @@ const compiles = ['ts', 'js'];
 const nameOf = ({ page, line }: CodeBlock): string => `${page}:${line}`;
 const named = codeBlocks.map((block) => ({ name: nameOf(block), ...block }));
 
-/** What the README's example takes from the program that it stands in. */
-const surroundings = `declare const socket: { send(message: unknown): void };
-declare const connections: Map<string, unknown>;
-declare function broadcast(news: object): void;
-declare function store(user: string, messages: readonly unknown[]): void;`;
-
 /** Where a block is compiled: beside nothing, so that it must import what it needs. */
 const fileOf = (block: CodeBlock): string => join(root, `${nameOf(block).replaceAll(/[/:]/g, '_')}.${block.language}`);
 
@@ -58,7 +52,7 @@ describe('docs: code', () => {
 
   test('every other block of TypeScript or JavaScript compiles', () => {
     const own = codeBlocks.filter(({ language, note }) => compiles.includes(language) && note === '');
-    const program = compiled(new Map([[join(root, 'surroundings.d.ts'), surroundings], ...own.map((block) => [fileOf(block), block.code] as const)]));
+    const program = compiled(new Map(own.map((block) => [fileOf(block), block.code] as const)));
     expect(own.flatMap((block) => faultsIn(program, fileOf(block)).map((fault) => `${nameOf(block)}, ${fault}`))).toEqual([]);
     expect(own.length).toBeGreaterThan(3);
   });

@@ -37,7 +37,7 @@ const others: Readonly<Record<string, string>> = {
 
 const scripts: Readonly<Record<string, string>> = packageFile.scripts;
 /** What npm does without a script. */
-const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'pack']);
+const ofNpm: ReadonlySet<string> = new Set(['ci', 'init', 'install', 'ls', 'pack']);
 
 /** The usage and the options of each command, by its words: the page is the help of them all (test/cli/help.long.test.ts). */
 const helps = new Map([...(pages.find(({ path }) => path === 'docs/reference/cli.md')?.text ?? '').matchAll(/^```text\nUsage: waystate((?: [a-z]+)*)(.*?)^```/gms)]
@@ -59,7 +59,10 @@ export function commandsIn(code: string): readonly (readonly string[])[] {
 export function faultOf([program = '', ...words]: readonly string[]): string | undefined {
   switch (program) {
     case 'npm': return faultOfNpm(words);
-    case 'npx': return words[0] === 'node' || words[0] === 'vitest' || words[0] === 'waystate' ? faultOf(words) : `npx ${words[0] ?? ''} is not known here`;
+    case 'npx':
+      if (words[0] === 'tsc') return faultOfFile(words.at(-1));
+      if (['node', 'vitest', 'waystate'].includes(words[0] ?? '')) return faultOf(words);
+      return `npx ${words[0] ?? ''} is not known here`;
     case 'vitest': return words[0] === 'run' ? faultOfFile(words[1]) : `vitest ${words[0] ?? ''} is not known here`;
     case 'python3': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));

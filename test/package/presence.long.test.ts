@@ -1,5 +1,4 @@
-/** docs/examples/presence-server.ts, against the installed package, by what its clients hear. docs/guides/presence.md.
- *  @module */
+/** The released program presence-server.ts, against the installed package, by what its clients hear. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,7 +7,6 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { editions } from '../released/editions.ts';
 import { Project } from './installed.ts';
 
 let project: Project;
@@ -18,12 +16,12 @@ const clients: Client[] = [];
 
 beforeAll(() => {
   project = new Project(['ws', '@types/ws', '@types/node', 'undici-types']);
-  for (const { name, folder } of editions) cpSync(folder, join(project.folder, name), { recursive: true });
+  cpSync(join(import.meta.dirname, '../released/programs/examples'), project.folder, { recursive: true });
 });
 afterAll(() => project.remove());
 
-async function start(edition: string): Promise<void> {
-  const child = spawn(process.execPath, [`${edition}/presence-server.ts`, '0'], {
+async function start(): Promise<void> {
+  const child = spawn(process.execPath, ['presence-server.ts', '0'], {
     cwd: project.folder,
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, RESUMPTION_MS: '1000' },
@@ -67,8 +65,8 @@ async function connect(name: string, key = '', received = 0): Promise<Client> {
 
 const told = (client: Client, ...what: object[]): Promise<void> => expect.poll(() => client.heard).toEqual(what);
 
-describe.each(editions)("$name: presence in a server of one's own", ({ name: edition }) => {
-  beforeEach(() => start(edition));
+describe("the release: presence in a server of one's own", () => {
+  beforeEach(start);
 
   test('others see who is online and who is away, and a message arrives at who shows nothing (DESIGN D1)', async () => {
     const juliet = await connect('juliet');
