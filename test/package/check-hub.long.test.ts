@@ -39,7 +39,10 @@ test("check-hub.ts: every theorem holds for the README's snippet, hub-attach.ts"
       return { receive: (text) => socket.emit('message', Buffer.from(text)), closed: () => socket.emit('close') };
     }`;
   expect(example).toContain('hub.accept(');
-  project.write('readme.ts', example.replace('hub.accept(', 'accept(hub, ').replace('200, seed: 1', '100, seed: 2') + accept);
+  project.write(
+    'readme.ts',
+    example.replace('hub.accept(', 'accept(hub, ').replace('200, seed: 1', '100, seed: 2') + accept,
+  );
   expect(await project.run(process.execPath, 'readme.ts')).toEqual(allHold);
 });
 
