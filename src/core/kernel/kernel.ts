@@ -44,6 +44,8 @@ export class Kernel extends TaskRunner implements Host {
    *  while it writes, and may then give messages back (messages/congested.ts). */
   readonly sockets = new Map<StreamId, Resource>();
   readonly accounts = new Map<BareJid, Account>();
+  /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (screening.ts). */
+  readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();
   readonly groups = new SharedGroups();
   /** What rooms owe to full JIDs, by full JID and room. */
   readonly farewells = new Map<FullJid, Map<BareJid, Farewell>>();

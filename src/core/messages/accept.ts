@@ -4,7 +4,8 @@
  *  (content.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { acquire, release } from '../accounts/account.ts';
+import { release } from '../accounts/account.ts';
+import { whenScreenable } from './screening.ts';
 import { dropClaims, mark, marked } from '../archive/marked.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../store/archive-operations.ts';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
@@ -207,24 +208,13 @@ function* hasArrived(
       ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn })
       : refuseUnknown(kernel, message, to);
   }
-  if (outcome === 'guarded') return yield* acceptAtHand(kernel, message, to);
+  if (outcome === 'guarded') return yield* whenScreenable(kernel, to.bare, () => accept(kernel, message, to));
   if (outcome?.id === 0) return bounce(kernel, message, to); // over the offline limit, and not archived
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
   if (outcome?.waits === true) return hasBeenStored(kernel, message, to);
   const task = onward(kernel, message, to, text, turn);
   if (task !== undefined) yield* task;
-}
-
-/** Once more, with the privacy lists of the recipient at hand. */
-function* acceptAtHand(kernel: Kernel, message: Element, to: Jid): Task {
-  const account = yield* acquire(kernel, to.bare);
-  try {
-    const task = accept(kernel, message, to);
-    if (task !== undefined) yield* task;
-  } finally {
-    release(kernel, account);
-  }
 }
 
 /** Takes note that a message is on its way: what is not archived, and comes of the same sender behind it, waits

@@ -4,7 +4,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { which } from '../../../machines/which.ts';
-import { acquire, release } from '../accounts/account.ts';
+import { whenScreenable } from './screening.ts';
 import { idIn } from '../archive/marked.ts';
 import { copiesOf } from './carbons.ts';
 import { isPassing, passesBy } from './content.ts';
@@ -217,7 +217,7 @@ function* store(kernel: Kernel, message: Element, to: Jid): Task {
   const outcome = yield* keep(kernel, to.bare, message);
   if (outcome === 'failed') return bounce(kernel, message, to, 'internal-server-error');
   if (outcome === 'stored') return hasBeenStored(kernel, message, to);
-  if (outcome === 'guarded') return yield* deliverAtHand(kernel, message, to);
+  if (outcome === 'guarded') return yield* whenScreenable(kernel, to.bare, () => deliverMessage(kernel, message, to));
   if (outcome === 'full') bounce(kernel, message, to);
   else refuseUnknown(kernel, message, to);
 }
@@ -237,13 +237,3 @@ export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefi
   settle(kernel, message, to, { fate: 'stored' });
 }
 
-/** Delivers to an account once its privacy lists are at hand. */
-function* deliverAtHand(kernel: Kernel, message: Element, to: Jid): Task {
-  const account = yield* acquire(kernel, to.bare);
-  try {
-    const task = deliverMessage(kernel, message, to);
-    if (task !== undefined) yield* task;
-  } finally {
-    release(kernel, account);
-  }
-}

@@ -93,11 +93,11 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
     return false;
   const to = parseJid(element.attrs.to);
   if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
-  if (isForArchive(kernel, element)) return true;
-  if (to.local === undefined || !isLocal(kernel, to)) return false;
   // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
   const account = kernel.accounts.get(to.bare);
-  if (account !== undefined && (account.exists === undefined || account.privacy !== undefined)) return false;
+  const isGuarded = account !== undefined && (account.exists === undefined || account.privacy !== undefined);
+  if (isForArchive(kernel, element)) return !isGuarded || account.resources.size > 0;
+  if (to.local === undefined || !isLocal(kernel, to) || isGuarded) return false;
   return reachOf(kernel, element, to).reach === 'store';
 }
 

@@ -1,0 +1,55 @@
+/** Reduced histories in which the server once broke a theorem. They are written out, since a seed makes another
+ *  history whenever the generator changes. @module */
+import { expect, test } from 'vitest';
+import { check } from '../../properties/simulator/check.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+
+const [JULIET, ROMEO, NURSE] = [0, 2, 4];
+
+/** What goes wrong in these acts with each kind of stream management. */
+async function faultsOf(acts: Act[], storeLatencyMs = 2): Promise<string[]> {
+  const faults: string[] = [];
+  for (const [seed, management] of (['none', 'acks', 'resumption'] as const).entries()) {
+    const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, management }));
+    const found = await check({ settings: { ...plainSettings, seed, profiles, storeLatencyMs }, acts });
+    if (found !== undefined) faults.push(found.fault);
+  }
+  return faults;
+}
+
+test('a burst for an absent account with a privacy list is stored in order (THEOREMS T4)', async () => {
+  const faults = await faultsOf([
+    { do: 'block', by: JULIET, to: NURSE, is: false, how: 'list', then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 32, then: 'rest' },
+  ]);
+  expect(faults).toEqual([]);
+});
+
+test('a store that fails while a message waits behind stored ones is not asked without pause', async () => {
+  const message = { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
+  const faults = await faultsOf(
+    [
+      { ...message, then: 'rest' },
+      { do: 'login', by: JULIET, then: 'rest' },
+      { do: 'disk', server: 0, how: 'stall', forMs: 100, then: 'none' },
+      { do: 'presence', by: JULIET, priority: 0, then: 'moment' },
+      { ...message, content: 'no-permanent-store', then: 'moment' },
+      { do: 'disk', server: 0, how: 'fail', forMs: 8_000, then: 'rest' },
+    ],
+    0,
+  );
+  expect(faults).toEqual([]);
+});
+
+test('a chat state with <store/> outlasts the connection that never took it (THEOREMS T3, XEP-0334 §4.4)', async () => {
+  const faults = await faultsOf([
+    { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'stored chat state', then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'reset', then: 'rest' },
+  ]);
+  expect(faults).toEqual([]);
+});
