@@ -7,6 +7,7 @@ import type { SaslFailureCondition, StanzaErrorCondition } from '../../../machin
 import type { FederationConfig } from '../config.ts';
 import { mayFederate } from '../kernel/destination.ts';
 import type { Channel } from '../input.ts';
+import { REDACTED } from '../watching/sealed.ts';
 import { detached } from '../xml/detached.ts';
 import { vouchesFor } from './certificate.ts';
 import { dialbackXml, pairOf, swapped } from './dialback.ts';
@@ -56,7 +57,9 @@ export class Proofs {
 
   /** Looks at the certificate that is shown by SASL EXTERNAL: it must vouch for the domain of the header. */
   authenticate(auth: Element, peer: string | undefined, channel: Channel): PeerEvent {
-    const claimed = decodeDomain(auth.getText().trim()) ?? peer;
+    const data = auth.getText().trim();
+    // A replayed trace has no SASL data, and the certificate still has to vouch for the header's domain.
+    const claimed = (data === REDACTED ? undefined : decodeDomain(data)) ?? peer;
     this.refusal = auth.attrs.mechanism !== 'EXTERNAL' ? 'invalid-mechanism' : !this.mayShow(peer, channel) ? 'not-authorized' : claimed !== peer ? 'invalid-authzid' : undefined;
     const permitted = this.refusal === undefined;
     if (permitted) this.certified = claimed;
