@@ -1,6 +1,7 @@
 /** Who may look, at what, and what is never shown: the inspector's web server over real sockets. @module */
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { catalogue } from '../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../src/cli/serve/serve.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { defaultConfig } from '../../../src/core/config.ts';
@@ -112,7 +113,9 @@ describe('inspector: what is served', () => {
     ];
     const sizes = await Promise.all([...scripts.map((name) => `/${name}.js`), '/style.css', '/icon.svg', '/machines.json'].map(async (path) => (await ask(address, { path, headers: { cookie } })).text.length));
     expect(Math.min(...sizes)).toBeGreaterThan(100);
-    expect(sizes.reduce((sum, size) => sum + size, page.text.length)).toBeLessThan(150_000);
+    const machines = sizes.pop() ?? 0;
+    expect(sizes.reduce((sum, size) => sum + size, page.text.length)).toBeLessThan(50_000);
+    expect(machines / catalogue.length).toBeLessThan(6_700);
   });
 });
 
