@@ -15,11 +15,14 @@ import { wrongServers } from './wrong-servers.ts';
 
 const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, index) => first + index);
 
-async function refute(wrong: CheckOptions, name: string) {
+/** @param needs only histories with such an act are played */
+async function refute(wrong: CheckOptions, name: string, needs?: string) {
   const only = statements.filter((each) => each.name === name);
   expect(only).toHaveLength(1);
   for (const seed of seeds(1_500)) {
-    const found = await check(historyOf(seed), { ...wrong, only });
+    const history = historyOf(seed);
+    if (needs !== undefined && !history.acts.some((act) => act.do === needs)) continue;
+    const found = await check(history, { ...wrong, only });
     if (found !== undefined) return found;
   }
   return undefined;
@@ -63,7 +66,7 @@ describe('the whole server', () => {
 
 describe('a wrong server', () => {
   test.each(wrongServers.filter((_, index) => isFull || index % 10 === 0))('that %s is refuted', async (_, wrong, name) => {
-    expect((await refute(wrong, name))?.theorem.name).toBe(name);
+    expect((await refute(wrong, name, /wake|woken|sleep/.test(name) ? 'doze' : undefined))?.theorem.name).toBe(name);
   });
 
   test('is reduced to a short dialogue, and to a trace that names the theorem', async () => {

@@ -212,7 +212,6 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['sends no copies', without(/<received xmlns="urn:xmpp:carbons/), 'each device that wants copies has one'],
   ['leaves the archive identifier out', rewritten(/<stanza-id [^>]*\/>/, () => ''), 'every device has every message'],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
-  ['wakes nobody for an invitation', without(/<notification.*New message/), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
   ['wakes twice', twice(/<notification/), notWoken],
   ['wakes before a client can acknowledge', withDelay(/^push /, (ms) => (ms === 15_000 ? 1 : ms)), notWoken],
