@@ -9,7 +9,7 @@ import { contents } from '../client/stanzas.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
-import { hasCause } from './sessions.ts';
+import { AFTERMATH_MS, hasCause } from './sessions.ts';
 
 /** For late timers, and the way to the service. */
 const SLACK_MS = 1_000;
@@ -70,6 +70,8 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
   const logins = loginsOf(world, device);
   const session = device.sessions.at(-1);
   if (registration.state !== 'on' || registration.changedAt > restedAt || session === undefined) return undefined;
+  // A removal or a new password ends a registration, also one that has raced with it.
+  if (conditions.happened(['removal', 'password'], account, registration.changedAt - AFTERMATH_MS)) return undefined;
   const isAbsent = logins.every(({ stream }) => (stream.releasedAt ?? Infinity) <= restedAt);
   const isFrozen =
     session.counts?.isEnabled === true

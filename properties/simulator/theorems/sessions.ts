@@ -7,7 +7,7 @@ import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 
 /** How long a removal or a stop that was begun earlier can still end a session. */
-const AFTERMATH_MS = 30_000;
+export const AFTERMATH_MS = 30_000;
 
 /** Whether the operator, the user or a failure has given the server a reason to end a session. */
 export const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
