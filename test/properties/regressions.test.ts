@@ -4,15 +4,16 @@ import { expect, test } from 'vitest';
 import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import type { Settings } from '../../properties/simulator/generator/settings.ts';
 
 const [JULIET, ROMEO, NURSE] = [0, 2, 4];
 
 /** What goes wrong in these acts with each kind of stream management. */
-async function faultsOf(acts: Act[], storeLatencyMs = 2): Promise<string[]> {
+async function faultsOf(acts: Act[], changes: Partial<Settings> = {}): Promise<string[]> {
   const faults: string[] = [];
   for (const [seed, management] of (['none', 'acks', 'resumption'] as const).entries()) {
     const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, management }));
-    const found = await check({ settings: { ...plainSettings, seed, profiles, storeLatencyMs }, acts });
+    const found = await check({ settings: { ...plainSettings, seed, profiles, storeLatencyMs: 2, ...changes }, acts });
     if (found !== undefined) faults.push(found.fault);
   }
   return faults;
@@ -38,7 +39,19 @@ test('a store that fails while a message waits behind stored ones is not asked w
       { ...message, content: 'no-permanent-store', then: 'moment' },
       { do: 'disk', server: 0, how: 'fail', forMs: 8_000, then: 'rest' },
     ],
-    0,
+    { storeLatencyMs: 0 },
+  );
+  expect(faults).toEqual([]);
+});
+
+test('a chat state with <store/> is not deferred for an inactive client (XEP-0352 §5)', async () => {
+  const faults = await faultsOf(
+    [
+      { do: 'clientState', by: JULIET, isActive: false, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'stored chat state', then: 'rest' },
+      { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+    ],
+    { config: { 'archive.accounts': false } },
   );
   expect(faults).toEqual([]);
 });

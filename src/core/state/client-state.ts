@@ -96,6 +96,8 @@ function kindOf(stanza: Element): 'presence' | 'gone' | 'state' | 'each' | undef
     return x.getChild('status') === undefined ? 'each' : undefined;
   }
   if (name !== 'message' || type === 'error') return undefined;
+  // A deferred state is replaced or dropped, which its sender may forbid (XEP-0334 §4.4).
+  if (stanza.getChild('store', NS.hints) !== undefined) return undefined;
   const isState = children.some(({ attrs: { xmlns } }) => xmlns === NS.chatStates);
   return isState
     && children.every(
