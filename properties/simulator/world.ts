@@ -120,7 +120,11 @@ export class World implements DeviceHost {
           core.observe({ onFate: ({ fate, id }) => void (fate === 'bounced' && this.reportedBounces.add(id ?? '')) });
           return wrapCore(core, ...rest);
         },
-        onError: (source, sentence) => void this.errors.push({ source, sentence }),
+        onError: (source, sentence) => {
+          // A clock that jumps ahead expires the archive under a message on its way. T3 still judges that message.
+          const hasJumped = this.conditions.incidents.some(({ kind }) => kind === 'clock');
+          if (!hasJumped || !/the archive of \S+ has no message/.test(sentence)) this.errors.push({ source, sentence });
+        },
       });
     });
     const owners = this.accounts.flatMap((account) => DEVICE_NAMES.map((name) => [account, name] as const));

@@ -64,7 +64,14 @@ function mayRepeat(world: World, message: Message, first: Reading, again: Readin
   const { conditions } = world;
   const { from, to, sentAt } = message;
   if (!conditions.isReliable(from.jid, to, sentAt) || conditions.happened(['crash'], to, sentAt)) return true;
-  if (first.session === again.session) return false;
+  if (first.session === again.session) {
+    // A copy that was set aside and the original from a dead socket are known as one only by their archive id.
+    const hasId = world.config.archive?.accounts === true && contents[message.content].isArchived;
+    const isSetAside = world.sessions.some(
+      ({ account, wasEverAvailable }) => account === bareOf(to) && !wasEverAvailable,
+    );
+    return !hasId && isSetAside && !conditions.isResponsive(bareOf(to), sentAt);
+  }
   // Several clients may get one message; but one that logs in later doesn't, once an available one has confirmed it.
   const restedAt = world.rests.find((at) => at > first.at) ?? Infinity;
   const isConfirmed = first.wasAvailable && (world.readUntil.get(first.session) ?? 0) >= restedAt;
@@ -77,7 +84,9 @@ export const once: Theorem = {
   statement:
     'No session reads a message or its error twice, also across a resumption. A message that an available client has '
     + 'confirmed does not come to a later session. A message that is bounced is not read.',
-  exempt: 'after a crash, or a failure of the store or of a link, a message is repeated rather than lost',
+  exempt:
+    'after a crash, or a failure of the store or of a link, a message is repeated rather than lost; '
+    + 'so is one without an archive id that the dead socket of a client without presence gives back',
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, check) => ({
     rested(phase) {
