@@ -66,3 +66,15 @@ test('a chat state with <store/> outlasts the connection that never took it (THE
   ]);
   expect(faults).toEqual([]);
 });
+
+test('a session replaced while its join waits for the store leaves no occupant behind (THEOREMS T2)', async () => {
+  const faults = await faultsOf(
+    [
+      { do: 'login', by: ROMEO, then: 'rest' },
+      { do: 'join', by: ROMEO, room: 1, nick: 'own', then: 'none' },
+      { do: 'relogin', by: ROMEO, resume: false, then: 'rest' },
+    ],
+    { servers: 2, storeLatencyMs: 40 },
+  );
+  expect(faults).toEqual([]);
+});

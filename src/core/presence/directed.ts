@@ -30,6 +30,8 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
     inquiries.get(resource)?.delete(peer);
     return tell(kernel, resource, peer, { type: isAvailable ? 'directed.available' : 'directed.unavailable' }, stanza);
   };
+  // The session was replaced while this stanza waited for the store: nobody would ever say that it has gone.
+  if (isAvailable && resource.isDraining) return undefined;
   if (!isAvailable || hasPlace(kernel, resource, peer)) return send();
   return home === undefined ? refuse() : (function* (): Task {
     yield* endWithGone(kernel, home, resource);
