@@ -13,6 +13,9 @@ import { appendText, openChild, openRoot } from './tree.ts';
 import type { OpenElement } from './tree.ts';
 import { byteLength, decodeUtf8, noBytes } from './utf8.ts';
 
+/** The text of the error for a stream header where a stanza is due. */
+export const SECOND_HEADER = 'a stream header inside an open stream';
+
 /** What a stream says, in its order. */
 export type ReaderEvent =
   | { readonly type: 'header'; readonly header: StreamHeader }
@@ -154,7 +157,7 @@ export class StreamReader extends TokenReader {
       if (this.#depth > this.limits.maxDepth) throw new StreamFault('policy-violation', 'elements nested too deeply');
       this.#open = openChild(tag, this.#open);
       if (this.#depth === 1 && this.#open.namespace === NS.streams && this.#open.element?.name === 'stream') {
-        throw new StreamFault('bad-format', 'a stream header inside an open stream'); // RFC 6120 §4.9.3.1
+        throw new StreamFault('bad-format', SECOND_HEADER); // RFC 6120 §4.9.3.1
       }
       this.#declared = this.#open.declared + (this.#depth === 1 ? 0 : this.#declared);
       if (this.#declared > this.limits.maxStanzaBytes) throw new StreamFault('policy-violation', 'too many namespace declarations');

@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import type { RawData, WebSocket } from 'ws';
 import type { StreamHeader } from '../../core/input.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { StreamReader } from '../../core/xml/reader.ts';
+import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { networkOf } from '../address.ts';
@@ -95,6 +95,8 @@ export class WebSocketConnection extends Connection {
     if (inside.some((event) => event.type === 'end')) return { type: 'error', condition: 'bad-format' };
     const events = [...inside, ...this.#reader.push(after)];
     const fault = events.find((event) => event.type === 'error');
+    // RFC 7395 §3.3.2: the header of a stream over TCP has come in place of `<open/>`.
+    if (this.#opening && fault?.text === SECOND_HEADER) return { type: 'error', condition: 'invalid-namespace' };
     if (fault !== undefined) return fault;
     const [, only, end] = events;
     if (only?.type !== 'element' || end?.type !== 'end') return { type: 'error', condition: 'bad-format' };
