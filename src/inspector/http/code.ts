@@ -22,6 +22,8 @@ const builtIn: Readonly<Record<string, string>> = { events: sourceFile('src/insp
 const importing = /^((?:import|export)\s+(?:[\w$*{},\s]+?\s+from\s+)?)(['"])([^'"]+)\2/gm;
 const requiring = /\brequire\((['"])([^'"]+)\1\)/g;
 const documentation = /^[ \t]*\/\*\*[\s\S]*?\*\/[ \t]*$/gm;
+/** Comments, and what is left of a type. */
+const linesWithoutCode = /^[ \t]*(?:\/\/.*)?\n/gm;
 const type = 'text/javascript; charset=utf-8';
 
 /** Finds the modules by the path under which each is served, such as `/code/machines/route.js`. */
@@ -111,5 +113,5 @@ function textOf(file: string): string {
     ? nodeModule.stripTypeScriptTypes(text)
     : text.replace(/^\/\/# sourceMappingURL=.*$/m, '');
   // A browser reads no documentation: it is a fifth of what would be sent.
-  return isOurs(file) ? script.replace(documentation, '') : script;
+  return isOurs(file) ? script.replace(documentation, '').replace(linesWithoutCode, '') : script;
 }
