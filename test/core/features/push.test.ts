@@ -356,9 +356,8 @@ describe('a phone that sleeps in a room', () => {
 
   beforeEach(async () => {
     enter(romeo, 'romeo');
-    romeo.send(
-      `<iq id="c" type="set" to="${room}"><query xmlns="${NS.mucOwner}"><x xmlns="jabber:x:data" type="submit"/></query></iq>`,
-    );
+    const form = '<x xmlns="jabber:x:data" type="submit"/>';
+    romeo.send(`<iq id="c" type="set" to="${room}"><query xmlns="${NS.mucOwner}">${form}</query></iq>`);
     await chat('history');
     id = await withResumption();
     enter(phone, 'juliet');

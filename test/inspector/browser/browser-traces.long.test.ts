@@ -239,7 +239,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.locator('.is-first .differs', { hasText: 'somebody does something else' }).waitFor();
     expect(await page.locator('.is-first .done.differs').count()).toBe(0);
     await page.getByText('11 equal steps').click();
-    expect(await page.locator('.equal li').count()).toBe(11);
+    await expect.poll(() => page.locator('.equal li').count()).toBe(11);
     await web.picture(page, 'trace-compared');
     expect(web.complaints).toEqual([]);
   });
