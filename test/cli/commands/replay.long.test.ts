@@ -133,7 +133,11 @@ describe('replay: from the command line', () => {
   test('a property that fails prints a command, and the command plays the failure again', async () => {
     const run = spawn(process.execPath, ['properties/run.ts', '--runs', '300', '--seed', '6121', '--only', theorem.name, '--core', 'no-goodbye', '--traces', directory], { cwd: root });
     const [output, [code]] = await Promise.all([text(run.stdout), once(run, 'exit')]);
-    expect([code, output]).toEqual([1, expect.stringMatching(/FAILED {2}romeo@localhost\/a is closed without having heard its own goodbye\n {4}1 {2}romeo\/a connects\n {4}2 {2}romeo\/a: available, priority 0\n/)]);
+    expect([code, output]).toEqual([1, expect.stringContaining(`FAILED  ${theorem.name}\n`)]);
+    expect(output).toContain(
+      '  romeo@localhost/a is closed without having heard its own goodbye\n'
+        + '    1  romeo/a connects\n    2  romeo/a: available, priority 0\n',
+    );
     for (const words of [theorem.name, theorem.statement, theorem.formula]) expect(output).toContain(words);
     const command = /again: (npm run waystate -- replay .+)$/m.exec(output)?.[1] ?? '';
     expect(command).toContain(/trace: (.+)$/m.exec(output)?.[1]);
