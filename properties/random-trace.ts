@@ -7,6 +7,7 @@ import { homesApart } from './cluster/apart.ts';
 import { judge } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
 import { allTheorems as theorems } from './theorems.ts';
+import { intercepted } from './world/intercepted.ts';
 import { play } from './world/world.ts';
 import type { CoreMaker } from './world/world.ts';
 import { wrongCores } from './world/wrong-cores.ts';
@@ -55,10 +56,11 @@ function stepsOf(theorem: Theorem | undefined, { history, core }: RandomReplay):
   return [...steps.slice(0, -1), { ...last, broken: [theorem.name] }];
 }
 
-/** The wrong core of this name; for `cluster`, ours with homes apart.
+/** The wrong core of this name; for `cluster`, ours with homes apart; for `intercepted`, with an extension.
  *  @throws TraceError when there is none */
 export function coreNamed(name: string): CoreMaker {
   if (name === 'cluster') return homesApart;
+  if (name === 'intercepted') return intercepted;
   const core = wrongCores.find((wrong) => wrong.name === name);
   if (core === undefined) throw new TraceError(`there is no wrong core "${name}"; choose from ${wrongCores.map((wrong) => wrong.name).join(', ')}`);
   return core.make;

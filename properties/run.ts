@@ -2,7 +2,8 @@
  *  of a cluster, and what these have covered. It ends at the first failure. Options:
  *  - `--thorough` plays ten times as many histories; `--runs N`, `--seed N`, `--only NAME`, `--path P` narrow the search.
  *  - `--judge monitors` lets only the live monitors judge.
- *  - `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart.
+ *  - `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart, and `--core intercepted` at
+ *    one with an extension.
  *  - `--coverage` lists every count; `--update-rare` records which transitions are too rare to ask of each run.
  *  - `--traces DIR` is where a failure is saved, `--unreduced` saves it as it was found, `--json FILE` keeps a summary.
  *  @module */
@@ -35,7 +36,7 @@ if (values.judge !== undefined && values.judge !== 'monitors') {
 const functions = await FunctionCoverage.start();
 const { recordRare } = await import('./simulator/coverage/report.ts');
 const { numberOf } = await import('./simulator/campaign.ts');
-const { checkCluster, checkCore, checkServer, reportCoverage } = await import('./stages.ts');
+const { checkCluster, checkCore, checkIntercepted, checkServer, reportCoverage } = await import('./stages.ts');
 
 const { only, path, core, judge, traces, thorough: isThorough } = values;
 const runs = numberOf('runs', values.runs);
@@ -56,7 +57,8 @@ async function holds(): Promise<boolean> {
     return false;
   }
   if (!isWhole || server === undefined) return true;
-  if (!checkCluster(seed, Math.ceil((runs ?? 600 * scale) / 30))) return false;
+  const tenth = Math.ceil((runs ?? 600 * scale) / 10);
+  if (!checkIntercepted({ seed, only, traces, runs: Math.ceil(tenth / 3) }) || !checkCluster(seed, tenth)) return false;
   if (values['update-rare']) recordRare(server.counts, server.runs);
   return reportCoverage(server, { isEnforced: runs === undefined, isThorough, isListed: values.coverage });
 }

@@ -14,7 +14,7 @@ import { historyOf } from './simulator/generator/history.ts';
 import { monitors } from './simulator/theorems/resources.ts';
 import { check } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
-import { allTheorems } from './theorems.ts';
+import { allTheorems, theorems } from './theorems.ts';
 
 interface Search {
   readonly seed: number;
@@ -111,6 +111,17 @@ export function checkCore(search: CoreSearch): Summary[] | 'failed' {
     summary.push({ name, runs: verdict.runs, seed, premises: verdict.premises });
   }
   return summary;
+}
+
+/** The theorems of the standard features again, with an extension that delays every stanza. */
+export function checkIntercepted(search: Search & { readonly runs: number }): boolean {
+  const { seed, runs } = search;
+  console.log(`\nThe core with an extension that intercepts stanzas: ${runs} histories for each theorem`);
+  return theorems.every((theorem) => {
+    const { failure } = check(theorem, { runs, seed, makeCore: coreNamed('intercepted') });
+    if (failure !== undefined) report(theorem, failure, { ...search, path: undefined, core: 'intercepted' });
+    return failure === undefined;
+  });
 }
 
 /** Saves the trace of a failure, and prints the way to it. */
