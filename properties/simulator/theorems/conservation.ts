@@ -160,7 +160,9 @@ function mayBeLate(world: World, message: Message, reader: Session, isDelayed: b
 export const order: Theorem = {
   number: 'T4',
   name: 'what one sends to another arrives in order',
-  statement: 'A session reads the messages of another session in the order in which they were sent, stored or not.',
+  statement:
+    'A session reads the messages of another session in the order in which they were sent, stored or not. Those that '
+    + 'may be late come in groups that keep their order, so five never come in reverse.',
   exempt:
     'a message that says that it is late (XEP-0203), because the reader had opted out or another client was to have '
     + 'it; after a failure of the store or of a link',
@@ -168,14 +170,27 @@ export const order: Theorem = {
   judge: (world, check) => {
     const judge = new OrderJudge();
     const nameOf = (session: Session): string => `${session.jid}#${world.sessions.indexOf(session)}`;
+    const numbers = new Map<Message, number>();
+    /** By reader, the messages of one sender that it has just read, each sent before the one before it. */
+    const reversed = new Map<Session, readonly Message[]>();
     return {
-      sent: ({ id, from, to, target }) => judge.sent(`${nameOf(from)} ${target} ${bareOf(to)}`, id),
+      sent(message) {
+        const { id, from, to, target } = message;
+        numbers.set(message, numbers.size);
+        judge.sent(`${nameOf(from)} ${target} ${bareOf(to)}`, id);
+      },
       heard(session, heard) {
         const message = typeof heard === 'string' ? undefined : world.messages.get(heard.attrs.id ?? '');
         if (typeof heard === 'string' || message === undefined || heard.attrs.type === 'error') return;
         const isDelayed = heard.getChild('delay', NS.delay) !== undefined;
         const fault = judge.read(nameOf(session), message.id);
         check(fault !== undefined && !mayBeLate(world, message, session, isDelayed) && fault);
+        const run = reversed.get(session) ?? [];
+        const last = run.at(-1);
+        const isEarlier = last?.from === message.from && (numbers.get(message) ?? 0) < (numbers.get(last) ?? 0);
+        reversed.set(session, isEarlier ? [...run, message] : [message]);
+        if (isEarlier && run.length >= 4 && world.conditions.isReliable(message.from.jid, message.to, message.sentAt))
+          check(`${nameOf(session)} reads ${[...run, message].map(({ id }) => id).join(', ')}: in reverse order`);
       },
     };
   },

@@ -161,7 +161,9 @@ export const strangers: Theorem = {
 export const blocking: Theorem = {
   number: 'T10',
   name: 'nothing passes a block',
-  statement: 'No client reads a message that was sent while one of the two accounts blocked the other.',
+  statement:
+    'No client reads a message that was sent while one of the two accounts blocked the other. A session that begins '
+    + 'during a block reads no stored message of the blocked sender.',
   exempt: 'accounts that use privacy lists; an account that was removed',
   spec: ['XEP-0191 §3.3'],
   judge: (world, check) => {
@@ -172,6 +174,13 @@ export const blocking: Theorem = {
         const [a, b] = [from.account, bareOf(to)];
         if (target === 'account' && (conditions.hasBlocked(a, b, sentAt) || conditions.hasBlocked(b, a, sentAt)))
           blocked.add(id);
+      },
+      heard(session, heard) {
+        if (typeof heard === 'string' || heard.name !== 'message' || heard.attrs.type === 'error') return;
+        const message = world.messages.get(heard.attrs.id ?? '');
+        if (message?.target !== 'account' || session.account !== bareOf(message.to)) return;
+        const isBlocked = conditions.hasBlocked(session.account, message.from.account, session.begunAt);
+        if (isBlocked) check(`${session.jid} reads ${describe(message)}, whose sender has been blocked since`);
       },
       rested() {
         for (const message of [...blocked].flatMap((id) => world.messages.get(id) ?? [])) {
