@@ -60,7 +60,7 @@ async function holds(): Promise<boolean> {
   const tenth = Math.ceil((runs ?? 600 * scale) / 10);
   if (!checkIntercepted({ seed, only, traces, runs: Math.ceil(tenth / 3) }) || !checkCluster(seed, tenth)) return false;
   if (values['update-rare']) recordRare(server.counts, server.runs);
-  return reportCoverage(server, { isEnforced: runs === undefined, isThorough, isListed: values.coverage });
+  return reportCoverage(server, { seed, isEnforced: runs === undefined, isThorough, isListed: values.coverage });
 }
 
 console.log(`seed ${seed}`);

@@ -157,13 +157,13 @@ export function checkCluster(seed: number, runs: number): boolean {
  *  @returns false at a gap that stays, and at a failure */
 export async function reportCoverage(
   explored: Explored,
-  options: ReportOptions & { isEnforced: boolean },
+  options: ReportOptions & { isEnforced: boolean; seed: number },
 ): Promise<boolean> {
   const { counts, functions, runs } = explored;
   const gaps = async (): Promise<string[]> =>
     options.isEnforced ? gapsOf(counts, await functions.take(), options) : [];
   for (let extra = 0; extra < 2 * runs && (await gaps()).length > 0; extra += 100) {
-    if (!(await explored.more(100))) return false;
+    if (!(await explored.more(100)) || !checkCluster(options.seed + runs + extra, 60)) return false;
   }
   console.log(`\n${tableOf(counts, await functions.take(), options)}`);
   const left = await gaps();
