@@ -48,7 +48,8 @@ interface Message {
   stanzaId: string | undefined;
   /** It has passed the extensions, which may drop or refuse it, and is for an account of this core. */
   isAccepted: boolean;
-  isBounced: boolean;
+  /** The stream on which its error was last written. */
+  bouncedOn: string | undefined;
   /** It need not be read: a privacy list denies it, a client has a carbon copy, or its id is ambiguous. */
   isExcused: boolean;
 }
@@ -161,7 +162,7 @@ export class Messages {
       isStorable: childIn(element, 'no-store', NS.hints) === undefined,
       // What has no body may be replaced by a newer message while its client is inactive (XEP-0352).
       isAccepted: false,
-      isBounced: false,
+      bouncedOn: undefined,
       isExcused: !hasBody || (type !== 'chat' && type !== 'normal'),
     };
     messages.set(name, message);
@@ -186,7 +187,7 @@ export class Messages {
     const { ledger, order } = this.#memory;
     const id = attributeIn(xml, ' id="');
     if (id === undefined) return this.#noteCopied(xml);
-    if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(id, attributeIn(xml, ' to="') ?? '');
+    if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(stream, id, attributeIn(xml, ' to="') ?? '');
     const from = attributeIn(xml, ' from="') ?? '';
     const message = this.#find(id, from);
     const name = message?.name ?? nameOf(id, from);
@@ -232,12 +233,15 @@ export class Messages {
     if (message !== undefined) message.isExcused = true;
   }
 
-  #noteBounced(id: string, to: string): void {
+  #noteBounced(stream: string, id: string, to: string): void {
     const { ledger, messages } = this.#memory;
     const name = nameOf(id, to);
     const message = messages.get(name);
     if (message === undefined) return;
-    message.isBounced = true;
+    // A resumed stream gets again the errors that its client had not acknowledged (XEP-0198 §5).
+    const isResent = message.bouncedOn !== undefined && message.bouncedOn !== stream;
+    message.bouncedOn = stream;
+    if (isResent) return;
     this.fate.premises += 1;
     // What a client or another server has not acknowledged may be bounced after all.
     for (const { stream, session } of message.readers) {
@@ -321,8 +325,9 @@ export class Messages {
   }
 
   /** A message that nobody had to read is stored or bounced. Only a sender who is still here shows a bounce. */
-  #lossOf({ readers, isBounced, isStorable, account, since, sender }: Message): string | undefined {
+  #lossOf({ readers, bouncedOn, isStorable, account, since, sender }: Message): string | undefined {
     const isStored = (this.#memory.storedAt.get(account) ?? 0) >= since;
+    const isBounced = bouncedOn !== undefined;
     if (readers.length > 0 || isBounced || isStored || !isStorable || sender === undefined) return undefined;
     const isListening =
       sender.connectedAt < since

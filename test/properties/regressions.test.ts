@@ -78,3 +78,13 @@ test('a session replaced while its join waits for the store leaves no occupant b
   );
   expect(faults).toEqual([]);
 });
+
+test('an error that is sent again on resumption is no second bounce to the monitors (XEP-0198 §5)', async () => {
+  const faults = await faultsOf([
+    { do: 'login', by: ROMEO, then: 'rest' },
+    { do: 'read', by: ROMEO, speed: 'stopped', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+    { do: 'relogin', by: ROMEO, resume: true, then: 'rest' },
+  ]);
+  expect(faults).toEqual([]);
+});
