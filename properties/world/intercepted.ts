@@ -4,7 +4,8 @@ import { ask, createCore, defaultConfig, parseBare, standardFeatures } from '../
 import type { Feature, StanzaVerdict, Task } from '../../src/core/index.ts';
 import type { CoreMaker } from './world.ts';
 
-const interceptor: Feature = {
+/** Lets every stanza pass, after one read of the store. */
+export const interceptor: Feature = {
   name: 'interceptor',
   *stanza(_host, { from }): Task<StanzaVerdict> {
     const account = parseBare(from.bare);

@@ -2,8 +2,9 @@
  *  once or ask the store first (docs/decisions/0019). @module */
 import { describe, expect, test } from 'vitest';
 import { check, theorems } from '../../properties/index.ts';
-import { ask, createCore, defaultConfig, parseBare, standardFeatures } from '../../src/core/index.ts';
-import type { Feature, StanzaVerdict, Task } from '../../src/core/index.ts';
+import { interceptor } from '../../properties/world/intercepted.ts';
+import { createCore, defaultConfig, standardFeatures } from '../../src/core/index.ts';
+import type { Feature } from '../../src/core/index.ts';
 import { runs } from '../effort.ts';
 
 const asked = new Map<string, number>();
@@ -16,11 +17,9 @@ const silent: Feature = {
 
 const slow: Feature = {
   name: 'slow',
-  * stanza(_host, { from }): Task<StanzaVerdict> {
-    const account = parseBare(from.bare);
-    if (account !== undefined) yield* ask({ op: 'document.read', account, space: 'urn:example:slow', key: '' });
+  stanza(host, entering) {
     count('slow');
-    return undefined;
+    return interceptor.stanza!(host, entering);
   },
 };
 
