@@ -5,6 +5,7 @@ import type { FullStore } from '../../src/core/store/operations.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
 import { clockContract } from './contract-clock.ts';
+import { formerIdContract } from './contract-former-ids.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
@@ -39,6 +40,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     waitingContract(perform);
     retentionContract(perform);
     clockContract(perform);
+    formerIdContract(perform);
     nodeContract(perform);
     itemContract(perform);
     orderContract(perform);

@@ -29,6 +29,11 @@ export class ArchiveIds {
     return `${text}-${this.#macOf(text)}`;
   }
 
+  /** The id by which clients know an archived message: an imported one keeps that of its former server. */
+  idOfMessage({ id, formerId }: { readonly id: number; readonly formerId?: string | undefined }): string {
+    return formerId ?? this.idOf(id);
+  }
+
   /** The number in an id; undefined for an id that this archive has not issued. */
   numberOf(id: string): number | undefined {
     const [, text = '', given = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];

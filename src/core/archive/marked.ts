@@ -80,12 +80,12 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
 
 /** The text in which an offline message is sent. An archived one gets its `<stanza-id/>` and `<delay/>` here
  *  (XEP-0203 §4). */
-export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived }: OfflineMessage): string {
+export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
   if (archived === undefined) return xml;
   const delay = serialize(
     new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
   );
-  const text = marked(kernel, xml, owner, archived);
+  const text = withFirst(xml, markOf(owner, idsOf(kernel, owner).idOfMessage({ id: archived, formerId })));
   const end = text.lastIndexOf('</');
   return text.slice(0, end) + delay + text.slice(end);
 }

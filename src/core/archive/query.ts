@@ -35,21 +35,24 @@ export interface ParsedQuery {
   readonly queryId: string | undefined;
 }
 
+/** Gives the number of the message that an id names. */
+type NumberOf = (id: string) => number;
+
 /** Reads `<query/>`.
  *  @param pageLength characters of one page */
 export function parseQuery(
   payload: Element,
   owner: BareJid,
-  ids: ArchiveIds,
+  numberOf: NumberOf,
   pageLength: number,
 ): ParsedQuery | StanzaError {
   const form = formIn(payload);
   const fields: Submitted | StanzaError = form === undefined ? new Map() : readForm(form, NS.archive, limits);
   if (fields instanceof StanzaError) return fields;
-  const filter = filterOf(fields, ids);
+  const filter = filterOf(fields, numberOf);
   if (filter instanceof StanzaError) return filter;
   const set = childIn(payload, 'set', NS.resultSets);
-  const page = set === undefined ? { limit: USUAL, isLast: false } : pageOf(set, ids);
+  const page = set === undefined ? { limit: USUAL, isLast: false } : pageOf(set, numberOf);
   if (page instanceof StanzaError) return page;
   const after = later(filter.after, page.after);
   const before = earlier(filter.before, page.before);
@@ -85,11 +88,12 @@ const later = (a: number | undefined, b: number | undefined): number | undefined
 const earlier = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined ? b : b === undefined ? a : Math.min(a, b);
 
-const notThere = (): StanzaError => new StanzaError('item-not-found', 'The archive has no message of this id.');
+/** The error for an id that names no message (§4.1.3). */
+export const notThere = (): StanzaError => new StanzaError('item-not-found', 'The archive has no message of this id.');
 
 /** The filter for each field of the query form (§4.1); undefined for an invalid value. */
 const readers: Readonly<
-  Record<string, (values: readonly string[], ids: ArchiveIds) => Filter | StanzaError | undefined>
+  Record<string, (values: readonly string[], numberOf: NumberOf) => Filter | StanzaError | undefined>
 > = {
   FORM_TYPE: () => ({}),
   with: ([text = '']) => {
@@ -98,12 +102,9 @@ const readers: Readonly<
   },
   start: ([text]) => timed(text, (start) => ({ start })),
   end: ([text]) => timed(text, (end) => ({ end })),
-  'after-id': ([id = ''], ids) => numbered(id, ids, (after) => ({ after })),
-  'before-id': ([id = ''], ids) => numbered(id, ids, (before) => ({ before })),
-  ids: (wanted, ids) => {
-    const numbers = wanted.map((id) => ids.numberOf(id)).filter((number) => number !== undefined);
-    return numbers.length < wanted.length ? notThere() : { ids: numbers };
-  },
+  'after-id': ([id = ''], numberOf) => ({ after: numberOf(id) }),
+  'before-id': ([id = ''], numberOf) => ({ before: numberOf(id) }),
+  ids: (wanted, numberOf) => ({ ids: wanted.map(numberOf) }),
   // Archives of accounts have no groupchat (#groupchat-field).
   'include-groupchat': () => ({}),
 };
@@ -113,19 +114,14 @@ function timed(text: string | undefined, use: (at: number) => Filter): Filter | 
   return at === undefined ? undefined : use(at);
 }
 
-function numbered(id: string, ids: ArchiveIds, use: (number: number) => Filter): Filter | StanzaError {
-  const number = ids.numberOf(id);
-  return number === undefined ? notThere() : use(number);
-}
-
-function filterOf(fields: Submitted, ids: ArchiveIds): Filter | StanzaError {
+function filterOf(fields: Submitted, numberOf: NumberOf): Filter | StanzaError {
   let filter: Filter = {};
   for (const [name, values] of fields) {
     // An empty field asks for nothing.
     if (values.length === 0 || (values.length === 1 && values[0] === '')) continue;
     const read = Object.hasOwn(readers, name) ? readers[name] : undefined;
     if (read === undefined) return new StanzaError('feature-not-implemented', `The archive knows no field '${name}'.`);
-    const part = read(values, ids);
+    const part = read(values, numberOf);
     if (part === undefined) return new StanzaError('bad-request', `'${values[0]}' is no value of the field ${name}.`);
     if (part instanceof StanzaError) return part;
     filter = { ...filter, ...part };
@@ -136,7 +132,7 @@ function filterOf(fields: Submitted, ids: ArchiveIds): Filter | StanzaError {
 /** Reads the requested page from `<set/>` (XEP-0059 §2). */
 function pageOf(
   set: Element,
-  ids: ArchiveIds,
+  numberOf: NumberOf,
 ): Pick<ArchiveQuery, 'limit' | 'isLast' | 'after' | 'before'> | StanzaError {
   const text = (name: string): string | undefined => ownChildren(set, name)[0]?.getText().trim();
   const [max, after, before] = [text('max'), text('after'), text('before')];
@@ -148,10 +144,7 @@ function pageOf(
     ['after', after],
     ['before', before],
   ] as const) {
-    if (id === undefined || id === '') continue;
-    const number = ids.numberOf(id);
-    if (number === undefined) return notThere();
-    numbers[name] = number;
+    if (id !== undefined && id !== '') numbers[name] = numberOf(id);
   }
   return { ...page, ...numbers };
 }
@@ -188,10 +181,15 @@ export function writePage(
 }
 
 /** Wraps an archived message in a `<result/>` for the requester (§4.2, XEP-0297). */
-function resultOf({ id, at, xml }: ArchivedMessage, queryId: string | undefined, { from, to, ids }: Addresses): string {
+function resultOf(archived: ArchivedMessage, queryId: string | undefined, { from, to, ids }: Addresses): string {
+  const { at, xml } = archived;
   const message = new Element('message', { from, to });
   message
-    .c('result', { xmlns: NS.archive, id: ids.idOf(id), ...(queryId !== undefined && { queryid: queryId }) })
+    .c('result', {
+      xmlns: NS.archive,
+      id: ids.idOfMessage(archived),
+      ...(queryId !== undefined && { queryid: queryId }),
+    })
     .c('forwarded', { xmlns: NS.forward })
     .c('delay', { xmlns: NS.delay, stamp: stampOf(at) });
   const text = serialize(message);
@@ -207,8 +205,8 @@ export function finOf({ messages, more }: ArchivePage, count: number | undefined
   const [first] = messages;
   const last = messages.at(-1);
   if (first !== undefined && last !== undefined) {
-    set.c('first').t(ids.idOf(first.id));
-    set.c('last').t(ids.idOf(last.id));
+    set.c('first').t(ids.idOfMessage(first));
+    set.c('last').t(ids.idOfMessage(last));
   }
   if (count !== undefined) set.c('count').t(String(count));
   return fin;
@@ -243,7 +241,7 @@ export function* metadataOf(owner: BareJid, ids: ArchiveIds): Task<Element> {
   const [first] = (yield* ask({ ...end, isLast: false }))?.messages ?? [];
   const [last] = (yield* ask({ ...end, isLast: true }))?.messages ?? [];
   const metadata = new Element('metadata', { xmlns: NS.archive });
-  if (first !== undefined) metadata.c('start', { id: ids.idOf(first.id), timestamp: stampOf(first.at) });
-  if (last !== undefined) metadata.c('end', { id: ids.idOf(last.id), timestamp: stampOf(last.at) });
+  if (first !== undefined) metadata.c('start', { id: ids.idOfMessage(first), timestamp: stampOf(first.at) });
+  if (last !== undefined) metadata.c('end', { id: ids.idOfMessage(last), timestamp: stampOf(last.at) });
   return metadata;
 }

@@ -3,9 +3,10 @@
  *  (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
 import { Fetched } from '../archive/fetched.ts';
+import { runQuery } from '../archive/lookup.ts';
 import { idsOf } from '../archive/marked.ts';
 import type { ArchivePage } from '../store/archive-operations.ts';
-import { finOf, metadataOf, queryForm, parseQuery, writePage } from '../archive/query.ts';
+import { finOf, metadataOf, queryForm, writePage } from '../archive/query.ts';
 import type { ParsedQuery } from '../archive/query.ts';
 import { pageLengthOf } from '../config.ts';
 import type { Feature, Host, IqAnswer } from '../kernel/feature.ts';
@@ -38,16 +39,14 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   if (resource === undefined) return new StanzaError('forbidden');
   const owner = resource.account.jid;
   const ids = idsOf(host, owner);
-  const parsed = parseQuery(payload, owner, ids, pageLengthOf(host.config));
-  if (parsed instanceof StanzaError) return parsed;
-  const read = yield* ask({ op: 'archive.read', ...parsed.query });
-  const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
-  if (read === null) return new StanzaError('item-not-found', 'The archive has no message of this id.'); // §4.1.3
+  const result = yield* runQuery(payload, owner, ids, pageLengthOf(host.config));
+  if (result instanceof StanzaError) return result;
+  const { parsed, read, count } = result;
   const { page, results } = writePage(read, parsed, { from: owner, to: resource.jid, ids });
   const range = yield* rangeRead(parsed, page);
   for (const xml of results) write(host, resource, xml);
   if (range !== undefined) (resource.cursor.fetched ??= new Fetched()).add(...range);
-  return finOf(page, whole?.count, ids);
+  return finOf(page, count, ids);
 }
 
 /** The range that a client reads without a gap: the page, and up to the id from which it was requested. A page that is

@@ -14,6 +14,9 @@ export interface ArchiveEntry {
   readonly xml: string;
   /** Who has really said it in a room; kept apart from the text, since not everybody may see it. */
   readonly sender?: BareJid;
+  /** The id that an imported message had on its former server, by which clients know it. It is unique in its archive,
+   *  and has at most 256 characters. A store may ignore it: the message then gets an id of this server. */
+  readonly formerId?: string;
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
    *  is not archived either when `limit` messages wait already. A store may ignore `required`: the core then lets the
    *  message wait beyond the limit. */
@@ -44,6 +47,8 @@ export interface ArchiveQuery {
   readonly before?: number;
   /** Only these; null when the archive lacks one. */
   readonly ids?: readonly number[];
+  /** Only the message with this former id. The core gives no other condition with it. */
+  readonly formerId?: string;
   /** The newest of them that fit on the page, instead of the oldest. */
   readonly isLast: boolean;
   /** The most messages, and UTF-16 code units, of one page; one message at least, unless `limit` is 0. */
@@ -58,7 +63,7 @@ export interface ArchiveQuery {
  *  is that of no other message in the whole store, and never comes again. `at` is the time of the entry; a store may
  *  give a message the time of the one before it when the clock has gone back. The package's stores do that only for a
  *  few seconds, so that a clock that was ahead does not change the times of later messages. */
-export interface ArchivedMessage extends Pick<ArchiveEntry, 'peer' | 'at' | 'xml' | 'sender'> {
+export interface ArchivedMessage extends Pick<ArchiveEntry, 'peer' | 'at' | 'xml' | 'sender' | 'formerId'> {
   readonly id: number;
 }
 

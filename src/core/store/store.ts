@@ -47,6 +47,8 @@ export interface OfflineMessage {
   readonly aside?: Pick<Aside, 'had' | 'at'>;
   /** Its number in the archive, where it is in there too. */
   readonly archived?: number;
+  /** The former id of that archived message, if it was imported. */
+  readonly formerId?: string;
 }
 
 /** Messages are set aside that only resources without available presence have had: the first resource with it is to have them too. They don't count against

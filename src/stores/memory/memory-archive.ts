@@ -22,7 +22,7 @@ export class Archives {
   readonly #byOwner = new Map<BareJid, Map<number, Kept>>();
   #last = 0;
 
-  append({ owner, peer, at, xml, sender }: Omit<ArchiveEntry, 'offline'>): Kept {
+  append({ owner, peer, at, xml, sender, formerId }: Omit<ArchiveEntry, 'offline'>): Kept {
     const id = (this.#last = numberAt(at, this.#last));
     const kept = {
       id,
@@ -31,6 +31,7 @@ export class Archives {
       at: ownTime(id, at) ?? timeOf(id),
       xml,
       ...(sender !== undefined && { sender }),
+      ...(formerId !== undefined && { formerId }),
       isExpired: false,
     };
     const archive = this.#byOwner.get(owner) ?? new Map<number, Kept>();
@@ -53,16 +54,18 @@ export class Archives {
         && message.id < before
         && message.at >= start
         && message.at <= end
+        && (query.formerId === undefined || query.formerId === message.formerId)
         && (ids?.includes(message.id) ?? true)
         && (peer === undefined || peer === message.peer || peer === partsOf(message.peer)[0]),
     );
     const [messages, more] = fitting(isLast ? found.toReversed() : found, query);
-    const plain = messages.map(({ id, peer: by, at, xml, sender }) => ({
+    const plain = messages.map(({ id, peer: by, at, xml, sender, formerId }) => ({
       id,
       peer: by,
       at,
       xml,
       ...(sender !== undefined && { sender }),
+      ...(formerId !== undefined && { formerId }),
     }));
     return { messages: plain, more, ...(countTo !== undefined && { count: Math.min(found.length, countTo + 1) }) };
   }

@@ -179,8 +179,11 @@ function append(account: Account | undefined, { at, xml, limit, screened, aside 
 const isFull = (account: Account, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
   aside === undefined && account.offline.length - account.aside >= limit;
 
-const read = ({ kept, ...message }: Waiting): OfflineMessage =>
-  (kept === undefined ? message : { ...message, xml: kept.xml, ...(!kept.isExpired && { archived: kept.id }) });
+const read = ({ kept, ...message }: Waiting): OfflineMessage => {
+  if (kept === undefined) return message;
+  const { id: archived, xml, formerId, isExpired } = kept;
+  return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
+};
 
 const setAside = (message: Waiting, { had, at }: Aside): Waiting =>
   ({ ...message, aside: { had: namesOf(message.aside?.had ?? [], had), at: message.aside?.at ?? at } });

@@ -15,7 +15,7 @@ const unusedPeers =
 
 const message =
   "id, concat_ws('/', (SELECT jid FROM peer WHERE peer.id = archive.peer), resource) AS peer, sender, xml, "
-  + `${messageTimeSql} AS at`;
+  + `former_id AS "formerId", ${messageTimeSql} AS at`;
 
 /** Reads a page and counts, both by one index. With `owner = _owner` the planner may walk through the messages of
  *  everybody, since they are in the right order too. With `= ANY` the column stays a part of the order, which only one
@@ -122,8 +122,8 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
       IF _queued = 'full' AND (r->'offline'->'required')::boolean THEN RETURN '{"id": 0, "waits": false}'; END IF;
       IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
-      INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted)
-      VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml',
+      INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
+      VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml', r->>'formerId',
         CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
       RETURN jsonb_strip_nulls(jsonb_build_object('id', _id, 'waits', _queued = 'stored'));
     END`,
@@ -144,6 +144,10 @@ export const archiveFunctions = (use: Use): readonly string[] => [
           SELECT id FROM archive WHERE owner = ANY (ARRAY[_owner]) AND accepted <= _end
             AND id > _last AND id < coalesce((r->'before')::bigint, ${Number.MAX_SAFE_INTEGER})
           ORDER BY owner DESC, id DESC LIMIT 1), _last);
+      END IF;
+      IF r ? 'formerId' THEN
+        r := r || jsonb_build_object('ids', ARRAY(
+          SELECT id FROM archive WHERE former_id = r->>'formerId' AND owner = _owner));
       END IF;
       IF r ? 'ids' THEN ${reading(`id = ANY (${texts('ids')}::bigint[]) ` + `AND (NOT r ? 'with' OR ` + 'peer = _peer) AND (_resource ' + 'IS NULL OR resource = _resource)', 'id')}
       ELSIF _resource IS NOT NULL THEN ${reading('peer = ANY (ARRAY[_peer]) AND owner ' + '= _owner AND resource = _resource', 'archive.peer', 'id')}

@@ -74,7 +74,8 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
       DECLARE _page jsonb[] := '{}';
       BEGIN
         ${paging(`
-          SELECT sequence, at, coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml) AS xml, archived, ${itsAside} AS aside FROM offline
+          SELECT sequence, at, coalesce((SELECT archive.xml FROM archive WHERE id = archived), xml) AS xml, archived,
+            (SELECT former_id FROM archive WHERE id = archived) AS "formerId", ${itsAside} AS aside FROM offline
           WHERE account = ${accountId} AND sequence > coalesce((r->'after')::bigint, 0) AND (r ? 'after' OR ${itsAside} IS NULL) ORDER BY sequence`)}
         RETURN to_jsonb(_page);
       END`,

@@ -134,6 +134,11 @@ export const migrations: readonly string[] = [
   CREATE INDEX archive_accepted ON archive (accepted) WHERE accepted IS NOT NULL;
   CREATE INDEX archive_owner_accepted ON archive (owner, id, accepted) WHERE accepted IS NOT NULL;
   `,
+  `
+  -- The id that an imported message had on its former server; otherwise NULL.
+  ALTER TABLE archive ADD COLUMN former_id text;
+  CREATE UNIQUE INDEX archive_former_id ON archive (former_id, owner) WHERE former_id IS NOT NULL;
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

@@ -166,6 +166,11 @@ export const migrations: readonly string[] = [
   CREATE INDEX archive_accepted ON archive (accepted) WHERE accepted IS NOT NULL;
   CREATE INDEX archive_owner_accepted ON archive (owner, id, accepted) WHERE accepted IS NOT NULL;
   `,
+  `
+  -- The id that an imported message had on its former server; otherwise NULL.
+  ALTER TABLE archive ADD COLUMN former_id TEXT;
+  CREATE UNIQUE INDEX archive_former_id ON archive (owner, former_id) WHERE former_id IS NOT NULL;
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

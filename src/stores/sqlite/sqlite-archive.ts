@@ -35,9 +35,9 @@ function appending(
   known: IdCache,
 ): OperationsOf<'archive'>['archive.append'] {
   const insert = database.prepare(
-    'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted) VALUES (?, ?, ?, ?, ?, ?, ?)',
+    'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted, former_id) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
   );
-  const append = ({ owner: jid, peer, at, xml, sender, offline }: ArchiveEntry): ArchiveOutcome => {
+  const append = ({ owner: jid, peer, at, xml, sender, formerId, offline }: ArchiveEntry): ArchiveOutcome => {
     const owner = known.ensureOwner(jid);
     if (owner === undefined) return 'no-owner';
     const place = offline && queue.reserve({ account: jid, ...offline });
@@ -45,7 +45,7 @@ function appending(
     if (place === 'full' && offline?.required === true) return { id: 0, waits: false };
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
-    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at));
+    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at), formerId ?? null);
     if (place === undefined) return { id };
     if (typeof place === 'string') return { id, waits: false };
     queue.fill(place, { at, xml: '', archived: id, ...offline });
@@ -78,11 +78,12 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
   const lastUntil = database.prepare(`
     SELECT max(id) AS id FROM archive INDEXED BY archive_owner_accepted
     WHERE owner = ? AND id > ? AND id < ? AND accepted <= ?`);
+  const imported = database.prepare('SELECT id FROM archive WHERE owner = ? AND former_id = ?');
   const prepared = Object.fromEntries(
     Object.entries(accessPaths).map(([name, path]) => {
       const page =
         'SELECT id, (SELECT jid FROM peer WHERE id = archive.peer) AS peer, '
-        + `resource, sender, xml, ${messageTimeSql} AS at FROM ${path} AND ${inPeriod} ORDER BY id`;
+        + `resource, sender, xml, former_id, ${messageTimeSql} AS at FROM ${path} AND ${inPeriod} ORDER BY id`;
       const count = `SELECT count(*) AS count FROM (SELECT 1 FROM ${path} AND ${inPeriod} LIMIT ?)`;
       return [
         name,
@@ -95,10 +96,11 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
     }),
   ) as Readonly<Record<keyof typeof accessPaths, PageStatements>>;
   return (query) => {
-    const { owner: jid, with: peer, ids, countTo, isLast, limit } = query;
+    const { owner: jid, with: peer, formerId, countTo, isLast, limit } = query;
     // Nobody has the number 0.
     const owner = known.owner(jid) ?? 0;
     if (numbersIn(query).some((id) => has.get(id, owner) === undefined)) return null;
+    const ids = formerId === undefined ? query.ids : imported.all(owner, formerId).map(({ id }) => id);
     const [bare, resource] = peer === undefined ? [null, null] : partsOf(peer);
     const number = bare === null ? null : (known.peer(bare) ?? 0);
     const path = ids !== undefined ? 'ids' : resource !== null ? 'resource' : number !== null ? 'peer' : 'owner';
@@ -133,13 +135,22 @@ function reading(database: DatabaseSync, known: IdCache): OperationsOf<'archive'
 /** Rows one by one, so that no more is read than is asked for. */
 function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<ArchivedMessage> {
   for (const row of rows) {
-    const { id, peer, resource, sender, xml, at } = row as {
+    const {
+      id,
+      peer,
+      resource,
+      sender,
+      xml,
+      at,
+      former_id: formerId,
+    } = row as {
       id: number;
       at: number;
       peer: string;
       resource: string | null;
       sender: BareJid | null;
       xml: string;
+      former_id: string | null;
     };
     yield {
       id,
@@ -147,6 +158,7 @@ function* messagesOf(rows: Iterable<Record<string, unknown>>): Generator<Archive
       at,
       xml,
       ...(sender !== null && { sender }),
+      ...(formerId !== null && { formerId }),
     };
   }
 }

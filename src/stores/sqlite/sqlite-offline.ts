@@ -54,11 +54,13 @@ export function offlineOperations(database: DatabaseSync, queue: OfflineQueue): 
     'SELECT 1 FROM archive WHERE id = ? AND owner = (SELECT id FROM owner WHERE jid = ?)',
   );
   const read = database.prepare(`
-    SELECT sequence, at, coalesce(archive.xml, offline.xml) AS xml, archived FROM offline LEFT JOIN archive ON archive.id = archived
+    SELECT sequence, at, coalesce(archive.xml, offline.xml) AS xml, archived, former_id
+    FROM offline LEFT JOIN archive ON archive.id = archived
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND NOT EXISTS (SELECT 1 FROM aside WHERE account = offline.account AND sequence = offline.sequence)
     ORDER BY sequence`);
   const readAll = database.prepare(`
-    SELECT sequence, offline.at, coalesce(archive.xml, offline.xml) AS xml, archived, aside.at AS since, had
+    SELECT sequence, offline.at, coalesce(archive.xml, offline.xml) AS xml, archived, former_id,
+      aside.at AS since, had
     FROM offline LEFT JOIN aside USING (account, sequence) LEFT JOIN archive ON archive.id = archived
     WHERE account = (SELECT id FROM account WHERE jid = ?) AND sequence > ? ORDER BY sequence`);
   const countAside = database.prepare('SELECT count(*) AS count FROM aside WHERE account = ? AND sequence <= ?');
@@ -118,12 +120,13 @@ function asideOperation(database: DatabaseSync): (account: number, from: number,
 
 /** Rows one by one, so that no more is read than is asked for. */
 function* rowsOf(rows: Iterable<Record<string, unknown>>): Generator<OfflineMessage> {
-  for (const { sequence, at, xml, since, had, archived } of rows) {
+  for (const { sequence, at, xml, since, had, archived, former_id: formerId } of rows) {
     yield {
       sequence,
       at,
       xml,
       ...(archived !== null && { archived }),
+      ...(formerId !== null && { formerId }),
       ...(typeof had === 'string' && { aside: { had: JSON.parse(had) as string[], at: since as number } }),
     } as unknown as OfflineMessage;
   }

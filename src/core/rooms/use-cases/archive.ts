@@ -2,7 +2,8 @@
  *  when a message goes out (archiving.ts), how a question is read (archive/query.ts), tombstones (erase.ts). @module */
 import { Element, parse } from 'ltx';
 import type { ArchivedMessage, ArchiveEntry } from '../../store/archive-operations.ts';
-import { finOf, metadataOf, queryForm, parseQuery, writePage } from '../../archive/query.ts';
+import { importedNumber, runQuery } from '../../archive/lookup.ts';
+import { finOf, metadataOf, queryForm, writePage } from '../../archive/query.ts';
 import { hasWords, isLasting } from '../../messages/content.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
@@ -13,7 +14,7 @@ import { serialize } from '../../xml/writer.ts';
 import { may } from '../state/access.ts';
 import { answer, refuse } from '../state/answer.ts';
 import { saidOf } from '../state/history.ts';
-import { stanzaIdElement } from '../state/identifiers.ts';
+import { isUnarchivedId, stanzaIdElement } from '../state/identifiers.ts';
 import type { Received, Room, Sent } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
 
@@ -71,12 +72,9 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
     archiveIds: ids,
   } = room;
   if (!may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
-  const parsed = parseQuery(payload, bare, ids, room.surroundings.pageLength);
-  if (parsed instanceof StanzaError) return refuse(received, parsed);
-  const read = yield* ask({ op: 'archive.read', ...parsed.query });
-  const whole = yield* ask({ op: 'archive.read', ...parsed.whole });
-  if (read === null)
-    return refuse(received, new StanzaError('item-not-found', 'The archive has no message of this id.'));
+  const result = yield* runQuery(payload, bare, ids, room.surroundings.pageLength);
+  if (result instanceof StanzaError) return refuse(received, result);
+  const { parsed, read, count } = result;
   const seesAddresses = may(room, received.from.bare, 'addresses');
   const shown = {
     ...read,
@@ -85,7 +83,7 @@ function* query(room: Room, received: Received, payload: Element): Task<readonly
   const { page, results } = writePage(shown, parsed, { from: bare, to: received.from.full ?? received.from.bare, ids });
   return [
     ...results.map((xml): Sent => ({ stanza: parse(xml), to: [received.from] })),
-    ...answer(received, finOf(page, whole?.count, ids)),
+    ...answer(received, finOf(page, count, ids)),
   ];
 }
 
@@ -98,6 +96,12 @@ function shownOf({ xml, sender }: ArchivedMessage, seesAddresses: boolean): stri
   return xml.slice(0, end) + serialize(x) + xml.slice(end);
 }
 
+/** A message's number in the archive. An archive that is switched off counts, since it can be switched on again. */
+export function* numberOf({ jid, archiveIds, surroundings }: Room, id: string): Task<number | undefined> {
+  if (surroundings.hasArchive !== true || isUnarchivedId(id)) return undefined;
+  return archiveIds.numberOf(id) ?? (yield* importedNumber(jid.bare, id));
+}
+
 /** How many archived messages are read at most to fill a history: 50 messages with 500 read markers each. */
 const MOST_SCANNED = 25_000;
 const SCAN_PAGE = 500;
@@ -107,19 +111,20 @@ const SCAN_PAGE = 500;
 export function* fillHistory(room: Room): Task {
   const { history, archiveIds } = room;
   const [oldest] = history.all;
-  let before = oldest && archiveIds.numberOf(oldest.id ?? '');
-  if (!isArchiving(room) || history.isComplete || (oldest !== undefined && before === undefined)) return;
+  if (!isArchiving(room) || history.isComplete) return;
   const owner = room.jid.bare;
   const { history: most, historyCharacters: maxLength } = room.surroundings.limits;
   try {
+    let before = oldest && (yield* numberOf(room, oldest.id ?? ''));
+    if (oldest !== undefined && before === undefined) return;
     for (let scanned = 0; scanned < MOST_SCANNED;) {
       if (history.all.length >= most) return;
       const bounds = { limit: scanned === 0 ? most : SCAN_PAGE, maxLength, ...(before !== undefined && { before }) };
       const page = yield* ask({ op: 'archive.read', owner, isLast: true, ...bounds });
-      for (const { id: number, at, xml } of page?.messages.toReversed() ?? []) {
+      for (const { at, xml, ...archived } of page?.messages.toReversed() ?? []) {
         const message = parse(xml);
         if (!isForHistory(message)) continue;
-        const id = archiveIds.idOf(number);
+        const id = archiveIds.idOfMessage(archived);
         message.cnode(stanzaIdElement(owner, id));
         if (!history.prepend(saidOf(message, { by: owner, at, id }))) return;
       }

@@ -11,7 +11,7 @@ import { serialize } from '../../xml/writer.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import type { Occupant, Room } from '../state/room.ts';
 import { isSubjectChange } from '../state/subject.ts';
-import { fillHistory } from './archive.ts';
+import { fillHistory, numberOf } from './archive.ts';
 
 /** How many archived messages of the same nick, before and after a message, are searched for its other versions. */
 const NEIGHBOURS = 250;
@@ -67,14 +67,9 @@ function historyOf({ history }: Room): readonly Kept[] {
   });
 }
 
-/** A message's number in the archive. An archive that is switched off counts, since it can be switched on again. */
-function numberOf(room: Room, id: string): number | undefined {
-  return room.surroundings.hasArchive === true ? room.archiveIds.numberOf(id) : undefined;
-}
-
 /** An archived message, and the messages among which its other versions are. */
 function* archivedAround(room: Room, id: string): Task<readonly Kept[]> {
-  const number = numberOf(room, id);
+  const number = yield* numberOf(room, id);
   if (number === undefined) return [];
   const [target] = yield* read(room, { ids: [number], isLast: false });
   if (target === undefined) return [];
@@ -88,8 +83,8 @@ function* read(room: Room, query: Omit<ArchiveQuery, 'owner' | 'limit' | 'maxLen
   const { jid, archiveIds, surroundings } = room;
   const bounds = { limit: NEIGHBOURS, maxLength: surroundings.pageLength };
   const page = yield* ask({ op: 'archive.read', owner: jid.bare, ...bounds, ...query });
-  return (page?.messages ?? []).map(({ id, sender, xml }) => ({
-    id: archiveIds.idOf(id),
+  return (page?.messages ?? []).map(({ sender, xml, ...archived }) => ({
+    id: archiveIds.idOfMessage(archived),
     author: sender,
     message: parse(xml),
   }));
@@ -118,7 +113,7 @@ function versionsOf(id: string, messages: readonly Kept[]): readonly Kept[] {
 
 /** The first tombstone stays, so that an author can't hide that a moderator has removed the message. */
 function* replaceInArchive(room: Room, { id, message }: Kept, tombstone: readonly Element[]): Task {
-  const number = numberOf(room, id);
+  const number = yield* numberOf(room, id);
   if (number === undefined || childIn(message, 'retracted', NS.retraction) !== undefined) return;
   const replacement = new Element('message', message.attrs);
   const occupantId = childElements(message).filter(({ attrs }) => attrs.xmlns === NS.occupantIds);
