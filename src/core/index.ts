@@ -48,6 +48,8 @@ export type {
 export type {
   ItemPage, ItemRecord, LastItem, NodeAffiliation, NodeOperations, NodeRecord, NodeStore, ReaderStanding,
 } from './store/node-operations.ts';
+export { credentialsFrom, keysIn } from './store/keys.ts';
+export type { KeyGroup, KeySet, KeyShape, ScramFamily, SurveyOperations } from './store/keys.ts';
 export type { AllOperations, AnyRequest, FullStore } from './store/operations.ts';
 
 // Traces: what happened, step by step, in a file.

@@ -39,6 +39,9 @@ export interface SaslExchange {
 
 /** Offers SASL mechanisms and begins their exchanges (RFC 6120 §6). */
 export interface Authenticator {
+  /** Reads from the store what the offer depends on. `startServer` waits for it before it opens a port.
+   *  @throws (rejects) when the store fails */
+  prepare?(domain: string): Promise<void>;
   /** The mechanisms to offer on this channel, best first. */
   mechanisms(channel: SaslChannel): readonly string[];
   /** Begins an exchange; undefined when the mechanism is not offered on this channel.

@@ -127,6 +127,7 @@ const stopGraceMs = 10_000;
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { tls, s2s = {}, authenticator, log, domain } = options;
   tellWhatIsNotKept(options);
+  await authenticator.prepare?.(domain);
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
   const driver: Driver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });

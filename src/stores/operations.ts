@@ -1,22 +1,27 @@
 /** The shape of an implementation of the store: one function for each operation. Shared by every
  *  store; what the operations mean is said in core/store/store.ts, core/store/archive-operations.ts and core/store/node-operations.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
+import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
+/** The operations of the stores of this package.
+ *  @internal */
+export interface KnownOperations extends AllOperations, SurveyOperations {}
+
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
-export type Operation = keyof AllOperations;
+export type Operation = keyof KnownOperations;
 
 /** The reply to an operation.
  *  @internal */
-export type Reply<O extends Operation = Operation> = AllOperations[O]['reply'];
+export type Reply<O extends Operation = Operation> = KnownOperations[O]['reply'];
 
 /** A total table of the operations.
  *  @internal */
 export type Operations = {
-  readonly [O in Operation]: (request: AllOperations[O]['request']) => Reply<O>;
+  readonly [O in Operation]: (request: KnownOperations[O]['request']) => Reply<O>;
 };
 
 /** Those of the operations that begin with a word.
@@ -27,7 +32,7 @@ export type OperationsOf<Noun extends string> = Pick<Operations, Extract<Operati
  *  @internal */
 export function carryOut<O extends Operation>(
   operations: Operations,
-  request: { readonly op: O } & AllOperations[O]['request'],
+  request: { readonly op: O } & KnownOperations[O]['request'],
 ): Reply<O> {
   return operations[request.op](request);
 }
@@ -41,6 +46,7 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'account.read': false,
   'credentials.read': false,
   'credentials.write': true,
+  'credentials.survey': false,
   'roster.read': false,
   'roster.write': true,
   'roster.remove': true,

@@ -6,6 +6,7 @@ import { accountContract, documentContract, textContract } from './contract-acco
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
 import { clockContract } from './contract-clock.ts';
 import { formerIdContract } from './contract-former-ids.ts';
+import { keyContract } from './contract-keys.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
 import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
@@ -29,6 +30,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     afterEach(() => opened.dispose());
     const perform: Perform = (request) => opened.store.perform(request);
     accountContract(perform);
+    keyContract(perform);
     rosterContract(perform);
     offlineContract(perform);
     asideContract(perform);

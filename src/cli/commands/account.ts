@@ -95,7 +95,7 @@ async function withPassword(
   if ('complaint' in chosen) return misused(chosen.complaint);
   let credentials: Credentials;
   try {
-    credentials = await deriveCredentials(chosen.password, config.auth.iterations);
+    credentials = await deriveCredentials(chosen.password, config.auth.iterations, undefined, config.auth.mechanisms);
   } catch (error) {
     if (error instanceof RangeError) return failed(`The password can't be used. ${error.message}`);
     throw error;

@@ -13,5 +13,7 @@ export function configTable(): string {
 
 function defaultText(node: SchemaNode): string {
   if (node.default === undefined) return '–';
-  return Array.isArray(node.default) && node.default.length > 0 ? 'all' : `\`${JSON.stringify(node.default)}\``;
+  if (!Array.isArray(node.default) || node.default.length === 0) return `\`${JSON.stringify(node.default)}\``;
+  const others = (node.items?.enum ?? []).filter((value) => !(node.default as unknown[]).includes(value));
+  return others.length === 0 ? 'all' : `all but ${others.map((value) => `\`${String(value)}\``).join(', ')}`;
 }

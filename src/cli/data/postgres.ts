@@ -42,6 +42,7 @@ export async function openPostgres(
   return {
     keepsArchives: true,
     keepsNodes: true,
+    surveysKeys: true,
     failure: store.failure,
     perform: (request) => store.perform(request),
     domains: () => store.domains(),

@@ -32,7 +32,7 @@ export async function runtimeOptionsOf(
     insecurePlain,
     webSocket,
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
-    deriveCredentials: (password) => deriveCredentials(password, auth.iterations),
+    deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),
     listeners: listenersOf(config),
     requireTls: config.tls.required,
     s2s: { targets: config.s2s.targets, ...(await authoritiesOf(config)) },

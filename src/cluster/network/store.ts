@@ -32,6 +32,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     ...ending,
     keepsArchives: true,
     keepsNodes: true,
+    surveysKeys: true,
     perform: perform as NodeStore['perform'],
     domains: () => present().store.domains(),
     withLock: (account, change) => withLock(present(), account, change),

@@ -97,6 +97,7 @@ const batchLimit = 256;
 export class RemoteStore implements FullStore, AccountLocks {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
+  readonly surveysKeys = true;
   readonly #call: Call<StoreCalls>;
   #waiting: Pending[] = [];
   #last = Promise.resolve();

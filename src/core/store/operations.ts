@@ -12,6 +12,8 @@ export type AnyRequest = {
 
 /** A store that can be asked all of it. */
 export interface FullStore extends ArchivingStore, NodeStore {
+  /** True if the store also answers `credentials.survey` (`SurveyOperations`). */
+  readonly surveysKeys?: true;
   perform<O extends keyof AllOperations>(
     request: { readonly op: O } & AllOperations[O]['request'],
   ): Promise<AllOperations[O]['reply']>;

@@ -11,10 +11,12 @@ export interface ScramKeys {
   readonly serverKey: string;
 }
 
-/** What is kept of a password: no more than SCRAM needs to check it. */
+/** What is kept of a password: no more than SCRAM needs to check it. An imported account may lack the keys of a hash;
+ *  then that member is a placeholder whose `storedKey` is `!`. `keysIn` returns the keys that there are. */
 export interface Credentials {
   readonly 'SCRAM-SHA-1': ScramKeys;
   readonly 'SCRAM-SHA-256': ScramKeys;
+  readonly 'SCRAM-SHA-512'?: ScramKeys;
 }
 
 /** One contact as the roster keeps it (RFC 6121 §2.1.2, §A.1). */
@@ -134,8 +136,12 @@ export interface StoreOperations {
    *  say how many are set aside is never given `aside` or `after`: what a resource without presence has had is forgotten there. */
   'account.read': { request: { readonly account: BareJid }; reply: { readonly exists: boolean; readonly offline: number; readonly aside?: number; readonly guarded?: true } };
   'credentials.read': { request: { readonly account: BareJid }; reply: Credentials | null };
-  /** Replaces the credentials; answers false when there is no such account. */
-  'credentials.write': { request: { readonly account: BareJid; readonly credentials: Credentials }; reply: boolean };
+  /** Replaces the credentials; answers false when there is no such account. With `previous`, which is a reply of
+   *  `credentials.read`, a store should write nothing and answer false if the account has other credentials by now. */
+  'credentials.write': {
+    request: { readonly account: BareJid; readonly credentials: Credentials; readonly previous?: Credentials };
+    reply: boolean;
+  };
   'roster.read': { request: { readonly account: BareJid }; reply: RosterSnapshot };
   /** Writes one record; answers the new version. `at` is the time, in milliseconds since the epoch: a version that is at least that never names
    *  two rosters, also when the store is put back to what it was some time ago. One that only counts will do where that can't happen. */

@@ -22,7 +22,7 @@ export function anonymous(channel: SaslChannel, entropy: (bytes: number) => Uint
 }
 
 /** A UUID of version 4, the localpart that XEP-0175 §3 recommends. */
-function uuid(random: Uint8Array): string {
+export function uuid(random: Uint8Array): string {
   const hex = Buffer.from(random).toString('hex');
   const variant = '89ab'[(random[8] ?? 0) & 3];
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`;

@@ -1,14 +1,19 @@
 /** Who may log in, and how: offers the SASL mechanisms that a channel allows and runs their exchanges.
  *  Spec: RFC 6120 §6, §13.8; RFC 4422. @module */
+import { commonFamilies } from '../../core/store/keys.ts';
+import type { KeyGroup, ScramFamily } from '../../core/store/keys.ts';
 import type { Store } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslChannel } from '../authenticator.ts';
 import { freshBytes } from '../entropy.ts';
 import { anonymous } from './anonymous.ts';
-import { usualIterations } from './credentials.ts';
+import { deriveKeys, familiesFor, saltLength, usualIterations } from './credentials.ts';
 import { runExchange } from './exchange.ts';
 import type { Step } from './exchange.ts';
 import { hashedToken, hashedTokenMechanisms } from './hashed-token.ts';
+import { KeyMix } from './key-mix.ts';
+import { addKeys } from './missing-keys.ts';
 import { byKeys, plain, suitsPlain } from './plain.ts';
+import type { Complete } from './plain.ts';
 import { scram } from './scram.ts';
 import { Tokens } from './tokens.ts';
 import { verifiersOf } from './verifier.ts';
@@ -16,7 +21,8 @@ import type { FindVerifier } from './verifier.ts';
 
 /** Every mechanism there is, best first: those that bind to the channel before those that don't. */
 export const saslMechanisms = [
-  'SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1-PLUS', 'SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN', 'ANONYMOUS',
+  'SCRAM-SHA-512-PLUS', 'SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1-PLUS', 'SCRAM-SHA-512', 'SCRAM-SHA-256', 'SCRAM-SHA-1',
+  'PLAIN', 'ANONYMOUS',
 ] as const;
 
 /** The name of a mechanism. */
@@ -28,10 +34,10 @@ export interface SaslOptions {
   readonly store: Store;
   /** Offer ANONYMOUS; off unless asked for (XEP-0175 §3). */
   readonly anonymous?: boolean;
-  /** Offer no other mechanisms than these. */
+  /** Offer no other mechanisms than these. SCRAM-SHA-512 is offered only if it is named here. */
   readonly mechanisms?: readonly string[];
-  /** The iteration count with which passwords are hashed here; an account that does not exist pretends to
-   *  have it, so it should be the one given to `deriveCredentials`. */
+  /** The iteration count with which passwords are hashed here; it should be the one given to `deriveCredentials`.
+   *  An account that does not exist pretends to have it, unless the store can say which counts its accounts have. */
   readonly iterations?: number;
   /** What the salt of such an account is made with; random unless given. Processes that serve one domain need the same, or a salt that changes from
    *  connection to connection shows that there is no such account. */
@@ -62,27 +68,38 @@ export interface SaslOptions {
  *  const outcome = await exchange?.respond(btoa('n,,n=juliet,r=fyko+d2lbbFgONRv9qkxdawL'));
  *  outcome?.type; // 'challenge' */
 export function saslAuthenticator(options: SaslOptions): Authenticator {
-  const { store, decoySecret, iterations = usualIterations, entropy = freshBytes } = options;
-  const verifierOf = verifiersOf(store, decoySecret === undefined ? entropy(32) : Buffer.from(`decoys ${decoySecret}`), iterations);
+  const { store, decoySecret, iterations = usualIterations, entropy = freshBytes, clock = Date.now } = options;
+  const families = familiesFor(options.mechanisms);
+  const isNative = ({ shapes }: KeyGroup): boolean =>
+    families.every((family) => shapes[family]?.salt === saltLength && shapes[family].iterations === iterations);
+  const mix = new KeyMix({ store, isNative, clock });
+  const secret = decoySecret === undefined ? entropy(32) : Buffer.from(`decoys ${decoySecret}`);
+  const verifierOf = verifiersOf({ store, mix, secret, families, shape: { salt: saltLength, iterations } });
   const tokens = tokensOf(options, entropy);
   const tokenMechanisms = (channel: SaslChannel): readonly string[] => (tokens === undefined ? [] : hashedTokenMechanisms(channel));
   const nonce = (): string => Buffer.from(entropy(18)).toString('base64');
-  const offered = (channel: SaslChannel): readonly SaslMechanism[] =>
-    saslMechanisms.filter((name) => (options.mechanisms?.includes(name) ?? true) && suits(name, channel, options));
+  const offered = (channel: SaslChannel): readonly SaslMechanism[] => {
+    const common = commonFamilies(mix.last(channel.domain)).filter((family) => families.includes(family));
+    return saslMechanisms.filter((name) => (options.mechanisms?.includes(name) ?? true) && suits(name, channel, options)
+      && (!name.startsWith('SCRAM') || common.includes(familyOf(name))));
+  };
+  // The login is proved already, so it succeeds even if the store fails now; the next one tries again.
+  const completing = (inTurn: InTurn): Complete => async (account, password, { keys, missing }) => {
+    const added = await inTurn(() => deriveKeys(password, missing, iterations, entropy));
+    if (added !== undefined) await addKeys(store, account, keys, added).catch(() => {});
+  };
 
   const stepsOf = (name: SaslMechanism, channel: SaslChannel, plusOffered: boolean, inTurn: InTurn, findVerifier: FindVerifier): Step => {
     const common = { plusOffered, channel, findVerifier, nonce, isProtected: options.downgradeProtection !== false };
     switch (name) {
-      case 'SCRAM-SHA-256-PLUS': return scram({ family: 'SCRAM-SHA-256', plus: true, ...common });
-      case 'SCRAM-SHA-1-PLUS': return scram({ family: 'SCRAM-SHA-1', plus: true, ...common });
-      case 'SCRAM-SHA-256': return scram({ family: 'SCRAM-SHA-256', plus: false, ...common });
-      case 'SCRAM-SHA-1': return scram({ family: 'SCRAM-SHA-1', plus: false, ...common });
-      case 'PLAIN': return plain(channel, byKeys(findVerifier, inTurn));
+      case 'PLAIN': return plain(channel, byKeys(findVerifier, inTurn, completing(inTurn)));
       case 'ANONYMOUS': return anonymous(channel, entropy);
+      default: return scram({ family: familyOf(name), plus: isPlus(name), ...common });
     }
   };
 
   return {
+    prepare: (domain) => mix.prepare(domain),
     mechanisms: offered,
     tokenMechanisms,
     begin(channel, mechanism, inTurn = (task) => task(), agent) {
@@ -107,6 +124,8 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
 function tokensOf({ store, secret, tokenLifetimeMs = 21 * 86_400_000, tokenLimit = 50, clock = Date.now }: SaslOptions, entropy: (bytes: number) => Uint8Array): Tokens | undefined {
   return secret === undefined ? undefined : new Tokens({ store, secret, lifetimeMs: tokenLifetimeMs, limit: tokenLimit, clock, entropy });
 }
+
+const familyOf = (name: SaslMechanism): ScramFamily => name.replace('-PLUS', '') as ScramFamily;
 
 function isPlus(name: SaslMechanism): boolean {
   return name.endsWith('-PLUS');

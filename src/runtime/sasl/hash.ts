@@ -4,13 +4,13 @@ import { createHmac, createSecretKey, hash, pbkdf2 } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { promisify } from 'node:util';
 
-/** The hash functions of SCRAM-SHA-1 and SCRAM-SHA-256. */
-export type HashName = 'sha1' | 'sha256';
+/** The hash functions of SCRAM-SHA-1, SCRAM-SHA-256 and SCRAM-SHA-512. */
+export type HashName = 'sha1' | 'sha256' | 'sha512';
 
 const pbkdf2InThreadPool = promisify(pbkdf2);
 
 /** The bytes that each hash function gives. */
-export const hashLength = { sha1: 20, sha256: 32 } as const;
+export const hashLength = { sha1: 20, sha256: 32, sha512: 64 } as const;
 
 /** H(): the hash of some bytes.
  *  @spec RFC 5802 §2.2 */

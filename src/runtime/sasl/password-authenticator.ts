@@ -6,6 +6,7 @@ import type { Store } from '../../core/store/store.ts';
 import type { Authenticator } from '../authenticator.ts';
 import { deriveCredentials } from './credentials.ts';
 import { runExchange } from './exchange.ts';
+import { preparePassword } from './password.ts';
 import { plain, suitsPlain } from './plain.ts';
 import type { Prove } from './plain.ts';
 
@@ -44,10 +45,12 @@ export function passwordAuthenticator(check: PasswordCheck, { store }: PasswordO
     mechanisms,
     begin(channel, mechanism, inTurn = (task) => task()) {
       if (!mechanisms(channel).includes(mechanism)) return undefined;
-      const prove: Prove = (account, password) => inTurn(async () => {
+      const prove: Prove = (account, sent) => inTurn(async () => {
+        const prepared = preparePassword(sent);
+        if (!prepared.ok) return false;
         const username = account.slice(0, account.lastIndexOf('@'));
         // Nothing but true lets in: a function without types may give back a user, or an error.
-        if (await check(username, password, { account, domain: channel.domain }) !== true) return false;
+        if (await check(username, prepared.password, { account, domain: channel.domain }) !== true) return false;
         await settle(store, account);
         return true;
       });

@@ -13,10 +13,17 @@ export type PreparedPassword =
   | { readonly ok: false; readonly reason: string };
 
 /** The most bytes of UTF-8 that a password may have; RFC 4616 §2 asks for at least 255. */
-const longestPassword = 1024;
+export const longestPassword = 1024;
 
 /** Mapped to nothing (RFC 4013 §2.1: RFC 3454 table B.1). */
 const nothing = /[\u00ad\u034f\u1806\u180b-\u180d\u200b-\u200d\u2060\ufe00-\ufe0f\ufeff]/g;
+
+/** The mappings of SASLprep, which refuse nothing. Passwords that exist already are hashed after these alone: other
+ *  servers accept characters that `preparePassword` refuses in a new one.
+ *  @spec RFC 4013 §2 */
+export function saslprep(password: string): string {
+  return password.replace(nothing, '').normalize('NFKC').replace(/\p{Zs}/gu, ' ');
+}
 
 /** Prepares a password for hashing.
  *  @param password The password as it was typed, or sent with PLAIN.
@@ -28,7 +35,7 @@ export function preparePassword(password: string): PreparedPassword {
   if (Buffer.byteLength(password) > longestPassword) {
     return { ok: false, reason: `A password has at most ${longestPassword} bytes of UTF-8.` };
   }
-  const mapped = password.replace(nothing, '').normalize('NFKC');
+  const mapped = saslprep(password);
   if (mapped === '') return { ok: false, reason: 'A password must not be empty.' };
   const prepared = enforceOpaqueString(mapped);
   return prepared === undefined

@@ -8,17 +8,14 @@ import { scramKeys } from './credentials.ts';
 import { clientFirst, failure } from './exchange.ts';
 import type { Step } from './exchange.ts';
 import { accountOf, mayActAs } from './identity.ts';
-import { preparePassword } from './password.ts';
-import type { FindVerifier } from './verifier.ts';
+import { longestPassword, saslprep } from './password.ts';
+import type { FindVerifier, Verifier } from './verifier.ts';
 
 /** `[authzid] NUL authcid NUL passwd` (RFC 4616 §2). */
 const grammar = /^([^\0]*)\0([^\0]+)\0([^\0]+)$/;
 
-/** Whether this is the password of the account; undefined when the exchange is over. */
+/** Whether this is the password of the account, as the client has sent it; undefined when the exchange is over. */
 export type Prove = (account: BareJid, password: string) => Promise<boolean | undefined>;
-
-/** The keys that the password is checked against. */
-const family = 'SCRAM-SHA-256';
 
 /** Begins a PLAIN exchange.
  *  @spec RFC 4616 §2 */
@@ -29,20 +26,29 @@ export function plain(channel: SaslChannel, prove: Prove): Step {
     const account = accountOf(authcid, channel.domain);
     if (account === undefined) return failure('not-authorized');
     if (!mayActAs(account, authzid === '' ? undefined : authzid)) return failure('invalid-authzid');
-    const prepared = preparePassword(passwd);
-    if (!prepared.ok) return failure('not-authorized');
-    const isProven = await prove(account, prepared.password);
+    if (Buffer.byteLength(passwd) > longestPassword) return failure('not-authorized');
+    const isProven = await prove(account, passwd);
     if (isProven === undefined) return failure('aborted');
     return isProven ? { type: 'success', account } : failure('not-authorized');
   });
 }
 
-/** Proves by the keys in the store. */
-export function byKeys(findVerifier: FindVerifier, inTurn: InTurn): Prove {
-  return async (account, password) => {
-    const { keys, genuine } = await findVerifier(account, family);
+/** Derives and stores the keys that an account lacks, from its prepared password. */
+export type Complete = (account: BareJid, password: string, proven: Verifier) => Promise<unknown>;
+
+/** Proves by the best keys that the account has in the store. */
+export function byKeys(findVerifier: FindVerifier, inTurn: InTurn, complete?: Complete): Prove {
+  return async (account, sent) => {
+    const password = saslprep(sent);
+    if (password === '') return false;
+    const verifier = await findVerifier(account);
+    const { family, keys, genuine, missing } = verifier;
     const shown = await inTurn(() => scramKeys(family, password, Buffer.from(keys.salt, 'base64'), keys.iterations));
-    return shown && timingSafeEqual(Buffer.from(shown.storedKey, 'base64'), Buffer.from(keys.storedKey, 'base64')) && genuine;
+    if (shown === undefined) return undefined;
+    const isEqual = timingSafeEqual(Buffer.from(shown.storedKey, 'base64'), Buffer.from(keys.storedKey, 'base64'));
+    if (!isEqual || !genuine) return false;
+    if (missing.length > 0) await complete?.(account, password, verifier);
+    return true;
   };
 }
 

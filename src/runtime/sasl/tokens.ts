@@ -9,7 +9,8 @@ import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { UserAgent } from '../../core/effect.ts';
 import type { LoginToken } from '../../core/input.ts';
-import type { Credentials, ScramKeys, Store } from '../../core/store/store.ts';
+import { keysIn } from '../../core/store/keys.ts';
+import type { Credentials, Store } from '../../core/store/store.ts';
 import { AccountQueue } from '../account-queue.ts';
 import type { SaslExchange } from '../authenticator.ts';
 import { encodeBase64 } from './base64.ts';
@@ -186,8 +187,7 @@ const isLike = (one: Kept, other: Kept): boolean =>
   one.mechanism === other.mechanism && one.password === other.password;
 
 const isOf = (credentials: Credentials | null, { password }: Kept): boolean =>
-  credentials !== null
-  && Object.values(credentials).some(({ storedKey }: ScramKeys) => fingerprintOf(storedKey) === password);
+  Object.values(keysIn(credentials)).some(({ storedKey }) => fingerprintOf(storedKey) === password);
 
 function keptIn(xml: string | null): readonly Kept[] {
   return xml === null

@@ -7,6 +7,7 @@ import type { Aside, Credentials, OfflineMessage, RoomListing, RoomRecord, Roste
 import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
 import { Nodes } from './memory-nodes.ts';
+import { groupsOf } from '../key-survey.ts';
 import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
 
@@ -63,6 +64,7 @@ export function memoryStore(): FullStore {
   return {
     keepsArchives: true,
     keepsNodes: true,
+    surveysKeys: true,
     async perform(request) {
       if (closed) throw storeClosed();
       return carryOut(operations, request);
@@ -114,8 +116,11 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
       return { exists: found !== undefined, offline: offline.length - aside, aside, ...((found?.privacy ?? null) !== null && { guarded: true }) };
     },
     'credentials.read': ({ account }) => accounts.get(account)?.credentials ?? null,
-    'credentials.write': ({ account, credentials }) => {
+    'credentials.survey': ({ domain }) =>
+      groupsOf([...accounts].flatMap(([jid, { credentials }]) => (jid.endsWith(`@${domain}`) ? [credentials] : []))),
+    'credentials.write': ({ account, credentials, previous }) => {
       const found = accounts.get(account);
+      if (previous !== undefined && JSON.stringify(previous) !== JSON.stringify(found?.credentials)) return false;
       if (found !== undefined) found.credentials = credentials;
       return found !== undefined;
     },

@@ -2,6 +2,7 @@
  *  (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
+import { uuidPattern } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import { accountId, all, found, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
@@ -23,6 +24,12 @@ const changingRoster = (statement: string) => ({
     END`,
   reply: (version: number | null, { account }: OfAccount): number => version ?? refuse(noAccount(account)),
 });
+
+/** The `KeyShape` of the keys in `value`. */
+const keyShape = `jsonb_build_object('iterations', value->'iterations', 'salt', CASE
+  WHEN CASE WHEN value->>'salt' ~ '^[A-Za-z0-9+/]{48}$'
+    THEN encode(decode(value->>'salt', 'base64'), 'escape') ~ '${uuidPattern.source}' END THEN '"uuid"'
+  ELSE to_jsonb(length(replace(value->>'salt', '=', '')) * 3 / 4) END)`;
 
 /** @internal */
 export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
@@ -66,8 +73,21 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
   },
   'credentials.read': { sql: one(`SELECT keys FROM credentials WHERE account = ${accountId}`), reply: parsed },
   'credentials.write': {
-    send: ({ credentials }) => ({ credentials: JSON.stringify(credentials) }),
-    sql: found(`UPDATE credentials SET keys = r->>'credentials' WHERE account = ${accountId}`),
+    send: ({ credentials, previous }) => ({
+      credentials: JSON.stringify(credentials),
+      previous: previous && JSON.stringify(previous),
+    }),
+    sql: found(`
+      UPDATE credentials SET keys = r->>'credentials'
+      WHERE account = ${accountId} AND keys = coalesce(r->>'previous', keys)`),
+  },
+  'credentials.survey': {
+    sql: all(`
+      SELECT jsonb_build_object('shapes', shapes, 'accounts', count(*))
+      FROM credentials JOIN account ON account.id = credentials.account, LATERAL (
+        SELECT coalesce(jsonb_object_agg(key, ${keyShape}), '{}') AS shapes
+        FROM jsonb_each(keys::jsonb) WHERE value->>'storedKey' <> '!') AS own
+      WHERE substr(jid, strpos(jid, '@') + 1) = r->>'domain' GROUP BY shapes`),
   },
   'roster.read': {
     sql: one(`

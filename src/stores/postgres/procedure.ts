@@ -1,8 +1,7 @@
 /** The shape of an operation that the database carries out by itself, so that a whole group takes one round trip.
  *  Variables of PL/pgSQL begin with an underscore, which no column does; `r` is the request. Not here: the table of all
  *  of them (procedures.ts). @module */
-import type { AllOperations } from '../../core/store/operations.ts';
-import type { Operation, Reply } from '../operations.ts';
+import type { KnownOperations, Operation, Reply } from '../operations.ts';
 
 /** @internal */
 export interface Procedure<O extends Operation> {
@@ -10,9 +9,9 @@ export interface Procedure<O extends Operation> {
    *  `reply` throws. */
   readonly sql: string;
   /** Fields that `r` has in addition to the request's parameters, or instead of them. */
-  readonly send?: (request: AllOperations[O]['request']) => object;
+  readonly send?: (request: KnownOperations[O]['request']) => object;
   /** Makes the reply of what the block has returned, where they differ. */
-  readonly reply?: (answer: never, request: AllOperations[O]['request']) => Reply<O>;
+  readonly reply?: (answer: never, request: KnownOperations[O]['request']) => Reply<O>;
 }
 
 /** The procedures of the operations whose names begin with a noun.

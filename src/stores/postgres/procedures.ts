@@ -1,7 +1,6 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
-import type { AllOperations } from '../../core/store/operations.ts';
-import type { Operation, Reply } from '../operations.ts';
+import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { accountProcedures } from './accounts.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
@@ -50,7 +49,7 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
   ].join('');
 }
 
-type Request<O extends Operation> = { readonly op: O } & AllOperations[O]['request'];
+type Request<O extends Operation> = { readonly op: O } & KnownOperations[O]['request'];
 
 /** A request as the database is sent it.
  *  @internal */

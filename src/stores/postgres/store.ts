@@ -2,10 +2,10 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { AllOperations, FullStore } from '../../core/store/operations.ts';
+import type { FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
 import { isWrite, storeClosed } from '../operations.ts';
-import type { Operation, Reply } from '../operations.ts';
+import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { Claim } from './claim.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
@@ -31,6 +31,7 @@ interface Outage {
 export class GroupedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
+  readonly surveysKeys = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;
   readonly #fence: Fence;
@@ -57,7 +58,7 @@ export class GroupedStore implements FullStore {
     return new GroupedStore(await Claim.take(options), options);
   }
 
-  async perform<O extends Operation>(request: { readonly op: O } & AllOperations[O]['request']): Promise<Reply<O>> {
+  async perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
     const answer = await this.ask(textOf<O>(request), isWrite[request.op]);
     if (request.op === 'account.remove' || request.op === 'room.remove') this.#clearSoon();
     return replyOf<O>(request, answer);

@@ -2,9 +2,9 @@
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
  *  Not here: what the thread does with a batch (sqlite-worker.ts). @module */
 import type { Worker } from 'node:worker_threads';
-import type { AllOperations, AnyRequest, FullStore } from '../../core/store/operations.ts';
+import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import { isWrite, storeClosed } from '../operations.ts';
-import type { Operation, Reply } from '../operations.ts';
+import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import type { Outcome } from './sqlite-batch.ts';
 import type { ToThread } from './sqlite-worker.ts';
 
@@ -30,6 +30,7 @@ const pauseMs = 2;
 export class BatchedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
+  readonly surveysKeys = true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;
   /** Settles when the thread has ended without having been told to, or amid that; never otherwise. */
@@ -60,7 +61,7 @@ export class BatchedStore implements FullStore {
     worker.on('message', (outcomes: Outcome[] | null) => this.#settle(outcomes));
   }
 
-  perform<O extends Operation>(request: { readonly op: O } & AllOperations[O]['request']): Promise<Reply<O>> {
+  perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     return new Promise<Reply<O>>((resolve, reject) => {
       // The reply that comes back is that of this request's operation.

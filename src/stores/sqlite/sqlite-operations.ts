@@ -4,6 +4,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Credentials, RoomListing, RoomRecord, RosterRecord } from '../../core/store/store.ts';
+import { groupsOf } from '../key-survey.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
@@ -84,13 +85,22 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
 
 function credentialsOperations(database: DatabaseSync): Of<'credentials'> {
   const read = database.prepare('SELECT keys FROM credentials WHERE account = (SELECT id FROM account WHERE jid = ?)');
-  const write = database.prepare('UPDATE credentials SET keys = ? WHERE account = (SELECT id FROM account WHERE jid = ?)');
+  const write = database.prepare(`
+    UPDATE credentials SET keys = ?
+    WHERE account = (SELECT id FROM account WHERE jid = ?) AND keys = coalesce(?, keys)`);
+  const list = database.prepare(`
+    SELECT keys FROM credentials JOIN account ON id = account WHERE substr(jid, instr(jid, '@') + 1) = ?`);
+  function* allOf(domain: string): Generator<Credentials> {
+    for (const row of list.iterate(domain)) yield JSON.parse(row['keys'] as string) as Credentials;
+  }
   return {
     'credentials.read': ({ account }) => {
       const row = read.get(account) as { keys: string } | undefined;
       return row === undefined ? null : (JSON.parse(row.keys) as Credentials);
     },
-    'credentials.write': ({ account, credentials }) => write.run(JSON.stringify(credentials), account).changes === 1,
+    'credentials.write': ({ account, credentials, previous }) =>
+      write.run(JSON.stringify(credentials), account, previous ? JSON.stringify(previous) : null).changes === 1,
+    'credentials.survey': ({ domain }) => groupsOf(allOf(domain)),
   };
 }
 

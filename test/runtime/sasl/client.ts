@@ -6,7 +6,7 @@ import type { SaslChannel, SaslExchange, SaslOutcome } from '../../../src/runtim
 
 /** What a SCRAM client knows and how it stands on channel binding. */
 export interface ScramClientOptions {
-  readonly hash: 'sha1' | 'sha256';
+  readonly hash: 'sha1' | 'sha256' | 'sha512';
   readonly username: string;
   readonly password: string;
   /** `n` unless given; `p=<type>` with the data below. */
@@ -27,13 +27,14 @@ export interface ScramClient {
 
 const quoted = (name: string): string => name.replaceAll('=', '=3D').replaceAll(',', '=2C');
 
+const lengths = { sha1: 20, sha256: 32, sha512: 64 };
 const saltedPasswords = new Map<string, Buffer>();
 
 /** Cached, as clients do (RFC 5802 §5.1), so that a log-in of the load generator is expensive for the server only. */
 function saltedPassword(hash: ScramClientOptions['hash'], password: string, salt: string, iterations: number): Buffer {
   const key = `${hash} ${iterations} ${salt} ${password}`;
   const salted = saltedPasswords.get(key)
-    ?? pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, hash === 'sha1' ? 20 : 32, hash);
+    ?? pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), iterations, lengths[hash], hash);
   saltedPasswords.set(key, salted);
   return salted;
 }

@@ -64,7 +64,7 @@ test.each(examples)('scram: the example of %s is reproduced byte for byte', asyn
   const keys = await scramKeys(family, secret, Buffer.from(salt, 'base64'), 4096);
   const exchange = runExchange(scram({
     family, plus: false, plusOffered: false, channel: unboundChannel,
-    findVerifier: async () => ({ keys, genuine: true }), nonce: () => serverNonce,
+    findVerifier: async () => ({ keys, genuine: true, family, missing: [] }), nonce: () => serverNonce,
   }));
   const [first, challenge, final, verdict] = dialogue;
   expect(await exchange.respond(encode(first))).toEqual({ type: 'challenge', data: encode(challenge) });

@@ -92,7 +92,8 @@ test('verifier: an unknown name has as many iterations as the accounts have (RFC
 });
 
 test('verifier: nobody passes with decoy keys, even if they were right (RFC 6120 §6.5.10)', async () => {
-  const findVerifier: FindVerifier = async (_, family) => ({ keys: credentials[family], genuine: false });
+  const findVerifier: FindVerifier = async (_, family = 'SCRAM-SHA-256') =>
+    ({ family, keys: credentials[family]!, genuine: false, missing: [] });
   const password = 'r0m30myr0m30';
   const refused = { type: 'failure', condition: 'not-authorized' };
   const byPlain = runExchange(plain(unboundChannel, byKeys(findVerifier, (task) => task())));
