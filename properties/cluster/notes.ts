@@ -8,6 +8,7 @@ export class Notes {
   all: readonly (Note & { readonly shard: number })[] = [];
 
   perform(request: NoteRequest): readonly Note[] | null {
+    if (request.op === 'note.shards') throw new Error('no core asks for the shards');
     if (request.op === 'note.list') return this.all.filter(({ shard }) => shard === request.shard);
     const others = this.all.filter(
       ({ shard, owner, key }) => shard !== request.shard || owner !== request.owner || key !== request.key,

@@ -1,5 +1,5 @@
 /** Accounts and rooms are spread over shards, and each shard has one home: a core, in some process. This file maps
- *  addresses to shards, and declares the store operations that only homes use. Not here: what homes ask each other
+ *  addresses to shards, and declares the store operations for notes. Not here: what homes ask each other
  *  (shard-request.ts), where they are (src/cluster/node). @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 
@@ -28,7 +28,7 @@ export function shardOf(bare: string, shards: number): number {
   return ((hash ^ (hash >>> 16)) >>> 0) % shards;
 }
 
-/** A record that a home stores for the next home of its shard. */
+/** A record that a core stores for the one that will serve its shard next, after a restart or on another node. */
 export interface Note {
   /** The account or room that the note is about. */
   readonly owner: BareJid;
@@ -42,15 +42,29 @@ export interface Note {
  *  sessions. */
 export const HANDOFF_KEY = 'luggage';
 
-/** Notes outlive any one process that has homes. These operations are carried out in one order with all other requests
- *  of the same home. */
+/** Notes outlive the process that wrote them. The store carries out the requests about a note in one order with all
+ *  other requests about its owner. */
 export interface NoteOperations {
   /** Stores a note, replacing one with the same owner and key. The owner need not be stored. */
   'note.write': { request: { readonly shard: number } & Note; reply: null };
   'note.remove': { request: { readonly shard: number } & Omit<Note, 'text'>; reply: null };
   /** Lists a shard's notes, in any order. */
   'note.list': { request: { readonly shard: number }; reply: readonly Note[] };
+  /** Lists the shards that have notes, in any order. */
+  'note.shards': { request: object; reply: readonly number[] };
 }
+
+/** A store that keeps notes, as the package's own stores do. */
+export interface NoteStore {
+  readonly keepsRecoveryNotes: true;
+  perform<O extends keyof NoteOperations>(
+    request: { readonly op: O } & NoteOperations[O]['request'],
+  ): Promise<NoteOperations[O]['reply']>;
+}
+
+/** Whether a store keeps notes. */
+export const keepsNotes = <S extends object>(store: S): store is S & NoteStore =>
+  'keepsRecoveryNotes' in store && store.keepsRecoveryNotes === true;
 
 /** A request about notes: its operation's name beside its parameters. */
 export type NoteRequest = {

@@ -3,12 +3,13 @@
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { SurveyOperations } from '../core/store/keys.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
+import type { NoteOperations } from '../core/shards.ts';
 import type { AllOperations } from '../core/store/operations.ts';
 import type { OfflineMessage, OfflinePage } from '../core/store/store.ts';
 
 /** The operations of the stores of this package.
  *  @internal */
-export interface KnownOperations extends AllOperations, SurveyOperations {}
+export interface KnownOperations extends AllOperations, SurveyOperations, NoteOperations {}
 
 /** The name of an operation, those for archives and nodes included.
  *  @internal */
@@ -72,6 +73,10 @@ export const isWrite: Readonly<Record<Operation, boolean>> = {
   'item.read': false,
   'item.last': false,
   'item.remove': true,
+  'note.write': true,
+  'note.remove': true,
+  'note.list': false,
+  'note.shards': false,
 };
 
 /** The oldest of these messages that fit, and at least one.

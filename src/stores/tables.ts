@@ -18,6 +18,7 @@ export const tables = [
   'aside',
   'node',
   'item',
+  'note',
 ] as const;
 
 /** @internal */
@@ -30,10 +31,11 @@ export type Row = Readonly<Record<string, string | number | null>>;
  *  @internal */
 export const pageRows = 250;
 
-/** Gives a row if the store has anything. `retired` has its one row from the beginning.
+/** Gives a row if the store has anything. `retired` has its one row from the beginning, and a server without
+ *  accounts leaves notes too.
  *  @internal */
 export const anyRow = `${tables
-  .filter((table) => table !== 'retired')
+  .filter((table) => table !== 'retired' && table !== 'note')
   .map((table) => `SELECT 1 FROM ${table}`)
   .join(' UNION ALL ')} LIMIT 1`;
 

@@ -10,11 +10,9 @@ import type { RunningServer } from '../../src/cli/serve/serve.ts';
 import { startServer } from '../../src/cli/serve/start.ts';
 import type { Cluster, Member } from '../../src/cluster/node/cluster.ts';
 import { shardOf } from '../../src/core/shards.ts';
-import { MemoryNotes } from '../../src/stores/memory/memory-notes.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { own } from '../../src/stores/sqlite/owner.ts';
 import { KeptLog } from '../runtime/running.ts';
-import { withNotes } from '../world/clustered.ts';
 
 export const patience = { timeout: 30_000 };
 
@@ -55,11 +53,7 @@ export async function pair(
   settings: JsonObject = {},
   westServesOperators = true,
 ): Promise<{ readonly east: Seat; readonly west: Seat }> {
-  const [log, members, { perform }] = [
-    new KeptLog(),
-    new Map<string, Member>(),
-    withNotes(memoryStore(), new MemoryNotes()),
-  ];
+  const [log, members, { perform }] = [new KeptLog(), new Map<string, Member>(), memoryStore()];
   const start = async (name: string, shard: number, servesOperators: boolean): Promise<Seat> => {
     const config = configIn(settings);
     const cluster: Cluster = {

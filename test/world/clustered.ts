@@ -1,5 +1,6 @@
 /** Several nodes in this process, behind the surroundings of one core: sockets go to them in turn, and frames arrive at
  *  once unless they are held. @module */
+import { Notes, isForNotes } from '../../properties/cluster/notes.ts';
 import { Node } from '../../src/cluster/node/node.ts';
 import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
@@ -12,7 +13,6 @@ import { PRE_AUTH, shardOf } from '../../src/core/shards.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import { tell } from '../../src/core/traces/recording.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
-import { MemoryNotes, isForNotes } from '../../src/stores/memory/memory-notes.ts';
 import { memoryStore } from '../../src/stores/memory/memory.ts';
 import { InProcess, worldConfig } from './in-process.ts';
 
@@ -28,7 +28,8 @@ export interface ClusterOptions {
 /** What the world feeds for that which it has no input for. */
 const wake = { type: 'timer.fired', timer: 'cluster' } as const;
 
-export function withNotes(store: Store, notes: MemoryNotes): Store {
+/** A memory store whose notes a test can read and change without waiting. */
+function withNotes(store: Store, notes: Notes): Store {
   // Behind a request that means nothing, so that replies keep their order.
   const perform = (request: Parameters<Store['perform']>[0]): Promise<unknown> => {
     const reply = isForNotes(request) ? notes.perform(request) : undefined;
@@ -57,7 +58,7 @@ export class Clustered extends InProcess {
   readonly nodes = new Map<string, Node>();
   /** The node of each shard. */
   readonly owners: string[] = [];
-  readonly notes: MemoryNotes;
+  readonly notes: Notes;
   /** Where the next sockets are; the nodes take turns unless it is set. */
   edge: string | undefined;
   /** Frames for which this holds are lost. */
@@ -76,7 +77,7 @@ export class Clustered extends InProcess {
     features = standardFeatures,
     around = monitored,
   }: ClusterOptions = {}) {
-    const notes = new MemoryNotes();
+    const notes = new Notes();
     const step = (told: Input | Order): readonly Effect[] => this.#step(told);
     super({ config, store: withNotes(memoryStore(), notes), around: (core) => ({ ...core, step, order: step }) });
     this.notes = notes;

@@ -43,6 +43,7 @@ export async function openPostgres(
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    keepsRecoveryNotes: true,
     failure: store.failure,
     perform: (request) => store.perform(request),
     domains: () => store.domains(),

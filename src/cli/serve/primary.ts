@@ -3,9 +3,10 @@
  *  alive (src/cluster/workers/supervisor.ts). @module */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { FIRST_SHARD } from '../../core/shards.ts';
+import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { Log } from '../../runtime/log.ts';
+import { reshardNotes } from '../../stores/reshard.ts';
 import { version } from '../../version.ts';
 import { Channel, type Call } from '../../cluster/workers/channel.ts';
 import { forkWorker } from '../../cluster/workers/child.ts';
@@ -74,6 +75,7 @@ export async function startPrimary(config: Config, options: PrimaryOptions): Pro
 async function supervise(config: Config, store: OpenedStore, options: PrimaryOptions): Promise<RunningServer> {
   const { workers: shards, log, showInspector } = options;
   let reported: WorkerAddresses | undefined;
+  if (keepsNotes(store)) await reshardNotes(store, shards);
   const shared: Shared = {
     ...options,
     config,

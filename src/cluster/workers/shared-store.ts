@@ -5,7 +5,6 @@ import type { FullStore } from '../../core/store/operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue, type AccountLocks } from '../../runtime/account-queue.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';
-import { isForNotes, MemoryNotes } from '../../stores/memory/memory-notes.ts';
 import { errorOf, failureOf, type Call, type Failure } from './channel.ts';
 
 interface Request {
@@ -24,11 +23,10 @@ export interface StoreCalls {
   unlock(account: BareJid): void;
 }
 
-/** The store in the primary, with the notes of all homes. */
+/** The store in the primary. */
 export class SharedStore {
   readonly #store: Store;
   readonly #domains: StoreCalls['domains'];
-  readonly #notes = new MemoryNotes();
   readonly #locks = new AccountQueue();
 
   constructor(store: Store, domains: StoreCalls['domains']) {
@@ -75,9 +73,7 @@ export class SharedStore {
     const failures = new Map<number, Failure>();
     const replies = await Promise.all(
       batch.map((request, at) =>
-        isForNotes(request)
-          ? Promise.resolve(this.#notes.perform(request))
-          : this.#store.perform(request as never).catch((error: unknown) => void failures.set(at, failureOf(error))),
+        this.#store.perform(request as never).catch((error: unknown) => void failures.set(at, failureOf(error))),
       ),
     );
     return { replies, failures };
@@ -98,6 +94,7 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly keepsRecoveryNotes = true;
   readonly #call: Call<StoreCalls>;
   #waiting: Pending[] = [];
   #last = Promise.resolve();

@@ -1,20 +1,21 @@
-/** The notes of homes, in the memory of a process that outlives them. @module */
-import type { Note, NoteRequest } from '../../core/shards.ts';
+/** The notes from which a server recovers, in memory. Not here: what they mean (src/core/kernel/notes.ts). @module */
+import type { Note } from '../../core/shards.ts';
+import type { OperationsOf } from '../operations.ts';
 
 /** @internal */
-export const isForNotes = (request: { readonly op: string }): request is NoteRequest => request.op.startsWith('note.');
-
-/** @internal */
-export class MemoryNotes {
-  readonly #shards = new Map<number, Map<string, Note>>();
-
-  perform(request: NoteRequest): readonly Note[] | null {
-    const notes = this.#shards.get(request.shard) ?? new Map<string, Note>();
-    this.#shards.set(request.shard, notes);
-    if (request.op === 'note.list') return [...notes.values()];
-    const { owner, key } = request;
-    if (request.op === 'note.write') notes.set(`${owner} ${key}`, { owner, key, text: request.text });
-    else notes.delete(`${owner} ${key}`);
-    return null;
-  }
+export function noteOperations(): OperationsOf<'note'> {
+  const shards = new Map<number, Map<string, Note>>();
+  return {
+    'note.write'({ shard, owner, key, text }) {
+      shards.set(shard, (shards.get(shard) ?? new Map<string, Note>()).set(`${owner} ${key}`, { owner, key, text }));
+      return null;
+    },
+    'note.remove'({ shard, owner, key }) {
+      const notes = shards.get(shard);
+      if (notes?.delete(`${owner} ${key}`) === true && notes.size === 0) shards.delete(shard);
+      return null;
+    },
+    'note.list': ({ shard }) => [...(shards.get(shard)?.values() ?? [])],
+    'note.shards': () => [...shards.keys()],
+  };
 }

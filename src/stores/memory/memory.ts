@@ -8,6 +8,7 @@ import { Archives } from './memory-archive.ts';
 import type { Kept } from './memory-archive.ts';
 import { Nodes } from './memory-nodes.ts';
 import { groupsOf } from '../key-survey.ts';
+import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, namesOf, noAccount, notArchived, pageOf, storeClosed } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
 
@@ -59,12 +60,14 @@ export function memoryStore(): FullStore {
     ...roomOperations(memory),
     ...archiveOperations(memory),
     ...nodeOperations(memory),
+    ...noteOperations(),
   };
   let closed = false;
   return {
     keepsArchives: true,
     keepsNodes: true,
     surveysKeys: true,
+    keepsRecoveryNotes: true,
     async perform(request) {
       if (closed) throw storeClosed();
       return carryOut(operations, request);

@@ -4,6 +4,7 @@ import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { accountProcedures } from './accounts.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
+import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one } from './procedure.ts';
 import type { Procedure, Use } from './procedure.ts';
@@ -12,6 +13,7 @@ import { roomProcedures } from './rooms.ts';
 /** All procedures, the most frequent first, because the database tries them in this order. */
 const procedures: { readonly [O in Operation]: Procedure<O> } = {
   ...archiveProcedures,
+  ...noteProcedures,
   ...offlineProcedures,
   ...accountProcedures,
   ...nodeProcedures,

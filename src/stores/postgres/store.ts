@@ -32,6 +32,7 @@ export class GroupedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly keepsRecoveryNotes = true;
   readonly #failed = Promise.withResolvers<Error>();
   readonly failure = this.#failed.promise;
   readonly #fence: Fence;

@@ -40,7 +40,7 @@ export async function postgresTables(
       for (let rows = await next(); rows.length > 0; rows = await next()) yield rows;
       await run('CLOSE pages');
     },
-    clear: () => run(`TRUNCATE note, ${tables.join()}`),
+    clear: () => run(`TRUNCATE ${tables.join()}`),
     async write(table, rows) {
       // By name, so that a column which is missing here is an error and not a loss.
       const columns = Object.keys(rows[0] ?? {}).join();

@@ -31,6 +31,7 @@ export class BatchedStore implements FullStore {
   readonly keepsArchives = true;
   readonly keepsNodes = true;
   readonly surveysKeys = true;
+  readonly keepsRecoveryNotes = true;
   /** Settles when the thread has opened the store, or could not. */
   readonly opened: Promise<void>;
   /** Settles when the thread has ended without having been told to, or amid that; never otherwise. */

@@ -86,6 +86,7 @@ export function move(database: DatabaseSync, from: string, to: string): Moved {
   const messages =
     change('UPDATE offline SET xml = new_xml(xml) WHERE xml <> new_xml(xml)') + waitingInArchives(database);
   moveArchives(change);
+  moveNotes(change);
   change('UPDATE document SET xml = new_xml(xml) WHERE xml <> new_xml(xml)');
   change('UPDATE node SET owner = new_jid(owner), record = new_node(record)');
   // The name of an item may be an address: that of a room is the name of its bookmark (XEP-0402 §3).
@@ -119,6 +120,15 @@ function moveArchives(change: (sql: string) => number): void {
   change('DELETE FROM peer WHERE jid <> new_jid(jid) AND new_jid(jid) IN (SELECT jid FROM peer)');
   change('UPDATE peer SET jid = new_jid(jid) WHERE jid <> new_jid(jid)');
   change('UPDATE archive SET xml = new_xml(xml), sender = iif(sender IS NULL, NULL, new_jid(sender))');
+}
+
+/** Keeps the notes about messages. The others are about sessions, which can't go on under another address. */
+function moveNotes(change: (sql: string) => number): void {
+  change(`
+    DELETE FROM note WHERE owner <> new_jid(owner) AND coalesce(text ->> 'type', '') NOT IN ('unreceived', 'outbound')`);
+  change(`
+    UPDATE note SET text = json_set(text, '$.xml', new_xml(text ->> 'xml')) WHERE text ->> 'type' = 'outbound'`);
+  change('UPDATE note SET owner = new_jid(owner)');
 }
 
 /** The domains of rooms and of services with nodes below a domain. */

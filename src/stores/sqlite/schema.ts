@@ -171,6 +171,16 @@ export const migrations: readonly string[] = [
   ALTER TABLE archive ADD COLUMN former_id TEXT;
   CREATE UNIQUE INDEX archive_former_id ON archive (owner, former_id) WHERE former_id IS NOT NULL;
   `,
+  `
+  -- What the next start recovers from (core/kernel/notes.ts). The owner need not be stored.
+  CREATE TABLE note (
+    shard INTEGER NOT NULL,
+    owner TEXT NOT NULL,
+    key TEXT NOT NULL,
+    text TEXT NOT NULL,
+    PRIMARY KEY (shard, owner, key)
+  ) STRICT, WITHOUT ROWID;
+  `,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

@@ -10,6 +10,7 @@ import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
 import { IdCache } from './sqlite-known.ts';
 import { nodeOperations, nodeRemoval } from './sqlite-nodes.ts';
+import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
@@ -34,6 +35,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...roomOperations(database, removeArchive),
     ...archiveOperations(database, queue, known),
     ...nodeOperations(database),
+    ...noteOperations(database),
     forget: () => known.forget(),
   };
 }

@@ -35,10 +35,10 @@ function workerOf(shared: SharedStore) {
 
 test('a note is answered behind what was asked before it, even if that fails, and outlives its worker', async () => {
   const slow = Promise.withResolvers<never>();
-  const shared = new SharedStore(
-    { perform: () => slow.promise, close: async () => {} } satisfies Store,
-    async () => [],
-  );
+  const inner = memoryStore();
+  const perform: Store['perform'] = (request) =>
+    request.op === 'account.read' ? slow.promise : inner.perform(request);
+  const shared = new SharedStore({ ...inner, perform }, async () => []);
   const { store, release } = workerOf(shared);
   const note = { owner: account, key: 'k', text: '{}' };
   const heard: string[] = [];

@@ -1,10 +1,10 @@
-/** The functions that a node calls: those of every store, and those for notes, shards and locks. Their names end in a
+/** The functions that a node calls: those of every store, and those for shards and locks. Their names end in a
  *  digest of them all, so that during an upgrade each release calls its own. @module */
 import { hash } from 'node:crypto';
 import type { Connection } from '../connection.ts';
 import { fenceFunction } from '../fence.ts';
 import { now } from '../ownership.ts';
-import { all, found } from '../procedure.ts';
+import { found } from '../procedure.ts';
 import { functionsOf } from '../procedures.ts';
 
 /** `home.take` answers the epoch, or null where the shard is somebody's. `above` is the last epoch that the node has
@@ -22,12 +22,6 @@ const doing = (statement: string): { readonly sql: string } => ({ sql: `BEGIN ${
 const script =
   fenceFunction('_life text', 'fence', 'life = _life')
   + functionsOf('shared', {
-    'note.write': doing(`
-    INSERT INTO note (shard, owner, key, text) VALUES ((r->'shard')::integer, r->>'owner', r->>'key', r->>'text') ON CONFLICT (shard, owner, key) DO UPDATE SET text = excluded.text`),
-    'note.remove': doing(`DELETE FROM note WHERE ${ofShard} AND owner = r->>'owner' AND key = r->>'key'`),
-    'note.list': {
-      sql: all(`SELECT jsonb_build_object('owner', owner, 'key', key, 'text', text) FROM note WHERE ${ofShard}`),
-    },
     'lock.take': {
       sql: found("INSERT INTO account_lock (account, life) VALUES (r->>'account', r->>'life') ON CONFLICT DO NOTHING"),
     },

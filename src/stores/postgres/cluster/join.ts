@@ -120,21 +120,31 @@ async function initializeCluster(connection: Connection, shards: number): Promis
   const had = await connection.row<{ shards: number; epoch: number }>(
     'SELECT count(*) AS shards, coalesce(max(epoch), 0) AS epoch FROM home',
   );
-  if (had.shards === shards) return;
-  await connection.run('DELETE FROM home');
-  await connection.rows(
-    'INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2',
-    shards,
-    had.epoch,
-  );
-  const owners = (await connection.rows<{ owner: string }>('SELECT DISTINCT owner FROM note')).map(({ owner }) => [
-    owner,
-    shardOf(owner, shards),
-  ]);
+  if (had.shards !== shards) {
+    await connection.run('DELETE FROM home');
+    await connection.rows(
+      'INSERT INTO home (shard, epoch) SELECT generate_series(0, $1::integer - 1), $2',
+      shards,
+      had.epoch,
+    );
+  }
+  await reshardNotes(connection, shards);
+}
+
+/** The notes may be those of a cluster with other shards, or of a server on one machine. Each shard has its own note
+ *  about the domain. */
+async function reshardNotes(connection: Connection, shards: number): Promise<void> {
+  const rows = await connection.rows<{ owner: string }>("SELECT DISTINCT owner FROM note WHERE owner LIKE '%@%'");
+  const owners = rows.map(({ owner }) => [owner, shardOf(owner, shards)]);
   await connection.rows(
     `
-    WITH old AS (DELETE FROM note RETURNING *)
-    INSERT INTO note (shard, owner, key, text) SELECT DISTINCT ON (owner, key) ($1::jsonb->owner)::integer, owner, key, text FROM old ORDER BY owner, key`,
+    WITH old AS (
+      DELETE FROM note WHERE shard <> coalesce(($1::jsonb->owner)::integer, shard % $2::integer) RETURNING *
+    )
+    INSERT INTO note (shard, owner, key, text)
+    SELECT coalesce(($1::jsonb->owner)::integer, shard % $2::integer), owner, key, text FROM old
+    ON CONFLICT DO NOTHING`,
     JSON.stringify(Object.fromEntries(owners)),
+    shards,
   );
 }
