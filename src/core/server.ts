@@ -40,6 +40,8 @@ import { sightOf } from './watching/sight.ts';
 import type { Sight } from './watching/sight.ts';
 import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
 import type { Standing } from './watching/standing.ts';
+import { waitingMessagesIn } from './watching/waiting.ts';
+import type { WaitingMessage } from './kernel/wait.ts';
 import { Federation } from './federation/federation.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 
@@ -63,6 +65,9 @@ export interface Core {
   places(): Iterable<Place>;
   /** Those for whom stanzas wait, and how many. Nothing is counted before somebody asks. */
   waiting(): Iterable<Place>;
+  /** The messages that have no fate yet, and what each waits for. Take what you need before the next step. A core of
+   *  your own may do without it. */
+  waitingMessages?(): Iterable<WaitingMessage>;
   /** What decides whether one address sees another online, as far as it is in memory.
    *  @param watcher who would see, a bare or full JID
    *  @param contact who would be seen, likewise
@@ -165,6 +170,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     },
     places: () => placesOf(kernel, () => federation.places()),
     waiting: () => waitingIn(kernel, () => federation.places()),
+    waitingMessages: () => waitingMessagesIn(kernel, federation.waitingMessages()),
     sight: (watcher, contact) => sightOf(kernel, watcher, contact, () => federation.places()),
     census: () => ({
       streams: kernel.streams.size,

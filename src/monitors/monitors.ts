@@ -95,6 +95,7 @@ export class Monitors {
       standing: (stream) => core.standing(stream),
       places: () => core.places(),
       waiting: () => core.waiting(),
+      waitingMessages: () => core.waitingMessages?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
     };

@@ -4,6 +4,7 @@
 import type { Effect } from '../../core/effect.ts';
 import type { Input, Order, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
+import type { WaitingMessage } from '../../core/kernel/wait.ts';
 import type { Census, Core } from '../../core/server.ts';
 import { PRE_AUTH, shardOf } from '../../core/shards.ts';
 import type { HomeConfig } from '../../core/shards.ts';
@@ -141,6 +142,10 @@ export class Node implements Core {
 
   *waiting(): Generator<Place> {
     for (const core of this.#cores) yield* core.waiting();
+  }
+
+  *waitingMessages(): Generator<WaitingMessage> {
+    for (const core of this.#cores) yield* core.waitingMessages?.() ?? [];
   }
 
   sight(watcher: string, contact: string): ReturnType<Core['sight']> {

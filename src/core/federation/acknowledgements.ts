@@ -70,6 +70,11 @@ export class Acknowledgements {
     return this.#id;
   }
 
+  /** The unacknowledged stanzas of one sender, in their order. */
+  *sentBy(sender: Sender): Generator<OutboundStanza> {
+    for (const each of this.#unacknowledged) if (each.sender === sender) yield each.outbound;
+  }
+
   /** How many stanzas of the other server were handled. */
   get handled(): number {
     return this.#state.context.handled;

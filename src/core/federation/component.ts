@@ -16,7 +16,7 @@ import type { PeerStream } from '../kernel/wiring.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../kernel/observer.ts';
 import { REDACTED } from '../watching/redaction.ts';
-import { returnError } from '../kernel/destination.ts';
+import { reject, rejectUnprocessed, settle } from '../messages/fate.ts';
 import type { Service } from '../kernel/service.ts';
 import { streamErrorXml } from '../streams/error.ts';
 import { pingXml } from '../stanzas/ping.ts';
@@ -29,6 +29,7 @@ import { Lanes } from './lanes.ts';
 export class ComponentService implements Service {
   readonly domain: string;
   readonly name: string;
+  readonly reportsFates = true;
   readonly #secret: string;
   readonly #kernel: Kernel;
   /** The stream of the component that is connected. */
@@ -46,9 +47,15 @@ export class ComponentService implements Service {
     return handshake === (this.#kernel.config.isRedacted === true ? REDACTED : handshakeOf(id, this.#secret));
   }
 
-  receive(stanza: Element, _from: Jid, _to: Jid): void {
-    if (this.stream === undefined) returnError(this.#kernel, stanza, 'service-unavailable');
-    else this.#kernel.send({ id: this.stream }, serialize(stanza));
+  receive(stanza: Element, _from: Jid, to: Jid): void {
+    const { domain, stream } = this;
+    const kernel = this.#kernel;
+    if (stream === undefined) {
+      return reject(kernel, stanza, 'service-unavailable', { code: 'component-offline', domain });
+    }
+    kernel.send({ id: stream }, serialize(stanza));
+    if (stanza.name !== 'message') return;
+    settle(kernel, stanza, to, { fate: 'routed', reason: { code: 'to-service', domain } });
   }
 }
 
@@ -130,7 +137,7 @@ export class ComponentStream implements PeerStream {
     this.#inbox.take({
       isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#process(element),
-      failed: () => returnError(this.#kernel, element, 'internal-server-error'),
+      failed: () => rejectUnprocessed(this.#kernel, element),
     });
   }
 

@@ -6,6 +6,7 @@ import type { Channel, PeerKind, StreamId } from '../input.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
+import type { WaitingMessage } from '../kernel/wait.ts';
 import { REDACTED } from '../watching/redaction.ts';
 import { mayFederate } from '../kernel/destination.ts';
 import { Answers } from './answers.ts';
@@ -50,6 +51,11 @@ export class Federation {
     for (const { place } of this.#streams.values()) yield place;
   }
 
+  /** The messages that wait for other servers. */
+  *waitingMessages(): Generator<WaitingMessage> {
+    for (const link of this.#links.values()) yield* link.waitingMessages();
+  }
+
   /** Takes in a stream that another server or a component has opened. */
   accept(stream: StreamId, peer: Exclude<PeerKind, 'client'>, opening: { readonly channel: Channel; readonly entropy?: string }): void {
     const { federation, secret } = this.#kernel.config;
@@ -61,10 +67,15 @@ export class Federation {
   /** Takes a stanza for another server; what can't be carried goes back (RFC 6120 §10.4). */
   transmit(stanza: Element, from: Jid, to: Jid): void {
     const { federation, secret } = this.#kernel.config;
-    if (federation === undefined || secret === undefined || !mayFederate(federation, to.domain)) return refuse(this.#kernel, { stanza, to }, 'remote-server-not-found');
-    const link = this.#linkOf({ from: from.domain, to: to.domain }, federation, secret);
-    if (link === undefined) refuse(this.#kernel, { stanza, to }, 'resource-constraint');
-    else link.carry(stanza, to);
+    const { domain } = to;
+    if (federation === undefined || secret === undefined || !mayFederate(federation, domain)) {
+      const code = federation === undefined || secret === undefined ? 'federation-off' : 'server-denied';
+      return refuse(this.#kernel, { stanza, to }, 'remote-server-not-found', { code, domain });
+    }
+    const link = this.#linkOf({ from: from.domain, to: domain }, federation, secret);
+    if (link !== undefined) return link.carry(stanza, to);
+    const reason = { code: 'too-many-links', domain, limit: federation.linkLimit } as const;
+    refuse(this.#kernel, { stanza, to }, 'resource-constraint', reason);
   }
 
   /** Says goodbye to other servers and to components: no client is left. */

@@ -2,9 +2,12 @@
  *  (link-queue.ts), what is on its way over a stream (acknowledgements.ts). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import { isOwnProbe, returnError } from '../kernel/destination.ts';
+import { isOwnProbe } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { bounce, settle } from '../messages/fate.ts';
+import type { FateReason } from '../kernel/reason.ts';
+import type { Wait, WaitingMessage } from '../kernel/wait.ts';
+import { bounce, reject, settle } from '../messages/fate.ts';
+import { messageNameOf } from '../messages/report.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 
@@ -12,6 +15,8 @@ import type { Jid } from '../stanzas/jid.ts';
 export interface OutboundStanza {
   readonly stanza: Element;
   readonly to: Jid;
+  /** When it was given to its link, in milliseconds since the epoch. */
+  readonly at?: number;
   /** Whether the stanza was sent before, over a stream that was lost, and may have arrived. */
   readonly isRepeated?: true;
 }
@@ -22,8 +27,16 @@ export interface Sender {
 }
 
 /** Reports a message as routed: the other server has it, as far as is known. */
-export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza): void {
-  if (stanza.name === 'message' && kernel.onFate !== undefined) settle(kernel, stanza, to, { fate: 'routed' });
+export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza, isAcknowledged = true): void {
+  if (stanza.name !== 'message' || kernel.onFate === undefined) return;
+  settle(kernel, stanza, to, { fate: 'routed', reason: { code: 'to-server', domain: to.domain, isAcknowledged } });
+}
+
+/** The messages among stanzas that all wait for the same. */
+export function* waitingAmong(stanzas: Iterable<OutboundStanza>, wait: Wait): Generator<WaitingMessage> {
+  for (const { stanza, to, at } of stanzas) {
+    if (stanza.name === 'message') yield { ...messageNameOf(stanza, to.bare), since: at, wait };
+  }
 }
 
 /** Bounces a stanza that can't be sent (RFC 6120 §10.4.3). */
@@ -31,15 +44,17 @@ export function refuse(
   kernel: Kernel,
   { stanza, to, isRepeated }: OutboundStanza,
   condition: StanzaErrorCondition,
+  reason: FateReason,
 ): void {
   if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
     if (stanza.name === 'message')
       settle(kernel, stanza, to, {
         fate: 'dropped',
         rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',
+        reason,
       });
-  } else if (stanza.name === 'message') bounce(kernel, stanza, to, condition);
-  else if (!isOwnProbe(stanza)) returnError(kernel, stanza, condition);
+  } else if (stanza.name === 'message') bounce(kernel, stanza, to, reason, condition);
+  else if (!isOwnProbe(stanza)) reject(kernel, stanza, condition, reason);
 }
 
 const isOfService = (kernel: Kernel, { attrs: { from = '' } }: Element): boolean =>

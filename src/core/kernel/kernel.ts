@@ -9,7 +9,7 @@ import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
 import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
-import type { Decision, Fate, Removal, Transition } from './observer.ts';
+import type { Decision, Fate, FollowUp, Refusal, Removal, Transition } from './observer.ts';
 import { SharedGroups } from '../groups.ts';
 import { Home } from './home.ts';
 import { Extensions } from './extensions.ts';
@@ -93,6 +93,8 @@ export class Kernel extends TaskRunner implements Host {
   readonly copied = new WeakMap<Element, readonly string[]>();
   /** Told of the fate of each message; costs nothing while it is not set. */
   onFate: ((fate: Fate) => void) | undefined;
+  onFollowUp: ((followUp: FollowUp) => void) | undefined;
+  onRefusal: ((refusal: Refusal) => void) | undefined;
   /** Told what came of each removal of an account. */
   onRemoval: ((removal: Removal) => void) | undefined;
   /** The server says goodbye to its clients, and will to other servers once they have left. */

@@ -1,8 +1,9 @@
 /** What a core tells of itself to whoever watches it: each step of a machine, each decision about a message and what became
  *  of it, and where machines stand. Data. Not here: who watches (watching/observers.ts), who decides (machines). @module */
-import type { BareJid, MessageType } from '../../../machines/vocabulary.ts';
+import type { BareJid, MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Reach } from '../../../machines/whether.ts';
 import type { ResourceView } from '../state/resource-view.ts';
+import type { DenyingItem, FateReason } from './reason.ts';
 
 /** Who wants to watch the core at work. */
 export interface Observer {
@@ -12,6 +13,10 @@ export interface Observer {
   onDecision?(decision: Decision): void;
   /** Told what became of each message. */
   onFate?(fate: Fate): void;
+  /** Told of push notifications for a message, and of what happens to a message after its fate. */
+  onFollowUp?(followUp: FollowUp): void;
+  /** Told of each IQ request that is refused on its way to another entity. */
+  onRefusal?(refusal: Refusal): void;
   /** Told what came of each removal of an account, whoever has asked for it. */
   onRemoval?(removal: Removal): void;
 }
@@ -42,6 +47,8 @@ export interface RouteView {
   readonly hasOptedOut: boolean;
   readonly isAvailable: boolean;
   readonly priority: number;
+  /** The item of its privacy list that denies the message. */
+  readonly deniedBy?: DenyingItem;
 }
 
 /** One decision about one message. */
@@ -68,6 +75,10 @@ export interface Fate {
   readonly to: string;
   /** `routed`: handed over to another server, a room or a component. */
   readonly fate: 'delivered' | 'stored' | 'bounced' | 'dropped' | 'routed';
+  /** Why. A core that `createCore` has made always gives it. */
+  readonly reason?: FateReason;
+  /** The condition of the error that answers a bounced message, or that a message of type `error` carries. */
+  readonly condition?: StanzaErrorCondition;
   /** The resources it was delivered to. */
   readonly routes?: readonly string[];
   /** The rule by which it was dropped. */
@@ -76,6 +87,41 @@ export interface Fate {
   readonly archived?: string;
   /** Clients of both sides that have copies of it: they neither have sent it nor get it (XEP-0280). */
   readonly copies?: readonly string[];
+}
+
+/** What names a message in all reports about it. */
+export type MessageName = Pick<Fate, 'type' | 'id' | 'from' | 'to'>;
+
+/** What happens to a message beside its fate. */
+export type FollowUpEvent =
+  /** A push service was asked to wake a device (XEP-0357). */
+  | { readonly code: 'push-sent'; readonly service: string }
+  | { readonly code: 'push-refused'; readonly service: string; readonly condition: StanzaErrorCondition }
+  /** A stored message wakes nobody: push is `off`, there is `no-device` to wake, or it is `not-worthwhile`. */
+  | { readonly code: 'push-skipped'; readonly why: 'off' | 'no-device' | 'not-worthwhile' }
+  /** A stored message was sent to a session. */
+  | { readonly code: 'sent-from-store'; readonly session: string }
+  /** A stored message was kept from a session, whose privacy list now denies it. */
+  | { readonly code: 'blocked-in-store'; readonly session: string; readonly item: DenyingItem }
+  /** A message that was reported as `written` has not left the process. It gets a new fate, which replaces that. */
+  | { readonly code: 'returned'; readonly session: string };
+
+/** One such event, and its message. */
+export interface FollowUp extends MessageName {
+  readonly event: FollowUpEvent;
+}
+
+/** An IQ request that did not reach its addressee. */
+export interface Refusal {
+  readonly type: 'get' | 'set';
+  readonly id: string | undefined;
+  readonly from: string | undefined;
+  readonly to: string;
+  /** The namespace of its payload. */
+  readonly namespace: string | undefined;
+  /** The condition of the error that answers it. */
+  readonly condition: StanzaErrorCondition;
+  readonly reason: FateReason;
 }
 
 /** Where one machine stands, named as its transitions are ({@link Transition}). */

@@ -4,6 +4,7 @@ import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Place } from './observer.ts';
+import type { WaitingMessage } from './wait.ts';
 import type { Task } from '../store/task.ts';
 
 /** A domain that is served beside the accounts'. */
@@ -11,6 +12,9 @@ export interface Service {
   readonly domain: string;
   /** How service discovery lists it (XEP-0030 §4); not at all when left out. */
   readonly name?: string;
+  /** It reports the fate of each message that it receives. Otherwise a message counts as routed.
+   *  @internal */
+  readonly reportsFates?: boolean;
   /** Takes a stanza, and owns the element from now on.
    *  @param stanza stamped with `from`, which its sender may use, and with `to`
    *  @param to an address of the domain */
@@ -18,6 +22,9 @@ export interface Service {
   /** Where its machines stand, for whoever begins to watch.
    *  @param most so many of each that it has of one room and no more */
   places?(most: number): Iterable<Place>;
+  /** The messages that it has received and not yet processed.
+   *  @internal */
+  waitingMessages?(): Iterable<WaitingMessage>;
   /** An account of this server is being removed: whoever takes its name is a stranger. Its sessions have ended. */
   forget?(account: BareJid): Task;
   /** The server is about to stop. */

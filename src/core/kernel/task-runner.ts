@@ -10,6 +10,7 @@ import type { Derivation, Task } from '../store/task.ts';
 
 interface Pending {
   readonly stream: StreamId | undefined;
+  readonly operation?: StoreRequest;
   replied(reply: StoreReply | Credentials): void;
   failed(): void;
 }
@@ -42,6 +43,11 @@ export class TaskRunner {
     return this.#pending.size;
   }
 
+  /** These requests, oldest first. */
+  *pendingRequests(): Generator<StoreRequest> {
+    for (const { operation } of this.#pending.values()) if (operation !== undefined) yield operation;
+  }
+
   /** The number of the last request that was made. */
   protected get lastRequest(): number {
     return this.#lastRequest;
@@ -55,8 +61,8 @@ export class TaskRunner {
     failed: () => void,
     after?: StreamId,
   ): void {
-    const number = this.#await({ stream: this.concerned, replied: replied as Pending['replied'], failed });
     const operation = request as unknown as StoreRequest;
+    const number = this.#await({ stream: this.concerned, operation, replied: replied as Pending['replied'], failed });
     this.effects.push(
       after === undefined
         ? { type: 'store', request: number, operation }

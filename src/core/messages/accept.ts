@@ -23,8 +23,8 @@ import { copySent, isPrivate } from './carbons.ts';
 import type { Author } from './carbons.ts';
 import { decisionOf } from './decision.ts';
 import { deliverArchived, deliverMessage, forwardMessage, hasBeenStored, wait } from './deliver.ts';
-import { bounce, refuse, refuseUnknown } from './fate.ts';
-import { isForArchive, reachOf } from './reach.ts';
+import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
+import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { behindOf, isAwaited, noteArrival, sendersOf } from './held.ts';
 import { watchOver } from './unreceived.ts';
 
@@ -64,8 +64,7 @@ type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string, turn?: nu
  *  is to have it archived, too. */
 function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
   const reach = reachOf(kernel, message, to);
-  const isRefused = reach.reach === 'bounce' || reach.reach === 'drop';
-  return isRefused ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
+  return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
 }
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;
@@ -132,7 +131,7 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): Archi
     return entry;
   if (reach !== 'store') return entry;
   // Whoever comes while it is written had no part in this.
-  kernel.onDecision?.(decisionOf(account, message, to, { reach }));
+  kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;
   return { ...entry, offline: { limit: kernel.config.offlineLimit, screened, required: true } };
 }
@@ -177,8 +176,7 @@ function* archive(
   if (privateMessage !== undefined && typeof outcome === 'object') privateMessage.number = outcome.id;
   try {
     // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
-    if (outcome === undefined && kept !== undefined && kept !== kernel.kept)
-      bounce(kernel, message, to, 'internal-server-error');
+    if (outcome === undefined && kept !== undefined && kept !== kernel.kept) bounceUnstored(kernel, message, to);
     else yield* hasArrived(kernel, message, to, xml, { outcome, onward, turn });
   } finally {
     arrive();
@@ -208,8 +206,8 @@ function* hasArrived(
       ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn })
       : refuseUnknown(kernel, message, to);
   }
-  if (outcome === 'guarded') return yield* whenScreenable(kernel, to.bare, () => accept(kernel, message, to));
-  if (outcome?.id === 0) return bounce(kernel, message, to); // over the offline limit, and not archived
+  if (outcome === 'guarded') return yield* whenScreenable(kernel, message, to, () => accept(kernel, message, to));
+  if (outcome?.id === 0) return bounceOverLimit(kernel, message, to); // it is not archived either
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
   if (outcome?.waits === true) return hasBeenStored(kernel, message, to);

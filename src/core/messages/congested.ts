@@ -15,6 +15,7 @@ import { NS } from '../xml/namespaces.ts';
 import { decideAgain } from './deliver.ts';
 import { advanceDelivery, isBehind } from './delivery.ts';
 import { holdFirst, resume, sendersOf } from './held.ts';
+import { followUp } from './report.ts';
 
 /** Whether the delivery machine knows that the socket of a resource takes no more. */
 const isCongested = ({ delivery }: Resource): boolean => delivery.value === 'congested' || delivery.context.isCongested;
@@ -38,6 +39,7 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
   const resource = kernel.sockets.get(stream);
   if (resource === undefined) return;
   const lost = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas));
+  for (const { xml, to } of lost) followUp(kernel, xml, to.bare, { code: 'returned', session: resource.jid });
   kernel.push?.returned(resource, lost);
   const messages = lost.map((owed) => heldOf(kernel, owed));
   if (messages.length === 0) return;

@@ -2,6 +2,7 @@
  *  XEP-0334, XEP-0249. Not here: which types of messages are stored at all (machines/whether.ts), and how (offline.ts).
  *  @module */
 import type { Element } from 'ltx';
+import type { MessageType } from '../../../machines/vocabulary.ts';
 import { childElements, childIn, ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 
@@ -76,6 +77,19 @@ export function passesBy(message: Element): string | undefined {
   if (childIn(message, 'no-store', NS.hints) !== undefined) return 'XEP-0334 §4.2: <no-store/>';
   if (childIn(message, 'store', NS.hints) !== undefined) return undefined;
   return isPassing(message) ? 'XEP-0160 §3: nothing in it outlasts the moment' : undefined;
+}
+
+/** Which of the rules of {@link passesBy} it is, for observers. */
+export const unstorableKindOf = (message: Element): 'no-store' | 'transient' =>
+  childIn(message, 'no-store', NS.hints) === undefined ? 'transient' : 'no-store';
+
+/** Whether a message that its session has not received goes to no other (XEP-0198 §5). A chat state lasts where its
+ *  sender has asked for that (XEP-0334 §4.4).
+ *  @param read gives the message; called only where the type leaves the answer open */
+export function isForTheMoment(type: MessageType, read: () => Element): boolean {
+  if (type !== 'chat' && type !== 'normal') return true;
+  const message = read();
+  return isPassing(message) && passesBy(message) !== undefined;
 }
 
 /** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and

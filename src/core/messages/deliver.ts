@@ -7,7 +7,7 @@ import { which } from '../../../machines/which.ts';
 import { whenScreenable } from './screening.ts';
 import { idIn } from '../archive/marked.ts';
 import { copiesOf } from './carbons.ts';
-import { isPassing, passesBy } from './content.ts';
+import { isForTheMoment, passesBy, unstorableKindOf } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { detached } from '../xml/detached.ts';
 import { isAnyComing } from './coming.ts';
@@ -25,7 +25,8 @@ import { route } from '../kernel/destination.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { reachOf } from './reach.ts';
-import { aboutOf, bounce, refuseUnknown, settle } from './fate.ts';
+import { aboutOf, bounce, bounceOverLimit, bounceUnstored, refuseUnknown, settle } from './fate.ts';
+import { deliveredTo, followUp, lostOn, writtenTo } from './report.ts';
 
 /** Delivers a message, or does what the rules say instead; a task when it takes the store.
  *  @param message its `from` is stamped
@@ -51,7 +52,7 @@ const blockedSince = 'XEP-0191 §3.3: its sender was blocked after it was accept
 
 function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task | undefined {
   const reach = reachOf(kernel, message, to);
-  kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, reach));
+  kernel.onDecision?.(decisionOf(kernel, message, to, reach));
   switch (reach.reach) {
     case 'route':
       return deliverTo(kernel, reach.route.account, [reach.route], message, to, { xml });
@@ -64,11 +65,11 @@ function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task |
     case 'bounce':
       // The archive has it, so an error would be false. It shares the fate of a stored message whose sender is blocked.
       if (idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true) {
-        return settle(kernel, message, to, { fate: 'dropped', rule: blockedSince });
+        return settle(kernel, message, to, { fate: 'dropped', rule: blockedSince, reason: reach.reason });
       }
-      return bounce(kernel, message, to);
+      return bounce(kernel, message, to, reach.reason);
     case 'drop':
-      return settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
+      return settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason: reach.reason });
   }
 }
 
@@ -82,7 +83,8 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
   if (route === undefined || route.isDraining || route.isHeldBack || !isReady) {
     return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
   }
-  const settled = (isReceived: boolean): void => settle(kernel, message, to, isReceived ? { fate: 'delivered', routes: [route.jid] } : { fate: 'dropped', rule: forWhoHasGone });
+  const settled = (isReceived: boolean): void =>
+    settle(kernel, message, to, isReceived ? deliveredTo(route) : lostOn(kernel, route, message));
   if (route.isDetached && kernel.extensions.hasMessageHooks) kernel.extensions.hasReached(account.jid, whole(), route);
   const mayWake = route.push !== undefined && message.attrs.type !== 'headline';
   const notice = mayWake ? kernel.push?.reached(account.jid, whole(), { routes: [route], isForAll: false }) : undefined;
@@ -91,9 +93,12 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
 }
 
 /** Hands a message over to whoever answers for another domain. One that goes to another server has its fate when it
- *  goes out (federation/), and one for an account of another home has it there. */
+ *  goes out (federation/), and one for a room or for an account of another home has it there. */
 export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task | undefined {
-  if (kernel.services.has(to.domain)) settle(kernel, message, to, { fate: 'routed' });
+  const service = kernel.services.get(to.domain);
+  if (service !== undefined && service.reportsFates !== true) {
+    settle(kernel, message, to, { fate: 'routed', reason: { code: 'to-service', domain: to.domain } });
+  }
   return route(kernel, message, to);
 }
 
@@ -107,7 +112,7 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   const [first] = routes;
   for (const route of ready) {
     // It was set aside when it was first written, and the store has brought it since.
-    if (hasHad(kernel, route, message)) return settle(kernel, message, to, { fate: 'delivered', routes: [route.jid] });
+    if (hasHad(kernel, route, message)) return settle(kernel, message, to, writtenTo([route]));
   }
   const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
   kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : first);
@@ -132,14 +137,14 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
     for (const each of copies) put(kernel, each.route, each.xml, recipients.receiptOf(each.route, each.xml));
     if (isAcknowledged) return;
   }
-  if (kernel.onFate !== undefined) settle(kernel, message, to, { fate: 'delivered', routes: ready.map((route) => route.jid) });
+  if (kernel.onFate !== undefined) settle(kernel, message, to, writtenTo(ready));
 }
 
 /** The receipt of a message that goes to one client only, which acknowledges. */
 function receiptOf(kernel: Kernel, route: Resource, message: UnderWay): Receipt {
   const receipt: Receipt = (isReceived) =>
     (isReceived ? received(kernel, route, message) : decideAgain(kernel, message));
-  if (kernel.home !== undefined || route.push !== undefined) receipt.message = message;
+  receipt.message = message;
   return tracked(route, message.notice, receipt);
 }
 
@@ -156,21 +161,18 @@ export function recipientsOf(
   });
 }
 
-const received = (kernel: Kernel, { jid }: Resource, { to, about }: UnderWay): void => kernel.onFate?.({ ...about, to: to.full ?? to.bare, fate: 'delivered', routes: [jid] });
-
-/** The rule for what is not decided about once more. */
-const forWhoHasGone = 'XEP-0198 §5: it was for the moment, and for who has gone';
+const received = (kernel: Kernel, route: Resource, { to, about }: UnderWay): void =>
+  kernel.onFate?.({ ...about, to: to.full ?? to.bare, ...deliveredTo(route) });
 
 /** Decides once more about a message that nobody has received; it says since when it has been on its way (XEP-0203). */
-export function decideAgain(kernel: Kernel, owed: OwedMessage | UnderWay): void {
-  const { xml, to } = owed;
+export function decideAgain(kernel: Kernel, owed: OwedMessage): void {
+  const { xml, to, about } = owed;
   const account = kernel.accounts.get(to.bare);
   if (account === undefined || !isPaced(account)) return decideOwed(kernel, owed, decideUnlessAwaited);
   // Thousands are held in one step, so the text is parsed only when its turn comes.
-  const about = 'about' in owed ? owed.about : undefined;
   const senders = sendersOf(about === undefined ? parse(xml) : { attrs: { from: about.from ?? '', type: about.type } });
   const decideInTurn = (): void => decideOwed(kernel, owed, decide);
-  hold(kernel, account, { senders, length: xml.length, to, written: () => xml, decide: decideInTurn });
+  hold(kernel, account, { senders, length: xml.length, to, at: owed.at, written: () => xml, decide: decideInTurn });
 }
 
 /** A message that is decided about again waits for held messages of its sender, but not for those on their way to the
@@ -183,10 +185,10 @@ function decideUnlessAwaited(kernel: Kernel, message: Element, to: Jid): Task | 
 
 function decideOwed(kernel: Kernel, { xml, to, at, notice }: OwedMessage, how: typeof decide): void {
   const message = parse(xml);
-  const type = messageTypeOf(message);
-  // A chat state lasts where its sender has asked for that (XEP-0334 §4.4).
-  const isOutdated = isPassing(message) && passesBy(message) !== undefined;
-  if ((type !== 'chat' && type !== 'normal') || isOutdated) return settle(kernel, message, to, { fate: 'dropped', rule: forWhoHasGone });
+  if (isForTheMoment(messageTypeOf(message), () => message)) {
+    const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+    return settle(kernel, message, to, lostOn(kernel, route, message));
+  }
   stamp(kernel, message, at);
   kernel.push?.repeated(message, notice);
   run(kernel, how(kernel, message, to));
@@ -203,7 +205,8 @@ export function wait(kernel: Kernel, account: Account, message: Element, to: Jid
     decided?.();
   };
   const written = (): string => serialize(complete(copy));
-  hold(kernel, account, { senders: sendersOf(message), length: xml.length, behind, to, written, decide: decideInTurn });
+  const senders = sendersOf(message);
+  hold(kernel, account, { senders, length: xml.length, behind, to, at: kernel.at, written, decide: decideInTurn });
 }
 
 /** Carries out a delivery for which no stream waits. */
@@ -213,12 +216,17 @@ function run(kernel: Kernel, task: Task | undefined): void {
 
 function* store(kernel: Kernel, message: Element, to: Jid): Task {
   const rule = passesBy(message);
-  if (rule !== undefined) return settle(kernel, message, to, { fate: 'dropped', rule });
+  if (rule !== undefined) {
+    const reason = { code: 'not-storable', kind: unstorableKindOf(message) } as const;
+    return settle(kernel, message, to, { fate: 'dropped', rule, reason });
+  }
   const outcome = yield* keep(kernel, to.bare, message);
-  if (outcome === 'failed') return bounce(kernel, message, to, 'internal-server-error');
+  if (outcome === 'failed') return bounceUnstored(kernel, message, to);
   if (outcome === 'stored') return hasBeenStored(kernel, message, to);
-  if (outcome === 'guarded') return yield* whenScreenable(kernel, to.bare, () => deliverMessage(kernel, message, to));
-  if (outcome === 'full') bounce(kernel, message, to);
+  if (outcome === 'guarded') {
+    return yield* whenScreenable(kernel, message, to, () => deliverMessage(kernel, message, to));
+  }
+  if (outcome === 'full') bounceOverLimit(kernel, message, to);
   else refuseUnknown(kernel, message, to);
 }
 
@@ -234,6 +242,7 @@ export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefi
     }
   }
   kernel.extensions.hasReached(to.bare, message);
-  settle(kernel, message, to, { fate: 'stored' });
+  const optedOut = [...(account?.resources.values() ?? [])].flatMap(({ jid, hasOptedOut }) => (hasOptedOut ? jid : []));
+  if (kernel.push === undefined) followUp(kernel, message, to.bare, { code: 'push-skipped', why: 'off' });
+  settle(kernel, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
 }
-

@@ -11,13 +11,14 @@ import { numberIn, textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admits } from '../privacy/filter.ts';
+import { itemAgainst } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
 import { whenReceived, write } from '../kernel/write.ts';
 import { NS } from '../xml/namespaces.ts';
 import { resume } from './held.ts';
+import { followUp } from './report.ts';
 
 /** Milliseconds before the store is asked again to forget what it could not. */
 const RETRY_AFTER = 10_000;
@@ -100,6 +101,7 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
     if (isOwed(kernel, resource, message)) {
       // It comes once more if it turns out not to have left the socket of the client that had it first.
       if (message.aside !== undefined) noteHad(kernel, resource, message.archived);
+      followUp(kernel, texts[at] ?? '', account.jid, { code: 'sent-from-store', session: resource.jid });
       write(kernel, resource, texts[at] ?? '');
     } else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
   }
@@ -122,7 +124,9 @@ function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): bo
   if (had?.has(nameOf(message)) === true || copied?.has(nameOf(message)) === true) return false;
   if (aside !== undefined && (aside.at < oldest(kernel) || aside.had.includes(resource.resourcepart))) return false;
   // What is stored is asked about once more: its sender may have been blocked since (XEP-0191 §3.3).
-  return resource.account.privacy === undefined || admits(kernel, resource, parse(xml));
+  const item = resource.account.privacy && itemAgainst(kernel, resource, parse(xml));
+  if (item) followUp(kernel, xml, resource.account.jid, { code: 'blocked-in-store', session: resource.jid, item });
+  return item === undefined;
 }
 
 /** Has the store forget messages once they have been received, or set them aside if the resource is not available.

@@ -1,64 +1,110 @@
-/** The end of a message that is not delivered: its bounce; and the report of every fate to observers. Spec: RFC 6121
- *  §8.5, DESIGN D7. Not here: which fate a message has (deliver.ts). @module */
+/** The end of a message that is not delivered: its bounce; and the report of every fate, with its reason, to observers.
+ *  Spec: RFC 6121 §8.5, DESIGN D7. Not here: which fate a message has (deliver.ts). @module */
 import type { Element } from 'ltx';
 import { toNobody } from '../../../machines/whether.ts';
-import type { Reach } from '../../../machines/whether.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { decisionOf } from './decision.ts';
+import type { Refusing } from './reach.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Fate } from '../kernel/observer.ts';
-import type { Resource } from '../state/resources.ts';
-import { StanzaError, bounceOf } from '../stanzas/error.ts';
-import { messageTypeOf } from '../stanzas/stanza.ts';
-import { deliver } from '../kernel/destination.ts';
+import type { FateReason } from '../kernel/reason.ts';
+import { StanzaError, bounceOf, conditionOf } from '../stanzas/error.ts';
+import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
+import { deliver, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
+/** What the code that decides says about the end of a message. */
+export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
+
+const neverAnswered = 'RFC 6120 §8.3.1: an error is not answered';
+
 /** Ends a message that could be neither delivered nor stored when it was accepted. */
-export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Reach<Resource>): undefined {
-  kernel.onDecision?.(decisionOf(kernel.accounts.get(to.bare), message, to, reach));
-  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
-  else refuseUnknown(kernel, message, to);
+export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Refusing): undefined {
+  kernel.onDecision?.(decisionOf(kernel, message, to, reach));
+  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason: reach.reason });
+  else bounce(kernel, message, to, reach.reason);
 }
 
 /** Bounces or drops a message to an account that does not exist, as RFC 6121 §8.5.1 says for its type. */
 export function refuseUnknown(kernel: Kernel, message: Element, to: Jid): undefined {
   const reach = toNobody[messageTypeOf(message)];
-  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule });
-  else bounce(kernel, message, to);
+  const reason = { code: 'no-such-account' } as const;
+  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason });
+  else bounce(kernel, message, to, reason);
 }
 
-/** Answers a message with an error (RFC 6121 §8.5: `service-unavailable`, whatever the reason). */
+/** Bounces a message for an account that has as many stored messages as it may. */
+export const bounceOverLimit = (kernel: Kernel, message: Element, to: Jid): undefined =>
+  bounce(kernel, message, to, { code: 'offline-store-full', limit: kernel.config.offlineLimit });
+
+/** Bounces a message that needs the store, which has failed. */
+export const bounceUnstored = (kernel: Kernel, message: Element, to: Jid): undefined =>
+  bounce(kernel, message, to, { code: 'store-failed' }, 'internal-server-error');
+
+/** Answers a message with an error. Only observers learn the reason: the sender gets `service-unavailable` for most
+ *  (RFC 6121 §8.5). */
 export function bounce(
   kernel: Kernel,
   message: Element,
   to: Jid,
+  reason: FateReason,
   condition: StanzaErrorCondition = 'service-unavailable',
 ): undefined {
   const answer = bounceOf(message, new StanzaError(condition));
-  if (answer === undefined)
-    return settle(kernel, message, to, { fate: 'dropped', rule: 'RFC 6120 §8.3.1: an error is not answered' });
-  settle(kernel, message, to, { fate: 'bounced' });
+  settle(kernel, message, to, refusalOf(message, condition, reason));
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
-  if (sender !== undefined) deliver(kernel, answer, sender);
+  if (answer !== undefined && sender !== undefined) deliver(kernel, answer, sender);
 }
+
+const refusalOf = ({ attrs: { type } }: Element, condition: StanzaErrorCondition, reason: FateReason): Ending =>
+  type === 'error' ? { fate: 'dropped', rule: neverAnswered, reason } : { fate: 'bounced', condition, reason };
+
+/** Tells observers that a message or an IQ request is refused. The caller sends the error.
+ *  @param stanza its `to` may be malformed; without one it is for the account of its sender */
+export function reportRefusal(
+  kernel: Kernel,
+  stanza: Element,
+  condition: StanzaErrorCondition,
+  reason: FateReason,
+): undefined {
+  const { type, id, from, to: address = parseJid(from ?? '')?.bare ?? '' } = stanza.attrs;
+  const jid = parseJid(address);
+  const to = jid?.full ?? jid?.bare ?? address;
+  if (stanza.name === 'message') {
+    kernel.onFate?.({ ...aboutOf(kernel, stanza, jid), to, ...refusalOf(stanza, condition, reason) });
+  } else if (stanza.name === 'iq' && (type === 'get' || type === 'set')) {
+    const namespace = childElements(stanza)[0]?.attrs.xmlns;
+    kernel.onRefusal?.({ type, id, from, to, namespace, condition, reason });
+  }
+}
+
+/** Answers a stanza of a peer that is no client with an error, and tells observers why. */
+export function reject(kernel: Kernel, stanza: Element, condition: StanzaErrorCondition, reason: FateReason): void {
+  reportRefusal(kernel, stanza, condition, reason);
+  returnError(kernel, stanza, condition);
+}
+
+/** Rejects a stanza whose task has failed. */
+export const rejectUnprocessed = (kernel: Kernel, stanza: Element): void =>
+  reject(kernel, stanza, 'internal-server-error', { code: 'processing-failed' });
 
 /** Tells what became of a message. */
-export function settle(
-  kernel: Kernel,
-  message: Element,
-  to: Jid,
-  fate: Pick<Fate, 'fate' | 'routes' | 'rule'>,
-): undefined {
-  kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...fate });
+export function settle(kernel: Kernel, message: Element, to: Jid, ending: Ending): undefined {
+  kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...ending });
 }
 
-/** Which message it is; and for whoever watches, who else can read it. */
-export function aboutOf(kernel: Kernel, message: Element, to: Jid): Omit<Fate, 'fate' | 'to'> {
+/** Which message it is; and for whoever watches, who else can read it, and the condition of an error. */
+export function aboutOf(kernel: Kernel, message: Element, to: Jid | undefined): Omit<Fate, 'fate' | 'to'> {
   const about = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
   if (kernel.onFate === undefined) return about;
-  const archived = idIn(message, to.bare);
+  const archived = to && idIn(message, to.bare);
   const copies = kernel.copied.get(message);
-  return { ...about, ...(archived !== undefined && { archived }), ...(copies !== undefined && { copies }) };
+  return {
+    ...about,
+    ...(archived !== undefined && { archived }),
+    ...(copies !== undefined && { copies }),
+    ...(about.type === 'error' && { condition: conditionOf(message.getChild('error')) }),
+  };
 }

@@ -4,22 +4,38 @@
 import type { Element } from 'ltx';
 import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import type { Reach } from '../../../machines/whether.ts';
+import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { isArchived, passesBy } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { admits, admitsSender } from '../privacy/filter.ts';
-import type { Asked } from '../privacy/filter.ts';
+import type { FateReason } from '../kernel/reason.ts';
+import { admits, admitsSender, itemAgainst } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { isLocal, isOfDomain } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
+type Refusal = Extract<Reach<never>, { reach: 'bounce' | 'drop' }>;
+
+/** A decision to bounce or drop a message, and its reason. */
+export type Refusing = Refusal & { readonly reason: FateReason };
+
+/** Whether a message reaches an address, and why not. */
+export type Verdict = Exclude<Reach<Resource>, Refusal> | Refusing;
+
+/** Whether a decision is to bounce or to drop. */
+export const isRefusal = (reach: Reach<Resource>): reach is Refusal =>
+  reach.reach === 'bounce' || reach.reach === 'drop';
+
+const because = (reach: Reach<Resource>, reason: FateReason): Verdict =>
+  isRefusal(reach) ? { ...reach, reason } : reach;
+
 /** Whether a message reaches a local address as things stand. */
-export function reachOf(kernel: Kernel, message: Element, to: Jid): Reach<Resource> {
+export function reachOf(kernel: Kernel, message: Element, to: Jid): Verdict {
   const type = messageTypeOf(message);
   const account = kernel.accounts.get(to.bare);
-  if (account?.isLeaving === true) return toNobody[type];
+  if (account?.isLeaving === true) return because(toNobody[type], { code: 'no-such-account' });
   const routes = account?.resources.values() ?? [];
   const match = to.resource === undefined ? undefined : account?.resources.get(to.resource);
   // A client may go while the archive takes a message for it, or before it has acknowledged that. The user has the
@@ -29,8 +45,15 @@ export function reachOf(kernel: Kernel, message: Element, to: Jid): Reach<Resour
     && to.resource !== undefined
     && match?.isDraining !== false
     && idIn(message, to.bare) !== undefined;
-  const reach = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
+  const found = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
+  const reach = isRefusal(found) ? { ...found, reason: tableReasonOf(type, to) } : found;
   return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
+}
+
+/** Why the tables of machines/whether.ts refuse a message: the type and the kind of address tell the cell. */
+function tableReasonOf(type: MessageType, to: Jid): FateReason {
+  if (to.resource !== undefined) return { code: 'no-such-session' };
+  return type === 'headline' ? { code: 'not-storable', kind: 'headline' } : { code: 'needs-full-jid' };
 }
 
 /** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
@@ -39,26 +62,22 @@ function screened(
   kernel: Kernel,
   account: Account,
   message: Element,
-  { to, reach }: { readonly to: Jid; readonly reach: Reach<Resource> },
-): Reach<Resource> {
-  // Anybody can name an author, so an error would reveal the block list; and a room removes an occupant for one.
-  const deniedBy = (asked: Asked): Reach<never> =>
-    admitsSender(kernel, asked, message)
-      ? { reach: 'drop', rule: 'XEP-0191 §3.3: a room relays it for a blocked user' }
-      : asToNobody(message, to);
-  switch (reach.reach) {
-    case 'route':
-      if (admits(kernel, reach.route, message)) return reach;
-      return isFromOwnRoom(kernel, reach.route, message)
-        ? { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in' }
-        : deniedBy(reach.route);
-    case 'eligible': {
-      const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
-      return first === undefined ? deniedBy(reach.routes[0]) : { reach: 'eligible', routes: [first, ...rest] };
-    }
-    default:
-      return admits(kernel, account, message) ? reach : deniedBy(account);
+  { to, reach }: { readonly to: Jid; readonly reach: Verdict },
+): Verdict {
+  if (reach.reach === 'eligible') {
+    const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
+    if (first !== undefined) return { reach: 'eligible', routes: [first, ...rest] };
   }
+  const asked = reach.reach === 'route' ? reach.route : reach.reach === 'eligible' ? reach.routes[0] : account;
+  const item = itemAgainst(kernel, asked, message);
+  if (item === undefined) return reach;
+  const reason = { code: 'blocked-by-recipient', item } as const;
+  if (reach.reach === 'route' && isFromOwnRoom(kernel, reach.route, message))
+    return { reach: 'drop', rule: 'XEP-0191 §3.3: what a blocked occupant says in a room that the user is in', reason };
+  // Anybody can name an author, so an error would reveal the block list; and a room removes an occupant for one.
+  return admitsSender(kernel, asked, message)
+    ? { reach: 'drop', rule: 'XEP-0191 §3.3: a room relays it for a blocked user', reason }
+    : because(asToNobody(message, to), reason);
 }
 
 /** What becomes of a message to an account that doesn't exist: for the store to say, unless it is one that is never

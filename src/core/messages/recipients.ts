@@ -46,9 +46,9 @@ export class Recipients {
   #isReported = false;
   #isSetAside = false;
 
-  constructor(kernel: Kernel, routes: readonly Resource[], { xml, to, at, notice }: OwedMessage, outcome: Outcome) {
+  constructor(kernel: Kernel, routes: readonly Resource[], message: OwedMessage, outcome: Outcome) {
     this.#kernel = kernel;
-    this.#message = { xml, to, at, notice, isForAside: outcome.setAside !== undefined, isReceived: false };
+    this.#message = { ...message, isForAside: outcome.setAside !== undefined, isReceived: false };
     this.#outcome = outcome;
     this.#open = new Set(routes);
   }
@@ -60,7 +60,7 @@ export class Recipients {
       if (isReceived && route.outbox === undefined) this.#noteWritten(route, xml);
       this.#settle(route, isReceived);
     };
-    if (this.#kernel.home !== undefined || route.push !== undefined) receipt.message = this.#message;
+    receipt.message = this.#message;
     return tracked(route, this.#message.notice, receipt);
   }
 

@@ -14,7 +14,6 @@ import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { accept } from './accept.ts';
-import { settle } from './fate.ts';
 import { isForArchive } from './reach.ts';
 import { isLasting } from './content.ts';
 import { dropClaims } from '../archive/marked.ts';
@@ -104,7 +103,6 @@ export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource
   const account = resource.account.jid;
   if (isForRoom(kernel, message, to)) {
     dropClaims(message, account);
-    settle(kernel, message, to, { fate: 'routed' });
     return yield* routeAgain(kernel, message, to, kernel.at - LOST_FOR);
   }
   if (isKnowable(kernel, message)) {

@@ -1,12 +1,32 @@
 /** Messages for an absent account whose privacy lists must be loaded before they can be stored. They wait for one load
  *  together, and go on in their order. Spec: RFC 6120 §10.1, XEP-0016 §2.2. @module */
+import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import type { Account } from '../state/resources.ts';
+import { StoreFailure } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { bounceUnstored } from './fate.ts';
 
-/** Decides about a message once the account's privacy lists are at hand. */
-export function* whenScreenable(kernel: Kernel, jid: BareJid, decide: () => Task | undefined): Task {
+/** Decides about a message once the account's privacy lists are at hand, and bounces it if they can't be loaded. */
+export function* whenScreenable(kernel: Kernel, message: Element, to: Jid, decide: () => Task | undefined): Task {
+  let account: Account;
+  try {
+    account = yield* acquireInOrder(kernel, to.bare);
+  } catch (failure) {
+    if (!(failure instanceof StoreFailure)) throw failure;
+    return bounceUnstored(kernel, message, to);
+  }
+  try {
+    yield* decide() ?? [];
+  } finally {
+    release(kernel, account);
+  }
+}
+
+function* acquireInOrder(kernel: Kernel, jid: BareJid): Task<Account> {
   // With a load for each message, a later load would find the work done and overtake an earlier one.
   yield* kernel.until((done, failed) => {
     const waiting = kernel.screening.get(jid) ?? [];
@@ -25,10 +45,5 @@ export function* whenScreenable(kernel: Kernel, jid: BareJid, decide: () => Task
       () => goOn(false),
     );
   });
-  const account = yield* acquire(kernel, jid);
-  try {
-    yield* decide() ?? [];
-  } finally {
-    release(kernel, account);
-  }
+  return yield* acquire(kernel, jid);
 }

@@ -5,6 +5,7 @@ import type { Element } from 'ltx';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { DenyingItem } from '../kernel/reason.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { StanzaError } from '../stanzas/error.ts';
@@ -36,6 +37,25 @@ export function denialOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: 
   return denialBy(list, kind, peer, record === undefined ? unknownContact : { subscription: subscriptionOf(record), groups: record.groups });
 }
 
+/** The item of {@link denialOf} and its list, for observers. */
+export function denyingItemOf(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: Jid): DenyingItem | undefined {
+  const item = denialOf(kernel, asked, kind, peer);
+  if (item === undefined) return undefined;
+  const { jid: account, privacy } = accountOf(asked);
+  const inForce = listOf(asked);
+  const [list = ''] = [...(privacy?.lists ?? [])].find(([, each]) => each === inForce) ?? [];
+  return { account, list, order: item.order, ...item.rule, isBlock: isBlock(item) };
+}
+
+/** The item that keeps an incoming stanza out; undefined when it may pass. */
+export function itemAgainst(kernel: Kernel, asked: Asked, stanza: Element): DenyingItem | undefined {
+  if (accountOf(asked).privacy === undefined) return undefined;
+  const from = parseJid(stanza.attrs.from ?? '');
+  const ofSender = from && denyingItemOf(kernel, asked, incomingKind(stanza), from);
+  const ofAuthor = (author: Jid): DenyingItem | never[] => denyingItemOf(kernel, asked, 'message', author) ?? [];
+  return ofSender ?? relayedAuthorsOf(stanza).flatMap(ofAuthor)[0];
+}
+
 /** Whether a stanza may pass. */
 export function isAllowed(kernel: Kernel, asked: Asked, kind: PrivacyKind, peer: Jid): boolean {
   return accountOf(asked).privacy === undefined || denialOf(kernel, asked, kind, peer) === undefined;
@@ -51,9 +71,7 @@ export function incomingKind({ name, attrs: { type } }: Element): PrivacyKind {
 /** Whether what comes in may pass, by who has sent it and by whose words it relays.
  *  @param stanza its `from` is stamped */
 export function admits(kernel: Kernel, asked: Asked, stanza: Element): boolean {
-  if (accountOf(asked).privacy === undefined) return true;
-  if (!admitsSender(kernel, asked, stanza)) return false;
-  return relayedAuthorsOf(stanza).every((author) => isAllowed(kernel, asked, 'message', author));
+  return itemAgainst(kernel, asked, stanza) === undefined;
 }
 
 /** Whether what comes in may pass, by its `from` alone. */

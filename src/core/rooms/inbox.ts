@@ -2,6 +2,9 @@
  *  that wait for the same room. Spec: RFC 6120 §10.1. Not here: what a stanza waits for (service.ts). @module */
 import { deliver } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { WaitingMessage } from '../kernel/wait.ts';
+import { reportRefusal, settle } from '../messages/fate.ts';
+import { messageNameOf } from '../messages/report.ts';
 import { deliverCopies } from '../routing/arrive.ts';
 import { beyond } from '../stanzas/error.ts';
 import { refuse } from './state/answer.ts';
@@ -41,6 +44,13 @@ export class RoomInbox {
     this.#proceed();
   }
 
+  /** The messages among the stanzas that wait. */
+  *waitingMessages(): Generator<WaitingMessage> {
+    for (const { stanza, to, at } of [...this.#waiting.values()].flat()) {
+      if (stanza.name === 'message') yield { ...messageNameOf(stanza, to.bare), since: at, wait: { code: 'room' } };
+    }
+  }
+
   isWaitingFor(key: string): boolean {
     return this.#waiting.has(key);
   }
@@ -54,7 +64,7 @@ export class RoomInbox {
       this.#waiting.set(key, [received]);
       start?.();
     } else if (this.#isDeferred) waiting.push(received);
-    else this.send(refuse(received, beyond(this.#limit, 'stanzas that wait for a room')));
+    else this.answer(received, refuse(received, beyond(this.#limit, 'stanzas that wait for a room')));
   }
 
   /** Dispatches the stanzas that have waited, in their order and before all others. */
@@ -66,8 +76,23 @@ export class RoomInbox {
   /** Refuses the stanzas that have waited; the next stanza tries again. */
   fail(key: string): void {
     const waiting = this.#release(key);
-    for (const received of waiting) this.send(refuse(received, 'internal-server-error'));
+    for (const received of waiting)
+      this.answer(received, refuse(received, 'internal-server-error', { code: 'store-failed' }));
     for (const { done } of waiting) done?.();
+  }
+
+  /** Reports the fate of a message, by what the service sends for it. */
+  report({ stanza, to }: Received, sent: readonly Sent[]): void {
+    if (stanza.name !== 'message') return;
+    const refusal = sent[0]?.refusal;
+    if (refusal === undefined) settle(this.#kernel, stanza, to, { fate: 'routed', reason: { code: 'to-room' } });
+    else reportRefusal(this.#kernel, stanza, refusal.condition, refusal.reason);
+  }
+
+  /** Ends a stanza that no room processes. */
+  answer(received: Received, sent: readonly Sent[]): void {
+    this.report(received, sent);
+    this.send(sent);
   }
 
   /** Delivers stanzas. Answers that come back at once are dispatched only after all have been delivered. */

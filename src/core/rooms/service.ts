@@ -11,6 +11,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { Service } from '../kernel/service.ts';
+import type { WaitingMessage } from '../kernel/wait.ts';
 import { beyond } from '../stanzas/error.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
@@ -55,6 +56,7 @@ export function roomsOf({ services, config }: Kernel): Rooms | undefined {
 class Rooms implements Service, RoomsAtHome {
   readonly domain: string;
   readonly name = serviceName;
+  readonly reportsFates = true;
   readonly #kernel: Kernel;
   readonly #limits: RoomLimits;
   readonly #surroundings: Surroundings;
@@ -110,6 +112,10 @@ class Rooms implements Service, RoomsAtHome {
     }
   }
 
+  waitingMessages(): Iterable<WaitingMessage> {
+    return this.#inbox.waitingMessages();
+  }
+
   /** The rooms that only the store has are looked at there; those that know the account are loaded. */
   *forget(account: BareJid): Task {
     yield* this.readList();
@@ -162,12 +168,12 @@ class Rooms implements Service, RoomsAtHome {
     if (this.#directory.isStored(to.bare)) return this.#waitForStore(to.bare, received, this.#directory.load(to.bare));
     if (this.#founders.has(to.bare)) return this.#inbox.wait(to.bare, received);
     const refusal = this.#directory.tombstones.refusalOf(received);
-    return refusal === undefined ? this.#create(received) : this.#inbox.send(refusal);
+    return refusal === undefined ? this.#create(received) : this.#inbox.answer(received, refusal);
   }
 
   /** Holds a room's stanzas while text is erased, so that nobody who asks after the retraction gets the text. */
   #retract(received: Received, task: Task<readonly Sent[]>): void {
-    const end = (sent = refuse(received, 'internal-server-error')): void => {
+    const end = (sent = refuse(received, 'internal-server-error', { code: 'store-failed' })): void => {
       this.#retracted.set(received, sent);
       this.#inbox.resume(received.to.bare);
     };
@@ -176,13 +182,18 @@ class Rooms implements Service, RoomsAtHome {
 
   #answerForService(received: Received): void {
     const others = childIn(received.stanza, 'query', NS.discoItems) === undefined ? noRooms : this.#elsewhere(NS.discoItems, received);
-    if (others !== undefined) this.#inbox.send(receiveForService(received, () => [...this.#directory.listings(), ...others.listings], this.#limits.items));
+    if (others === undefined) return;
+    const listings = () => [...this.#directory.listings(), ...others.listings];
+    this.#inbox.answer(received, receiveForService(received, listings, this.#limits.items));
   }
 
   /** There is no such room, and available presence makes one (XEP-0045 §10.1). */
   #create(received: Received): void {
     const { stanza, from, to } = received;
-    if (stanza.name !== 'presence') return this.#inbox.send(stanza.attrs.type === 'result' ? [] : refuse(received, 'item-not-found'));
+    if (stanza.name !== 'presence') {
+      const isResult = stanza.name === 'iq' && stanza.attrs.type === 'result';
+      return this.#inbox.answer(received, isResult ? [] : refuse(received, 'item-not-found', { code: 'no-such-room' }));
+    }
     if (stanza.attrs.type !== undefined) return;
     const isJoin = childIn(stanza, 'x', NS.muc) !== undefined;
     const others = isJoin ? this.#elsewhere(to.bare, received, from.bare) : noRooms;
@@ -201,6 +212,7 @@ class Rooms implements Service, RoomsAtHome {
     const later = answerLater(room, received);
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
     const sent = this.#retracted.get(received) ?? receive(room, received);
+    this.#inbox.report(received, sent);
     if (received.stanza.attrs.type !== 'groupchat') this.#noteOccupants(room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));

@@ -30,7 +30,8 @@ export function arrive(kernel: Kernel, stanza: Element, to: Jid): Task | undefin
   if (from === undefined) return undefined;
   switch (stanza.name) {
     case 'message':
-      return to.local === undefined ? bounce(kernel, stanza, to) : accept(kernel, stanza, to); // RFC 6120 §10.5.1
+      if (to.local !== undefined) return accept(kernel, stanza, to);
+      return bounce(kernel, stanza, to, { code: 'addressed-to-server' }); // RFC 6120 §10.5.1
     case 'presence':
       return arrivePresence(kernel, stanza, from, to);
     case 'iq':

@@ -2,13 +2,13 @@
  *  it. Unavailable presence is not asked about: nobody but who leaves decides whether others are told that it has left.
  *  Not here: what becomes of a stanza that goes on (streams/receive.ts, arrive.ts). @module */
 import { Element } from 'ltx';
-import { settle } from '../messages/fate.ts';
+import { reject, reportRefusal, settle } from '../messages/fate.ts';
 import type { EnteringStanza, StanzaVerdict } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { deliver, returnError, route } from '../kernel/destination.ts';
+import { deliver, route } from '../kernel/destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -20,7 +20,7 @@ export function addressesOf(kernel: Kernel, stanza: Element): { readonly from: J
   const from = parseJid(stanza.attrs.from ?? '');
   const to = parseJid(stanza.attrs.to ?? '');
   if (from !== undefined && to !== undefined) return { from, to };
-  returnError(kernel, stanza, 'jid-malformed');
+  reject(kernel, stanza, 'jid-malformed', { code: 'malformed-address' });
   return undefined;
 }
 
@@ -44,8 +44,8 @@ function askFrom(kernel: Kernel, index: number, entering: EnteringStanza, onward
   const restore = restoring(entering.stanza);
   const proceed = (verdict: StanzaVerdict): Task | undefined => {
     restore(entering.stanza, feature.name);
-    if (verdict === null) return end(kernel, entering, `the extension ${feature.name} has taken it`);
-    if (verdict instanceof StanzaError) return refuse(kernel, entering, verdict);
+    if (verdict === null) return end(kernel, entering, feature.name);
+    if (verdict instanceof StanzaError) return refuse(kernel, entering, verdict, feature.name);
     if (verdict === undefined) return askFrom(kernel, index + 1, entering, onward);
     restore(verdict, feature.name);
     return askFrom(kernel, index + 1, { ...entering, stanza: verdict }, onward);
@@ -69,14 +69,16 @@ function restoring({ name, attrs: { from, to } }: Element): (stanza: Element, ex
   };
 }
 
-function refuse(kernel: Kernel, entering: EnteringStanza, error: StanzaError): undefined {
+function refuse(kernel: Kernel, entering: EnteringStanza, error: StanzaError, name: string): undefined {
+  const { condition, text } = error;
+  reportRefusal(kernel, entering.stanza, condition, { code: 'extension', name, ...(text !== undefined && { text }) });
   const answer = bounceOf(entering.stanza, error);
-  if (answer === undefined) return end(kernel, entering, 'RFC 6120 §8.3.1: an error is not answered');
-  if (entering.stanza.name === 'message' && entering.to !== undefined) settle(kernel, entering.stanza, entering.to, { fate: 'bounced' });
-  deliver(kernel, answer, entering.from);
+  if (answer !== undefined) deliver(kernel, answer, entering.from);
 }
 
-/** Nothing more is done with it, and who watches is told why. */
-function end(kernel: Kernel, { stanza, to }: EnteringStanza, rule: string): undefined {
-  if (stanza.name === 'message' && to !== undefined) settle(kernel, stanza, to, { fate: 'dropped', rule });
+/** An extension has taken a stanza: nothing more is done with it, and who watches is told why. */
+function end(kernel: Kernel, { stanza, to }: EnteringStanza, name: string): undefined {
+  if (stanza.name !== 'message' || to === undefined) return;
+  const rule = `the extension ${name} has taken it`;
+  settle(kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'extension', name } });
 }

@@ -9,10 +9,12 @@ import { faultOf } from '../stanzas/iq-fault.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { FateReason } from '../kernel/reason.ts';
+import { reportRefusal } from '../messages/fate.ts';
 import { put } from '../messages/held.ts';
 import { noteRead, write } from '../kernel/write.ts';
 import { isTold } from '../presence/told.ts';
-import { admits, isAllowed, refusalOf } from '../privacy/filter.ts';
+import { admits, denyingItemOf, isAllowed, itemAgainst, refusalOf } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { deliver, isLocal, route } from '../kernel/destination.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
@@ -87,8 +89,23 @@ function deliverIq(kernel: Kernel, sender: Asker, iq: Element, to: Jid): Task | 
     if (recipient !== undefined && admits(kernel, recipient, iq)) put(kernel, recipient, serialize(iq));
     return undefined;
   }
-  if (recipient === undefined || recipient.isDraining || !admits(kernel, recipient, iq)) return refuse(kernel, sender, iq, new StanzaError('service-unavailable'));
+  if (recipient === undefined || recipient.isDraining) return withhold(kernel, sender, iq, { code: 'no-such-session' });
+  const item = itemAgainst(kernel, recipient, iq);
+  if (item !== undefined) return withhold(kernel, sender, iq, { code: 'blocked-by-recipient', item });
   return request(kernel, sender, recipient, iq);
+}
+
+/** Refuses a request to a full JID. Its sender gets the same error for every reason, and only observers learn which. */
+function withhold(kernel: Kernel, sender: Asker, iq: Element, reason: FateReason): undefined {
+  reportRefusal(kernel, iq, 'service-unavailable', reason);
+  return refuse(kernel, sender, iq, new StanzaError('service-unavailable'));
+}
+
+/** Why a session doesn't count as known to the sender of a request. */
+function whyUnknown(kernel: Kernel, recipient: Resource, sender: Jid): FateReason {
+  if (recipient.isDraining) return { code: 'no-such-session' };
+  const item = denyingItemOf(kernel, recipient, 'presence-out', sender);
+  return item ? { code: 'blocked-by-recipient', item } : { code: 'no-shared-presence', setting: 'strangersMayAsk' };
 }
 
 /** A request is delivered to who shares presence with the sender; to others the resource does not
@@ -100,9 +117,9 @@ function request(kernel: Kernel, sender: Asker, recipient: Resource, iq: Element
       const unanswered = (recipient.unanswered ??= new Set());
       unanswered.add(key);
       put(kernel, recipient, serialize(iq), (isSent) => {
-        if (unanswered.delete(key) && !isSent) refuse(kernel, sender, iq, new StanzaError('service-unavailable'));
+        if (unanswered.delete(key) && !isSent) withhold(kernel, sender, iq, { code: 'session-ended' });
       });
-    } else refuse(kernel, sender, iq, new StanzaError('service-unavailable'));
+    } else withhold(kernel, sender, iq, whyUnknown(kernel, recipient, sender.jid));
   };
   const { account } = recipient;
   const { bare } = sender.jid;

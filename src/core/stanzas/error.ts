@@ -102,3 +102,10 @@ export function bounceOf(stanza: Element, error: StanzaError): Element | undefin
   bounce.cnode(errorElement(error));
   return bounce;
 }
+
+/** The condition of an `<error/>`; `undefined-condition` where it names none of RFC 6120 §8.3.3. */
+export function conditionOf(error: Element | undefined): StanzaErrorCondition {
+  const children = error?.getChildElements() ?? [];
+  const named = children.find(({ name, attrs }) => attrs.xmlns === NS.stanzas && Object.hasOwn(errorTypes, name));
+  return (named?.name ?? 'undefined-condition') as StanzaErrorCondition;
+}

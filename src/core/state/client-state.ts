@@ -61,6 +61,11 @@ export class DeferredStanzas {
     }
   }
 
+  /** The deferred stanzas, in their order. */
+  values(): Iterable<Deferred> {
+    return this.#stanzas.values();
+  }
+
   get size(): number {
     return this.#stanzas.size;
   }

@@ -2,18 +2,28 @@
  *  to it (write.ts), the counts (machines/acknowledged.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
+import type { MessageType } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 
 /** Told once whether a stanza has been received: acknowledged, where the client does that, or else written. */
 export interface Receipt {
   (isReceived: boolean): void;
-  /** What it decides about, for a home that moves and can take only data along. */
+  /** What it decides about, for observers, and for a home that moves and can take only data along. */
   message?: OwedMessage | undefined;
+}
+
+/** What observers know a message by, beside its recipient. */
+export interface MessageHead {
+  readonly type: MessageType;
+  readonly id: string | undefined;
+  readonly from: string | undefined;
 }
 
 /** One message that is worth a notification. It goes along when the message is decided about again, so that no device
  *  is notified of it twice. */
 export interface Notice {
+  /** Its message, for observers. */
+  readonly message: MessageHead & { readonly to: string };
   readonly isCall: boolean;
   /** Who has sent it, and how it begins; only where push services may learn that. */
   readonly sender: string | undefined;
@@ -26,6 +36,7 @@ export interface Notice {
 export interface OwedMessage {
   readonly xml: string;
   readonly to: Jid;
+  readonly about?: MessageHead;
   /** When it was accepted, in milliseconds since the epoch. */
   readonly at: number;
   /** It is set aside once it is received (decision 0022). */

@@ -5,6 +5,8 @@ import type { Notice, Receipt } from './outbox.ts';
 /** The notifications of a session whose device has a push service. */
 export interface SessionPush {
   readonly state: typeof stepNotification.initial;
+  /** When the session will be ended for the sake of a queued message, in milliseconds since the epoch. */
+  readonly endsAt: number | undefined;
   advance(event: NotificationEvent): void;
   /** Notes that a message is on its way to the session.
    *  @returns the receipt to send it with, which calls the one that is given */

@@ -9,7 +9,7 @@ import { suspend } from '../sessions/end.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
-import { bounce } from '../messages/fate.ts';
+import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
 import { intercept } from '../routing/intercept.ts';
@@ -17,6 +17,7 @@ import { isWrite, receiveIq } from '../routing/iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { FateReason } from '../kernel/reason.ts';
 import { markLanguage } from '../stanzas/language.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { countHandled, wake, write } from '../kernel/write.ts';
@@ -27,7 +28,7 @@ import { advancePresence } from '../presence/broadcast.ts';
 import { deliverDirected } from '../presence/deliver.ts';
 import { sendDirected } from '../presence/directed.ts';
 import { answerProbe } from '../presence/probe.ts';
-import { refusalOf } from '../privacy/filter.ts';
+import { denyingItemOf, refusalOf } from '../privacy/filter.ts';
 import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { canReach, isLocal, isOfDomain, route } from '../kernel/destination.ts';
 import { beyond, bounceOf, StanzaError } from '../stanzas/error.ts';
@@ -109,7 +110,7 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
     proceed(kernel, resource);
   };
   kernel.run(task, done, () => {
-    refuse(kernel, resource, element, new StanzaError('internal-server-error'));
+    refuse(kernel, resource, element, new StanzaError('internal-server-error'), { code: 'processing-failed' });
     done();
   });
 }
@@ -123,10 +124,16 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
   stanza.attrs.from = resource.jid;
   markLanguage(stanza, stream.lang);
   const to = stanza.attrs.to === undefined ? undefined : parseJid(stanza.attrs.to);
-  if (stanza.attrs.to !== undefined && to === undefined) return refuse(kernel, resource, stanza, new StanzaError('jid-malformed')); // §8.3.3.8
+  if (stanza.attrs.to !== undefined && to === undefined) {
+    // RFC 6120 §8.3.3.8
+    return refuse(kernel, resource, stanza, new StanzaError('jid-malformed'), { code: 'malformed-address' });
+  }
   if (resource.account.privacy !== undefined && to !== undefined) {
     const refusal = refusalOf(kernel, resource, to); // XEP-0016 §2.14, XEP-0191 §3.3
-    if (refusal !== undefined) return refuse(kernel, resource, stanza, refusal);
+    const item = refusal && denyingItemOf(kernel, resource, 'other', to);
+    if (refusal !== undefined) {
+      return refuse(kernel, resource, stanza, refusal, item && { code: 'blocked-by-sender', item });
+    }
   }
   switch (stanza.name) {
     case 'message':
@@ -159,7 +166,11 @@ function isSender(resource: Resource, from: string): boolean {
   return jid !== undefined && (jid.full ?? jid.bare) === (jid.full === undefined ? resource.account.jid : resource.jid);
 }
 
-function refuse(kernel: Kernel, resource: Resource, stanza: Element, error: StanzaError): undefined {
+/** @param reason for observers, where the stanza may be a message or a request */
+function refuse(
+  kernel: Kernel, resource: Resource, stanza: Element, error: StanzaError, reason?: FateReason,
+): undefined {
+  if (reason !== undefined) reportRefusal(kernel, stanza, error.condition, reason);
   const answer = bounceOf(stanza, error);
   if (answer !== undefined) write(kernel, resource, serialize(answer));
 }
@@ -168,7 +179,9 @@ function refuse(kernel: Kernel, resource: Resource, stanza: Element, error: Stan
 function receiveMessage(kernel: Kernel, resource: Resource, message: Element, to: Jid | undefined): Task | undefined {
   const recipient = to ?? parseJid(resource.account.jid);
   if (recipient === undefined) return undefined;
-  if (isLocal(kernel, recipient) && recipient.local === undefined) return bounce(kernel, message, recipient); // RFC 6120 §10.5.1: the server reads no messages
+  if (isLocal(kernel, recipient) && recipient.local === undefined) {
+    return bounce(kernel, message, recipient, { code: 'addressed-to-server' }); // RFC 6120 §10.5.1
+  }
   if (isRepeating(kernel, resource)) return acceptAgain(kernel, message, recipient, resource);
   return accept(kernel, message, recipient, { account: resource.account.jid, resource });
 }

@@ -65,6 +65,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     standing: (stream) => core.standing(stream),
     places: () => core.places(),
     waiting: () => core.waiting(),
+    waitingMessages: () => core.waitingMessages?.() ?? [],
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
   };

@@ -1,12 +1,14 @@
 /** Who watches a core at work: any number of observers. While there is none nothing is made for them, and while
  *  there is one it is called as it is. Not here: what there is to see (observer.ts). @module */
-import type { Decision, Fate, Observer, Removal, Transition } from '../kernel/observer.ts';
+import type { Decision, Fate, FollowUp, Observer, Refusal, Removal, Transition } from '../kernel/observer.ts';
 
 /** What the core tells of itself; what nobody wants to hear of is not set. */
 export interface Watched {
   onTransition: ((transition: Transition) => void) | undefined;
   onDecision: ((decision: Decision) => void) | undefined;
   onFate: ((fate: Fate) => void) | undefined;
+  onFollowUp: ((followUp: FollowUp) => void) | undefined;
+  onRefusal: ((refusal: Refusal) => void) | undefined;
   onRemoval: ((removal: Removal) => void) | undefined;
 }
 
@@ -21,6 +23,8 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onTransition = toEach(all.flatMap((each) => each.onTransition?.bind(each) ?? []));
     watched.onDecision = toEach(all.flatMap((each) => each.onDecision?.bind(each) ?? []));
     watched.onFate = toEach(all.flatMap((each) => each.onFate?.bind(each) ?? []));
+    watched.onFollowUp = toEach(all.flatMap((each) => each.onFollowUp?.bind(each) ?? []));
+    watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
   };
   return (observer) => {

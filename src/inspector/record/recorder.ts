@@ -88,6 +88,7 @@ export class Recorder {
       standing: (stream) => core.standing(stream),
       places: () => core.places(),
       waiting: () => core.waiting(),
+      waitingMessages: () => core.waitingMessages?.() ?? [],
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
     };

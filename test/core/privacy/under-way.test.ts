@@ -228,7 +228,7 @@ describe('a store that fails', () => {
     romeo.send(message('juliet@localhost', 'm'));
     romeo.send('<iq id="v" to="juliet@localhost" type="get"><vCard xmlns="vcard-temp"/></iq>');
     expect(await heard(romeo)).toEqual(['message m error', 'iq v error']);
-    expect(fatesOf('m')).toEqual([]);
+    expect(fatesOf('m')).toEqual(['bounced']);
     expect(world.core.census().accounts).toBe(1);
   });
 });

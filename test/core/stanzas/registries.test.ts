@@ -92,7 +92,7 @@ async function everything() {
     effect.type === 'send' && effect.xml.includes(NS.dataForms) ? effect.xml : [],
   );
   const message = parse('<message from="romeo@localhost/orchard"><body>Lady</body></message>');
-  return [...sent.map((xml) => parse(xml)), summaryOf(noticeOf(message, true))];
+  return [...sent.map((xml) => parse(xml)), summaryOf(noticeOf(message, 'juliet@localhost', true))];
 }
 
 test('forms: every field is registered, has its registered type, and as many values as that type allows', async () => {

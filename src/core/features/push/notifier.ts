@@ -14,6 +14,7 @@ import type { Addressees, Push } from '../../kernel/wiring.ts';
 import { isPrivate } from '../../messages/carbons.ts';
 import { passesBy } from '../../messages/content.ts';
 import { reachOf } from '../../messages/reach.ts';
+import { followUp } from '../../messages/report.ts';
 import { admits } from '../../privacy/filter.ts';
 import { awaitReturn } from '../../sessions/end.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -68,8 +69,14 @@ export class Notifier implements Push {
   }
 
   reached(account: BareJid, message: Element, { routes, isForAll }: Addressees): Notice | undefined {
-    if (this.services.cached(account)?.length === 0) return undefined;
+    const isStored = routes.length === 0;
+    if (this.services.cached(account)?.length === 0) {
+      if (isStored) this.#skip(account, message, 'no-device');
+      return undefined;
+    }
     const notice = this.#noticeOf(account, message, routes);
+    if (isStored && notice === undefined && !this.#repeated.has(message))
+      this.#skip(account, message, 'not-worthwhile');
     // A room sends a private message to each session in it, and an absent device can't fetch what nobody keeps.
     const isForOthers = isForAll && !(routes.length > 0 && isPrivate(message));
     if (notice === undefined || !isForOthers || (!notice.isCall && passesBy(message) !== undefined)) return notice;
@@ -88,10 +95,15 @@ export class Notifier implements Push {
       const due = services.filter(({ client }) => {
         return !spared.includes(client) && !notice.settled.has(client) && admitted?.includes(client) !== false;
       });
+      if (isStored && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
       for (const { client } of due) notice.settled.add(client);
       for (const service of due) this.#publisher.publish(account, service, notice);
     });
     return notice;
+  }
+
+  #skip(account: BareJid, message: Element, why: 'no-device' | 'not-worthwhile'): void {
+    followUp(this.#kernel, message, account, { code: 'push-skipped', why });
   }
 
   held(message: Element, copy: Element, to: Jid): () => void {
@@ -156,7 +168,7 @@ export class Notifier implements Push {
     if (known !== undefined) return known ?? undefined;
     this.#publisher.hear(account, message);
     if (!isWorthwhile(message) || !this.#isFromOther(account, message, routes)) return undefined;
-    return noticeOf(message, this.#kernel.config.pushText?.includes(account) === true);
+    return noticeOf(message, account, this.#kernel.config.pushText?.includes(account) === true);
   }
 
   /** The user's own messages wake nobody, also as an occupant of a room; nor does a room that the user is not in. */
@@ -182,7 +194,7 @@ export class Notifier implements Push {
   }
 
   #attach(resource: Resource): PushSession {
-    const push = new PushSession(this.#kernel, resource, (notice) => this.#send(resource, notice));
+    const push = new PushSession(this.#kernel, resource, (notice, earlier) => this.#send(resource, notice, earlier));
     resource.push = push;
     if (resource.isDetached) push.advance({ type: 'session.detached' });
     return push;
@@ -199,12 +211,12 @@ export class Notifier implements Push {
     }
   }
 
-  #send(resource: Resource, notice: Notice): void {
+  #send(resource: Resource, notice: Notice, earlier?: readonly Notice[]): void {
     const { jid, isLeaving } = resource.account;
     if (isLeaving) return;
     this.#withServices(jid, (services) => {
       const own = services.filter(({ client }) => client === deviceOf(resource));
-      for (const service of own) this.#publisher.publish(jid, service, notice);
+      for (const service of own) this.#publisher.publish(jid, service, notice, earlier);
     });
   }
 

@@ -3,8 +3,10 @@
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { FollowUpEvent } from '../../kernel/observer.ts';
 import type { Notice } from '../../state/outbox.ts';
 import { Recent } from '../../recent.ts';
+import { conditionOf } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { childElements, childIn, ownChildren } from '../../stanzas/stanza.ts';
 import type { Task } from '../../store/task.ts';
@@ -29,15 +31,23 @@ export class Publisher {
     this.#change = change;
   }
 
-  /** §7. */
-  publish(account: BareJid, service: Enabled, notice: Notice): void {
+  /** §7.
+   *  @param earlier messages before that of `notice`, for which this one notification stands too */
+  publish(account: BareJid, service: Enabled, notice: Notice, earlier: readonly Notice[] = []): void {
     const to = parseJid(service.jid);
     if (to === undefined) return;
     const payload = new Element('pubsub', { xmlns: NS.pubsub });
     const notification = payload.c('publish', { node: service.node }).c('item').c('notification', { xmlns: NS.push });
     notification.cnode(summaryOf(notice));
     if (service.options !== '') payload.c('publish-options').cnode(parse(service.options));
-    this.#kernel.request({ to, type: 'set', payload }, (_, error) => this.#judge(account, service, error));
+    const report = (event: FollowUpEvent): void => {
+      for (const { message } of [...earlier, notice]) this.#kernel.onFollowUp?.({ ...message, event });
+    };
+    report({ code: 'push-sent', service: service.jid });
+    this.#kernel.request({ to, type: 'set', payload }, (_, error) => {
+      if (error !== undefined) report({ code: 'push-refused', service: service.jid, condition: conditionOf(error) });
+      this.#judge(account, service, error);
+    });
   }
 
   /** Drops the registration that a push service cancels with this message (§8). Other devices with the same app have

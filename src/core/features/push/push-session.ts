@@ -28,19 +28,28 @@ const isOwed = ({ xml, receipt }: Parcel): boolean =>
 /** A device, by the name that it has given itself (XEP-0388 §2.3) or else by its resourcepart. */
 export const deviceOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
 
+/** Sends one notification for a message and for earlier ones. */
+type Send = (notice: Notice, earlier: readonly Notice[]) => void;
+
 export class PushSession implements SessionPush {
   state = stepNotification.initial;
   readonly #kernel: Kernel;
   readonly #resource: Resource;
-  readonly #send: (notice: Notice) => void;
+  readonly #send: Send;
+  /** When the queue of the detached session is reviewed next, in milliseconds since the epoch. */
+  #reviewAt: number | undefined;
   /** The messages that are neither acknowledged nor notified, oldest first, and how many receipts each one has. */
   readonly #pending = new Map<Notice, number>();
 
   /** @param send sends a notification to the device's push services */
-  constructor(kernel: Kernel, resource: Resource, send: (notice: Notice) => void) {
+  constructor(kernel: Kernel, resource: Resource, send: Send) {
     this.#kernel = kernel;
     this.#resource = resource;
     this.#send = send;
+  }
+
+  get endsAt(): number | undefined {
+    return this.state.matches({ detached: 'expected' }) && this.#hidesMessage() ? this.#reviewAt : undefined;
   }
 
   advance(event: NotificationEvent | TimerEvent): void {
@@ -55,6 +64,7 @@ export class PushSession implements SessionPush {
       if (effect.type !== 'startTimer') continue;
       const { delay, timer: type } = effect.params;
       const delayMs = delay === 'resumptionTimeout' ? resource.outbox?.resumption?.time : undefined;
+      this.#reviewAt = delayMs === undefined ? undefined : kernel.at + delayMs;
       kernel.startTimer(timer, delay, () => this.advance({ type }), delayMs);
     }
     for (const { type } of effects) {
@@ -108,15 +118,17 @@ export class PushSession implements SessionPush {
     const latest = notices.at(-1);
     this.#pending.clear();
     for (const { settled } of notices) settled.add(deviceOf(this.#resource));
-    if (latest !== undefined) this.#send(latest);
+    if (latest !== undefined) this.#send(latest, notices.slice(0, -1));
   }
 
   /** A message is queued in memory only, and hidden from the account's other clients. Push doesn't prolong that. */
   #review(): void {
-    const { outbox, isHeldBack } = this.#resource;
-    if (!isHeldBack && outbox?.written.some(isOwed) !== true && outbox?.waiting.some(isOwed) !== true) {
-      return this.limitQueue();
-    }
+    if (!this.#hidesMessage()) return this.limitQueue();
     this.#kernel.wiring.session(this.#resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+  }
+
+  #hidesMessage(): boolean {
+    const { outbox, isHeldBack } = this.#resource;
+    return isHeldBack || outbox?.written.some(isOwed) === true || outbox?.waiting.some(isOwed) === true;
   }
 }

@@ -3,6 +3,7 @@
 import type { Element } from 'ltx';
 import type { Notice } from '../../state/outbox.ts';
 import { isText } from '../../messages/content.ts';
+import { messageNameOf } from '../../messages/report.ts';
 import { formElement, textIn } from '../../stanzas/forms.ts';
 import { childElements, ownChildren } from '../../stanzas/stanza.ts';
 import { detached } from '../../xml/detached.ts';
@@ -43,11 +44,12 @@ export function isWorthwhile(message: Element): boolean {
 
 /** What is kept of a message for its notifications.
  *  @param isOpen whether the service may learn who has written what */
-export function noticeOf(message: Element, isOpen: boolean): Notice {
+export function noticeOf(message: Element, account: string, isOpen: boolean): Notice {
   const { type, from } = message.attrs;
   const children = childElements(message);
   const text = isOpen && !children.some(isEncrypted) ? beginning.exec(textIn(message, 'body') ?? '')?.[0] : undefined;
   return {
+    message: messageNameOf(message, account),
     isCall: type !== 'groupchat' && children.some(isCall),
     sender: isOpen && from !== undefined ? detached(from) : undefined,
     text: text && detached(text),

@@ -15,7 +15,7 @@ import { markLanguage } from '../../stanzas/language.ts';
 import { signOfLifeFor } from '../../stanzas/ping.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Place } from '../../kernel/observer.ts';
-import { returnError } from '../../kernel/destination.ts';
+import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { Task } from '../../store/task.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
 import type { Answers } from '../answers.ts';
@@ -168,7 +168,7 @@ export class Inbound implements PeerStream, Resumable {
       domain: this.#stream.proofs.maySpeak({ from, to }) ? from : undefined,
       isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#receiveStanza(element),
-      failed: () => returnError(this.#kernel, element, 'internal-server-error'),
+      failed: () => rejectUnprocessed(this.#kernel, element),
       handled: this.#management.receive(),
     });
   }

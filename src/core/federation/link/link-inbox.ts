@@ -2,7 +2,7 @@
  *  6120 §8.1. Not here: streams that it has opened itself (inbound.ts), their order (inbox.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
-import { returnError } from '../../kernel/destination.ts';
+import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
@@ -56,7 +56,7 @@ export class LinkInbox {
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
         return addresses && admit(this.#kernel, stanza, addresses.from, addresses.to);
       },
-      failed: () => returnError(this.#kernel, stanza, 'internal-server-error'),
+      failed: () => rejectUnprocessed(this.#kernel, stanza),
       handled,
     });
     return undefined;

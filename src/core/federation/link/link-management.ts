@@ -33,6 +33,11 @@ export class LinkManagement {
       this.#kernel.config.streamManagement !== false && features.getChild('sm', NS.streamManagement) !== undefined;
   }
 
+  /** The counts that have unacknowledged stanzas: the stream's own, or those of the lost one. */
+  get unacknowledged(): Acknowledgements | undefined {
+    return this.#lost ?? this.counts;
+  }
+
   /** Whether the other server acknowledges stanzas if it is asked to. */
   get isOffered(): boolean {
     return this.#isOffered;

@@ -3,6 +3,7 @@
  *  (repetition.ts). @module */
 import type { StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { FateReason } from '../../kernel/reason.ts';
 import { isRequest } from '../answers.ts';
 import type { Answers } from '../answers.ts';
 import { refuse } from '../outbound-stanza.ts';
@@ -29,12 +30,20 @@ export class LinkQueue implements Sender {
     return this.#waiting.length;
   }
 
+  /** All that waits, in its order. */
+  get stanzas(): readonly OutboundStanza[] {
+    return [...this.#returned, ...this.#waiting];
+  }
+
   /** Keeps a stanza behind the others; one too many goes back.
    *  @returns whether it waits */
   add(outbound: OutboundStanza): boolean {
     const hasRoom = this.#waiting.length < this.#limit;
     if (hasRoom) this.#waiting.push(outbound);
-    else refuse(this.#kernel, outbound, 'resource-constraint');
+    else {
+      const reason = { code: 'link-queue-full', domain: outbound.to.domain, limit: this.#limit } as const;
+      refuse(this.#kernel, outbound, 'resource-constraint', reason);
+    }
     return hasRoom;
   }
 
@@ -47,7 +56,10 @@ export class LinkQueue implements Sender {
     const { again, failed } = sortLost(this.#returned);
     this.#returned = [];
     this.#waiting = [...again, ...this.#waiting];
-    for (const outbound of failed) if (!isRequest(outbound.stanza) || this.#answers.giveUp(outbound.stanza)) refuse(this.#kernel, outbound, 'remote-server-timeout');
+    for (const outbound of failed) {
+      if (isRequest(outbound.stanza) && !this.#answers.giveUp(outbound.stanza)) continue;
+      refuse(this.#kernel, outbound, 'remote-server-timeout', { code: 'link-lost', domain: outbound.to.domain });
+    }
   }
 
   /** Hands over all that waits. What is added meanwhile waits for the next time. */
@@ -58,7 +70,7 @@ export class LinkQueue implements Sender {
   }
 
   /** Sends back all that waits. */
-  refuse(condition: StanzaErrorCondition): void {
-    this.empty((outbound) => refuse(this.#kernel, outbound, condition));
+  refuse(condition: StanzaErrorCondition, reason: FateReason): void {
+    this.empty((outbound) => refuse(this.#kernel, outbound, condition, reason));
   }
 }

@@ -10,6 +10,7 @@ import type { Input, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
 import type { Place } from '../../kernel/observer.ts';
+import type { WaitingMessage } from '../../kernel/wait.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { serialize } from '../../xml/writer.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
@@ -18,7 +19,7 @@ import type { Pair } from '../dialback.ts';
 import { LinkQueue } from './link-queue.ts';
 import { LinkStream } from './link-stream.ts';
 import type { LinkStreamHost, LinkStreamOwner } from './link-stream.ts';
-import { handedOver } from '../outbound-stanza.ts';
+import { handedOver, waitingAmong } from '../outbound-stanza.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 import type { SendingLink } from '../resumptions.ts';
 import { Verifications } from '../verifications.ts';
@@ -35,6 +36,15 @@ export interface LinkHost extends LinkStreamHost {
 /** What becomes of a stream that the other server has opened. `link.idle`: nothing more goes over it, and what comes now waits until the other server has read the rest, or
  *  a new stream would overtake that (RFC 6120 §10.1). `stream.suspended`: it is lost, and the other server may come back to it. `stream.lost`: it is gone. */
 export type AdoptedFate = 'link.idle' | 'stream.suspended' | 'stream.lost';
+
+/** The state and the event that have led to an effect. */
+interface Cause {
+  readonly before: typeof stepLink.initial.value;
+  readonly event: string;
+}
+
+const pathOf = (state: Cause['before']): string =>
+  typeof state === 'string' ? state : Object.entries(state).flat().join('.');
 
 /** From one domain of this server to one of another. */
 export class Link implements PeerStream, LinkStreamOwner, SendingLink {
@@ -73,13 +83,21 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     return { machine: 'link', of: this.name, state: this.#state.value, waiting: this.#queue.length };
   }
 
+  /** The messages that the other server has not acknowledged, and those that wait for the link. */
+  *waitingMessages(): Generator<WaitingMessage> {
+    const domain = this.to;
+    const counts = this.#stream?.management.unacknowledged ?? this.#lost;
+    yield* waitingAmong(counts?.sentBy(this.#queue) ?? [], { code: 'server-acknowledgement', domain });
+    yield* waitingAmong(this.#queue.stanzas, { code: 'link', domain, state: pathOf(this.#state.value) });
+  }
+
   get isUp(): boolean {
     return this.#state.value === 'up';
   }
 
   /** Sends a stanza, or keeps it until it can be sent; behind whatever was there before. */
   carry(stanza: Element, to: Jid): void {
-    const outbound = { stanza, to };
+    const outbound = { stanza, to, at: this.#kernel.at };
     const counts = this.#stream?.management.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
     if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
@@ -172,11 +190,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   #advance(event: LinkEvent | TimerEvent): void {
     if (event.type === 'stream.failed' && this.#stream !== undefined) this.#stream.isHeard = false;
+    const cause = { before: this.#state.value, event: event.type };
     const { state, effects } = this.#kernel.transit('link', this.name, stepLink, this.#state, event);
     this.#state = state;
     this.#isAdvancing = true;
     try {
-      for (const effect of effects) this.#perform(effect);
+      for (const effect of effects) this.#perform(effect, cause);
     } finally {
       this.#isAdvancing = false;
     }
@@ -187,7 +206,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     else if (hasGrown) this.#advance({ type: 'stanza.queued' });
   }
 
-  #perform(effect: EffectOf<typeof stepLink.machine>): void {
+  #perform(effect: EffectOf<typeof stepLink.machine>, { before, event }: Cause): void {
     switch (effect.type) {
       case 'connect':
         return this.#connect();
@@ -196,7 +215,9 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
       case 'bounceQueue':
         this.#stream?.management.abandon();
         this.#queue.restore();
-        this.#queue.refuse(effect.params.condition);
+        this.#queue.refuse(effect.params.condition, {
+          code: 'link-failed', domain: this.to, state: pathOf(before), event,
+        });
         return this.#verifications.fail(effect.params.condition);
       case 'startTimer': {
         const fired = { type: effect.params.timer };
@@ -245,7 +266,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
     this.#stream?.say(xml);
-    if (counts === undefined) handedOver(this.#kernel, outbound);
+    if (counts === undefined) handedOver(this.#kernel, outbound, false);
     else counts.track(outbound, this.#queue, xml.length);
   }
 

@@ -6,7 +6,8 @@ import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { occupantMachine } from '../../../../machines/occupant.ts';
 import { stepRoom } from '../../../../machines/room.ts';
 import type { Step, Stepper } from '../../../../machines/step.ts';
-import type { Affiliation, BareJid, FullJid, Role } from '../../../../machines/vocabulary.ts';
+import type { Affiliation, BareJid, FullJid, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
+import type { FateReason } from '../../kernel/reason.ts';
 import { ArchiveIds } from '../../archive/ids.ts';
 import type { RoomLimits } from '../../config.ts';
 import type { Jid } from '../../stanzas/jid.ts';
@@ -27,6 +28,8 @@ export interface Sent {
   readonly isResult?: boolean;
   /** Who has really said it, where it is archived before it goes out; then it gets its identifier (XEP-0359). */
   readonly archive?: BareJid;
+  /** Why the stanza that the room has received is refused, where this is its error. */
+  readonly refusal?: { readonly condition: StanzaErrorCondition; readonly reason: FateReason };
 }
 
 /** A stanza as it came. */

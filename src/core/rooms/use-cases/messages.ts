@@ -5,7 +5,7 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { childElements } from '../../stanzas/stanza.ts';
-import { refuse } from '../state/answer.ts';
+import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isForHistory } from './archive.ts';
 import { saidOf } from '../state/history.ts';
 import { messageIdOf, occupantIdElement, stanzaIdElement, stanzaIdOf } from '../state/identifiers.ts';
@@ -17,16 +17,16 @@ import { changeSubject, isSubjectChange } from '../state/subject.ts';
 /** A message for everybody. */
 export function receiveGroupchat(room: Room, received: Received): readonly Sent[] {
   const { stanza, from, to, at } = received;
-  if (to.resource !== undefined) return refuse(received, 'bad-request'); // §7.5
+  if (to.resource !== undefined) return refuse(received, 'bad-request', rules.toOccupant);
   const occupant = occupantAt(room, from);
-  if (occupant === undefined) return refuse(received, 'not-acceptable');
-  if (claimsModeration(stanza)) return refuse(received, 'forbidden');
+  if (occupant === undefined) return refuse(received, 'not-acceptable', rules.notOccupant);
+  if (claimsModeration(stanza)) return refuse(received, 'forbidden', rules.moderation);
   const isSubject = isSubjectChange(stanza);
   if (isSubject) {
     const fault = changeSubject(room, occupant, stanza, at);
-    if (fault !== undefined) return refuse(received, fault);
+    if (fault !== undefined) return refuse(received, fault, rules.subject);
     noteChange(room);
-  } else if (roleOf(occupant) === 'visitor') return refuse(received, 'forbidden');
+  } else if (roleOf(occupant) === 'visitor') return refuse(received, 'forbidden', rules.noVoice);
   const message = reflected(room, occupant, stanza, messageIdOf(at, room.identified += 1));
   return [broadcast(room, message, occupant.user, at)];
 }

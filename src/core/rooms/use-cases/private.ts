@@ -5,7 +5,7 @@ import { Element } from 'ltx';
 import type { FullJid, Role } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
-import { answer, refuse } from '../state/answer.ts';
+import { answer, refuse, rules } from '../state/answer.ts';
 import type { PrivateMessages } from '../state/configuration.ts';
 import { messageIdOf } from '../state/identifiers.ts';
 import { reflected } from './messages.ts';
@@ -23,10 +23,12 @@ const senders: Readonly<Record<PrivateMessages, readonly Role[]>> = {
 export function receivePrivate(room: Room, received: Received): readonly Sent[] {
   const { stanza, from, to, at } = received;
   const sender = occupantAt(room, from);
-  if (sender === undefined) return refuse(received, 'not-acceptable');
+  if (sender === undefined) return refuse(received, 'not-acceptable', rules.notOccupant);
   const recipient = occupantOf(room, to.resource);
-  if (recipient === undefined) return refuse(received, 'item-not-found');
-  if (!senders[room.configuration.privateMessages].includes(roleOf(sender))) return refuse(received, 'forbidden');
+  if (recipient === undefined) return refuse(received, 'item-not-found', rules.noSuchNick);
+  if (!senders[room.configuration.privateMessages].includes(roleOf(sender))) {
+    return refuse(received, 'forbidden', rules.privateMessages);
+  }
   const message = reflected(room, sender, stanza, messageIdOf(at, room.identified += 1));
   const x = message.c('x', { xmlns: NS.mucUser });
   // The recipient's server needs the real JID to apply a block (privacy/author.ts).

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { receiveAdmin } from './admin.ts';
-import { answer, refuse } from '../state/answer.ts';
+import { answer, refuse, rules } from '../state/answer.ts';
 import { receiveCard } from './card.ts';
 import { receiveInfo, receiveItems } from './disco.ts';
 import { receiveAvailable } from './enter.ts';
@@ -64,7 +64,8 @@ function receiveMessage(room: Room, received: Received): readonly Sent[] {
   const declined = isInvitation(stanza, 'decline');
   if (declined !== undefined) return decline(room, received, declined);
   const form = formIn(stanza);
-  return form === undefined ? refuse(received, 'bad-request') : receiveVoiceForm(room, received, form); // §17.2
+  if (form === undefined) return refuse(received, 'bad-request', rules.notGroupchat);
+  return receiveVoiceForm(room, received, form);
 }
 
 type Handler = (room: Room, received: Received, payload: Element) => readonly Sent[];

@@ -1,0 +1,56 @@
+/** What observers are told about a message on its way to a session: how it ended there, and what followed its fate.
+ *  Not here: the report of the fate itself (fate.ts). @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { FollowUpEvent, MessageName } from '../kernel/observer.ts';
+import { itemAgainst } from '../privacy/filter.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import { messageTypeOf } from '../stanzas/stanza.ts';
+import type { Resource } from '../state/resources.ts';
+import type { Ending } from './fate.ts';
+
+/** A start tag without its closing bracket. */
+const startTag = /^<message(?:\s+[^\s=>]+=(?:"[^"]*"|'[^']*'))*/;
+
+const written = { code: 'written' } as const;
+const acknowledged = { code: 'acknowledged' } as const;
+
+/** The end of a message that was handed to sessions, with no acknowledgement to wait for. */
+export const writtenTo = (routes: readonly Resource[]): Ending => ({
+  fate: 'delivered',
+  routes: routes.map(({ jid }) => jid),
+  reason: written,
+});
+
+/** The end of a message whose receipt on a route was positive. */
+export const deliveredTo = ({ jid, outbox }: Resource): Ending => ({
+  fate: 'delivered',
+  routes: [jid],
+  reason: outbox === undefined ? written : acknowledged,
+});
+
+/** The end of a message that its session has not received, and that goes to no other.
+ *  @param route undefined where it has closed, or the message was for the bare JID */
+export function lostOn(kernel: Kernel, route: Resource | undefined, message: Element): Ending {
+  const rule = 'XEP-0198 §5: it was for the moment, and for who has gone';
+  const item = route && itemAgainst(kernel, route, message);
+  if (item !== undefined) return { fate: 'dropped', rule, reason: { code: 'blocked-by-recipient', item } };
+  const isOverflowed = route?.push?.state.context.isOverflowed === true;
+  return { fate: 'dropped', rule, reason: { code: isOverflowed ? 'session-queue-full' : 'session-ended' } };
+}
+
+/** The name of a message, as its fate has it.
+ *  @param message of a serialized one only the start tag is parsed
+ *  @param account the recipient of a message without `to` */
+export function messageNameOf(message: Element | string, account: string): MessageName {
+  const element = typeof message === 'string' ? parse(`${startTag.exec(message)?.[0] ?? '<message'}/>`) : message;
+  const { id, from, to = account } = element.attrs;
+  const jid = parseJid(to);
+  return { type: messageTypeOf(element), id, from, to: jid?.full ?? jid?.bare ?? to };
+}
+
+/** Tells observers what has happened to a message for an account. */
+export function followUp(kernel: Kernel, message: Element | string, account: string, event: FollowUpEvent): void {
+  kernel.onFollowUp?.({ ...messageNameOf(message, account), event });
+}

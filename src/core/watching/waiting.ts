@@ -1,0 +1,113 @@
+/** The messages that have no fate yet, read from the places where they wait. Nothing is recorded for this, so it costs
+ *  nothing until somebody asks, and can't be out of date. Not here: stored messages, which have their fate. @module */
+import { parse } from 'ltx';
+import type { Kernel } from '../kernel/kernel.ts';
+import type { MessageName } from '../kernel/observer.ts';
+import type { ShardRequest } from '../kernel/shard-request.ts';
+import type { Wait, WaitingMessage } from '../kernel/wait.ts';
+import { isForTheMoment } from '../messages/content.ts';
+import { messageNameOf } from '../messages/report.ts';
+import type { Parcel } from '../state/outbox.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import type { AnyRequest } from '../store/operations.ts';
+import { unpack } from '../xml/packed.ts';
+
+/** A request to the store, or to the node of a home. */
+type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardRequest };
+
+/** All waiting messages of a core. Those come first that may wait for long, since a caller may stop early.
+ *  @param outbound those that wait for other servers */
+export function* waitingMessagesIn(kernel: Kernel, outbound: Iterable<WaitingMessage>): Generator<WaitingMessage> {
+  for (const resource of kernel.detached) yield* queuedFor(resource);
+  yield* outbound;
+  for (const account of kernel.accounts.values()) if (account.backlog !== undefined) yield* heldFor(account);
+  for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
+  for (const request of kernel.pendingRequests()) yield* carriedBy(request);
+  for (const { queue, resource } of kernel.streams.values()) {
+    for (const input of queue) {
+      if (resource === undefined || input.type !== 'stream.element' || input.element.name !== 'message') continue;
+      const name = messageNameOf(input.element, resource.account.jid);
+      yield { ...name, from: resource.jid, since: undefined, wait: { code: 'sender-queue' } };
+    }
+  }
+  for (const { resources } of kernel.accounts.values()) {
+    for (const resource of resources.values()) if (!kernel.detached.has(resource)) yield* queuedFor(resource);
+  }
+}
+
+/** What is in the outbox of a session, or deferred for it. */
+function* queuedFor(resource: Resource): Generator<WaitingMessage> {
+  const { jid: session, outbox, deferred, push, isDetached } = resource;
+  if (outbox === undefined && deferred === undefined) return;
+  const expiresAt = isDetached ? Math.min(outbox?.expiresAt ?? 0, push?.endsAt ?? Infinity) : 0;
+  const waitOf = (parcel: Parcel, { type }: MessageName, code: 'acknowledgement' | 'inactive-client'): Wait => {
+    if (outbox === undefined || !isDetached) return { code, session };
+    const isDropped = isForTheMoment(type, () => parse(parcel.receipt?.message?.xml ?? parcel.xml));
+    const otherwise = isDropped ? 'dropped' : 'decided-again';
+    return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
+  };
+  const queues = [
+    [outbox?.written, 'acknowledgement'],
+    [outbox?.waiting, 'acknowledgement'],
+    [deferred?.values(), 'inactive-client'],
+  ] as const;
+  for (const [parcels = [], code] of queues) {
+    for (const parcel of parcels) {
+      const name = owedIn(parcel, resource);
+      if (name) yield { ...name, since: parcel.receipt?.message?.at, wait: waitOf(parcel, name, code) };
+    }
+  }
+}
+
+/** The message whose fate depends on a stanza for a session; undefined where there is none. */
+function owedIn({ xml, receipt }: Parcel, { account }: Resource): MessageName | undefined {
+  if (receipt === undefined || !xml.startsWith('<message')) return undefined;
+  const { message } = receipt;
+  if (message?.isReceived === true) return undefined;
+  if (message?.about !== undefined) {
+    const { type, id, from } = message.about;
+    return { type, id, from, to: message.to.full ?? message.to.bare };
+  }
+  // One of many copies has a receipt and no record. So may a stored message, but none of these types is stored.
+  const name = messageNameOf(message?.xml ?? xml, account.jid);
+  return message !== undefined || name.type === 'groupchat' || name.type === 'headline' ? name : undefined;
+}
+
+/** What is in the backlog of an account. */
+function* heldFor(account: Account): Generator<WaitingMessage> {
+  const sessions = [...account.resources.values()];
+  for (const held of account.backlog?.entries ?? []) {
+    if ('resource' in held) {
+      const name = owedIn({ xml: held.xml, receipt: held.done }, held.resource);
+      if (name) yield { ...name, since: held.done?.message?.at, wait: waitFor(held.resource) };
+      continue;
+    }
+    const xml = held.written();
+    if (!xml.startsWith('<message')) continue;
+    const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
+    const cause = busy.find(({ jid }) => jid === held.to.full) ?? busy[0];
+    const isInLine = cause === undefined || (held.behind ?? 0) > account.arrived;
+    const wait = isInLine ? ({ code: 'earlier-message' } as const) : waitFor(cause);
+    yield { ...messageNameOf(xml, account.jid), since: held.at, wait };
+  }
+}
+
+function waitFor({ jid: session, isHeldBack, delivery }: Resource): Wait {
+  if (!isHeldBack) return { code: 'first-presence', session };
+  const isCongested = delivery.value === 'congested' || delivery.context.isCongested;
+  return { code: isCongested ? 'slow-reader' : 'stored-first', session };
+}
+
+/** The message that a pending request writes, or hands to another home. */
+function* carriedBy(request: Request): Generator<WaitingMessage> {
+  if (request.op === 'home.ask') {
+    const { errand } = request;
+    if (errand.type !== 'stanza.route' || errand.stanza[0] !== 'message') return;
+    yield { ...messageNameOf(unpack(errand.stanza), errand.to), since: undefined, wait: { code: 'other-home' } };
+  } else if (request.op === 'archive.append') {
+    const entry = request.entries.at(-1);
+    if (entry) yield { ...messageNameOf(entry.xml, entry.owner), since: entry.at, wait: { code: 'store' } };
+  } else if (request.op === 'offline.append' && request.aside === undefined && request.xml !== '') {
+    yield { ...messageNameOf(request.xml, request.account), since: request.at, wait: { code: 'store' } };
+  }
+}
