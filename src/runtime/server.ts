@@ -3,12 +3,10 @@
  *  certificates come from (src/cli). @module */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { parseJid } from '../core/stanzas/jid.ts';
 import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
@@ -22,6 +20,8 @@ import type { ListenerAddress, ListenerConfig } from './listeners/listener.ts';
 import { Outgoing } from './outgoing.ts';
 import { Removals } from './driver/removals.ts';
 import type { S2sOptions } from './outgoing.ts';
+import { warnOfNoMechanism } from './no-mechanism.ts';
+import { stanzaOf } from './stanza-of.ts';
 import { Identity } from './tls/tls.ts';
 
 /** What a server is made of. The core's domain and `domain` are the same.
@@ -67,7 +67,8 @@ export interface RunningServer {
   /** Sends a stanza of the program's own: an announcement, what a bot says. `from` is an address of this server, its domain unless
    *  given; one that is somebody else's is refused by the core, and the log has it.
    *  @param stanza as XML or as an element, which belongs to the server from now on; it has a `to`
-   *  @throws TypeError when it is no stanza or an address is malformed; Error when the server has been stopped
+   *  @throws TypeError when it is not one well-formed stanza or an address is malformed; Error when the server has
+   *    been stopped
    *  @example
    *  function announce(server: RunningServer): void {
    *    server.send("<message to='juliet@capulet.lit'><body>The server goes down at nine.</body></message>");
@@ -143,6 +144,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     await stopFiles();
     throw error;
   });
+  warnOfNoMechanism(options, listeners.addresses.map(({ kind }) => kind));
   const removals = new Removals(options.core, driver);
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
@@ -180,13 +182,4 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
 function tellWhatIsNotKept({ store, log }: ServerOptions): void {
   if (!('keepsArchives' in store)) log.info({}, 'the store keeps no message archives, so `archive` must stay off: a device gets no history');
   if (!('keepsNodes' in store)) log.info({}, 'the store keeps no nodes, so `pubsub` must stay off: users can publish no encryption keys');
-}
-
-/** What the core would refuse is refused here, where whoever sends it is told. */
-function stanzaOf(given: string | Element): Element {
-  const stanza = typeof given === 'string' ? parse(given) : given;
-  const { name, attrs: { from, to = '' } } = stanza;
-  if (name !== 'message' && name !== 'presence' && name !== 'iq') throw new TypeError(`<${name}/> is not a stanza`);
-  for (const address of from === undefined ? [to] : [from, to]) if (parseJid(address) === undefined) throw new TypeError(`'${address}' is not an address`);
-  return stanza;
 }
