@@ -295,6 +295,10 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     world.conditions.hasGroups = true;
     siteOf(world, server).server.driver.feed({ type: 'groups.changed', groups: is ? { All: ['@all'] } : {} });
   },
+  reload: (world, { server, hasAdmin }) => {
+    const site = siteOf(world, server);
+    site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
+  },
   announce: (world, { to }) => {
     const device = deviceOf(world, to);
     const element = parse(`<message to="${device.account}" type="chat"><body>x</body></message>`);

@@ -36,7 +36,7 @@ An option overrides the same key in the configuration file. A port is a number,
 0 for any free port, or off.
 
 SIGTERM and SIGINT close all sessions and stop the server; a second signal stops
-it at once. SIGHUP reloads the certificate files.`;
+it at once. SIGHUP reloads the configuration file and the certificates.`;
 
 /** Under the help of `status`. */
 export const statusText = `

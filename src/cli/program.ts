@@ -283,6 +283,7 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
     log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile }),
     announce: (addresses: Addresses, inspector) =>
       print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
+    ...(args.file !== undefined && { readConfig: () => loadConfig(args) }),
     signals: process,
     exit: (code) => process.exit(code),
   });

@@ -208,3 +208,12 @@ export const defaultConfig: Omit<CoreConfig, 'domain'> = {
   backlogLimit: 64,
   drainingLimit: 1_000,
 };
+
+/** The keys that a running core can be given anew, by the order `config.changed`. It reads them at each use. */
+export type ReloadableConfig = Partial<
+  Pick<
+    CoreConfig,
+    | 'admins' | 'contacts' | 'pushText' | 'strangersMayAsk'
+    | 'privacy' | 'rosterLimit' | 'resourceLimit' | 'documentLimit'
+  >
+>;

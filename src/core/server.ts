@@ -1,18 +1,14 @@
 /** The sans-I/O server: `step(input, at)` gives the effects, in order; it composes and decides
  *  nothing. Feed it an input, carry out the whole batch in order, feed the results back as inputs.
  *  The same inputs at the same times give the same effects, byte for byte. @module */
-import { administration } from './features/administration/administration.ts';
-import { archive } from './features/archive.ts';
-import { calls } from './features/calls.ts';
-import { commands } from './features/commands/commands.ts';
-import { pep } from './features/pep/pep.ts';
+import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { Notifier } from './features/push/notifier.ts';
-import { push } from './features/push/push.ts';
 import { uploadService } from './features/upload/upload.ts';
 import { arrive } from './routing/arrive.ts';
 import type { CoreConfig } from './config.ts';
+import { withoutDisabled } from './disabled.ts';
 import type { Effect } from './effect.ts';
-import type { Feature } from './kernel/feature.ts';
+import type { AsyncFeature, Feature } from './kernel/feature.ts';
 import type { Order, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
@@ -109,10 +105,13 @@ export interface Census {
  *  const effects = core.step({ type: 'stream.opened', stream: 's1', channel }, Date.now());
  *  effects.map(({ type }) => type); // ['startTimer']
  *  core.census().streams; // 1 */
-export function createCore(config: CoreConfig, features: readonly Feature[]): Core {
+export function createCore(config: CoreConfig, features: readonly AsyncFeature[]): Core {
+  config = withoutDisabled(config);
   if (config.archive !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`archive` needs `secret`: the identifiers of messages are made from it (XEP-0359)');
   if (config.files !== undefined && (config.secret === undefined || config.secret === '')) throw new Error('`files` needs `secret`: who may upload a file proves it by what is made from it (XEP-0363)');
-  const all = withStandard(config, features);
+  // Only routing/intercept.ts calls `stanza`, and it takes promises.
+  const fixed = withStandard(config, features as readonly Feature[]);
+  const all = withCommands(config, fixed);
   const kernel = new Kernel(config, all, (of) => ({
     stream: (stream, event) => advanceStream(of, stream, event),
     session: (resource, event) => advanceSession(of, resource, event),
@@ -139,10 +138,12 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
     kernel.at = at;
     kernel.startedAt ??= at;
     kernel.effects = [];
+    kernel.isBetweenSteps = false;
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
       if (told.type === 'stream.element' || told.type === 'stanza.submitted') tidy(kernel);
-      if (requestQueue?.take(told) !== true) dispatch(kernel, federation, told);
+      if (told.type === 'config.changed') reconfigure(kernel, fixed, told.config);
+      else if (requestQueue?.take(told) !== true) dispatch(kernel, federation, told);
       if (told.type === 'stream.lost') {
         kernel.reading.forget(told.stream);
         loseSocket(kernel, told.stream);
@@ -156,6 +157,7 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
       contain(kernel, error);
     }
     kernel.home?.conclude();
+    kernel.isBetweenSteps = true;
     return kernel.effects;
   };
   return {
@@ -186,15 +188,6 @@ export function createCore(config: CoreConfig, features: readonly Feature[]): Co
         .reduce((sum, { awaited }) => sum + (awaited?.presence.length ?? 0), kernel.heldCount),
     }),
   };
-}
-
-/** The extensions, and those that a core has when its configuration speaks of them. */
-function withStandard(config: CoreConfig, given: readonly Feature[]): readonly Feature[] {
-  const { archive: archived, pubsub, push: isPushing = false, calls: relays, admins = [] } = config;
-  const all = [...given, ...(archived === undefined || archived.accounts === false ? [] : [archive]), ...(pubsub === undefined ? [] : [pep(pubsub)]), ...(isPushing ? [push] : []),
-    ...(relays === undefined ? [] : [calls(relays)]), ...(admins.length === 0 ? [] : [administration(config)])];
-  const menu = all.flatMap((feature) => feature.commands ?? []);
-  return menu.length === 0 ? all : [...all, commands(menu)];
 }
 
 function addService(kernel: Kernel, extension: string, service: Service): void {
@@ -230,7 +223,9 @@ function containPeer(kernel: Kernel, peer: PeerStream, stream: StreamId): void {
   }
 }
 
-function dispatch(kernel: Kernel, federation: Federation, input: Input | Order): void {
+function dispatch(
+  kernel: Kernel, federation: Federation, input: Exclude<Input | Order, { type: 'config.changed' }>,
+): void {
   switch (input.type) {
     case 'stream.opened': {
       const expected = kernel.peers.get(input.stream);

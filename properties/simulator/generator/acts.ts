@@ -96,6 +96,7 @@ const parameters = {
   password: { by: device, who: oneOf('operator', 'user') },
   remove: { by: device, who: oneOf('operator', 'user') },
   groups: { server, is: oneOf(true, true, false) },
+  reload: { server, hasAdmin: oneOf(true, false) },
   announce: { to: device },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
 };

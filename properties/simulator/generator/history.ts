@@ -39,7 +39,7 @@ const subjects: readonly Weights[] = [
   { link: 5, join: 6, close: 3 },
   { disk: 6, clock: 1, request: 5, abort: 3, cut: 3, peer: 3 },
   { restart: 2 },
-  { password: 2, remove: 2, groups: 1 },
+  { password: 2, remove: 2, groups: 1, reload: 1 },
   { peer: 24 },
   { doze: 6, visit: 5, message: 6, read: 2, cut: 3, push: 2, password: 1 },
   { doze: 10, visit: 8, chatter: 2, login: 4 },

@@ -14,7 +14,7 @@ const lookMs = 60_000;
 
 /** The certificate of a configuration: that of its files, or one of the server's own making. */
 export class Certificates {
-  readonly #config: Config;
+  #config: Config;
   readonly #log: Log;
   readonly #own: (() => Promise<KeyAndCertificate>) | undefined;
   #inUse: KeyAndCertificate | undefined;
@@ -26,6 +26,12 @@ export class Certificates {
     this.#own = own;
     this.#config = config;
     this.#log = log;
+  }
+
+  /** Takes the paths of a configuration that was read again, for the next reading. */
+  reconfigure(config: Config): void {
+    if (this.#config.tls.certFile !== undefined && config.tls.certFile === undefined) this.#inUse = undefined;
+    this.#config = config;
   }
 
   /** Reads the files, or gives the server's own; the result is taken to be in use from now on.

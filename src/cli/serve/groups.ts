@@ -36,7 +36,7 @@ export function groupsIn(text: string, file: string): Groups {
 
 /** The groups of one server. */
 export class GroupsKeeper {
-  readonly #config: Pick<Config, 'groups' | 'domain'>;
+  #config: Pick<Config, 'groups' | 'domain'>;
   readonly #log: Log;
   readonly #set: (groups: Groups) => void;
   #text: string | undefined;
@@ -48,6 +48,13 @@ export class GroupsKeeper {
     this.#config = config;
     this.#log = log;
     this.#set = set;
+  }
+
+  /** Takes the key `groups` of a configuration that was read again, for the next reading. */
+  reconfigure({ groups, domain }: Pick<Config, 'groups' | 'domain'>): void {
+    if (groups === this.#config.groups) return;
+    this.#config = { domain, groups: groups ?? {} };
+    this.#text = undefined;
   }
 
   /** Reads the groups. If that fails, the present ones stay in use.
@@ -66,8 +73,7 @@ export class GroupsKeeper {
   /** Checks the file every minute.
    *  @returns a function that stops the checks */
   keep(): () => void {
-    if (typeof this.#config.groups !== 'string') return () => {};
-    const timer = setInterval(() => void this.look(), lookMs).unref();
+    const timer = setInterval(() => void (typeof this.#config.groups === 'string' && this.look()), lookMs).unref();
     return () => clearInterval(timer);
   }
 

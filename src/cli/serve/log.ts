@@ -15,11 +15,16 @@ export interface LogOptions {
   readonly destination?: DestinationStream;
 }
 
+/** A log whose level can change while it is in use. */
+export interface LeveledLog extends Log {
+  setLevel(level: LogLevel): void;
+}
+
 /** Makes the log of a process.
  *  @example
  *  const log = createLog({ level: 'info', plain: process.stderr.isTTY });
  *  log.info({ port: 5222 }, 'listening'); */
-export function createLog({ level, plain, destination = new LogFile(2) }: LogOptions): Log {
+export function createLog({ level, plain, destination = new LogFile(2) }: LogOptions): LeveledLog {
   const stream = plain ? { write: (line: string) => destination.write(plainLine(line)) } : destination;
   const formatters = { log: (facts: object) => redacted(facts), level: (level: string) => ({ level }) };
   // Pino's own serializer of errors would add to what `speakableError` leaves.
@@ -30,6 +35,7 @@ export function createLog({ level, plain, destination = new LogFile(2) }: LogOpt
     info: (facts, sentence) => logger.info(facts, sentence),
     warn: (facts, sentence) => logger.warn(facts, sentence),
     error: (facts, sentence) => logger.error(facts, sentence),
+    setLevel: (next) => void (logger.level = next),
   };
 }
 

@@ -39,7 +39,8 @@ export interface PrimaryOptions {
 
 /** The resources that all workers share. */
 interface Shared extends PrimaryOptions {
-  readonly config: Config;
+  /** The configuration in use, which a worker that replaces another gets too. */
+  config: Config;
   readonly secret: string;
   readonly store: SharedStore;
   readonly files: SharedFiles;
@@ -111,6 +112,11 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     addresses: {},
     ...reported,
     stop,
+    async reconfigure(changed) {
+      shared.config = changed;
+      // A worker that dies meanwhile is replaced by one with the new configuration.
+      await Promise.allSettled(supervisor.workers.map(({ call }) => call('reconfigure', changed)));
+    },
     renewCertificates: async () =>
       void (await Promise.all(supervisor.workers.map(({ call }) => call('renewCertificates')))),
     readGroups: async () => void (await Promise.allSettled(supervisor.workers.map(({ call }) => call('readGroups')))),
@@ -120,7 +126,11 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
 /** Workers that ask at the same time get the same certificate: clients remember the one that their users have
  *  accepted. */
 async function certificateMaker(config: Config, log: Log): Promise<() => Promise<KeyAndCertificate>> {
-  const certificates = new Certificates(config, log);
+  // Without the files: a reload may remove their keys, and then the workers ask for the server's own.
+  const certificates = new Certificates(
+    { ...config, tls: { minVersion: config.tls.minVersion, required: false } },
+    log,
+  );
   // The first read happens in the primary, where an error still has its details and can be explained.
   if (config.tls.certFile === undefined) await certificates.read();
   let reading: Promise<KeyAndCertificate> | undefined;

@@ -1,10 +1,12 @@
 /** `waystate serve`: runs a server until a signal ends it. The first SIGTERM or SIGINT drains and says
- *  goodbye (RFC 6120 §4.9.3.20), a second one ends the process at once; SIGHUP reads certificates
- *  and groups again. A store that fails ends it too, with 1. @module */
+ *  goodbye (RFC 6120 §4.9.3.20), a second one ends the process at once; SIGHUP reads the configuration,
+ *  certificates and groups again. A store that fails ends it too, with 1. @module */
 import type { EventEmitter } from 'node:events';
 import type { Log } from '../../runtime/log.ts';
 import type { Config } from '../config/config.ts';
 import { done, failed, type Outcome } from '../terminal/outcome.ts';
+import type { LeveledLog } from './log.ts';
+import { Reloader } from './reload.ts';
 import { explainError } from '../data/server-error.ts';
 
 /** Where a server listens, as `host:port`; what is off is absent. */
@@ -28,6 +30,8 @@ export interface RunningServer {
   readonly failure?: Promise<Error>;
   /** Drains, says goodbye to every session, and lets go of everything. */
   stop(): Promise<void>;
+  /** Takes the keys that need no restart (reload.ts). Files that they name are read by the next two. */
+  reconfigure(config: Config): Promise<void>;
   /** Reads the certificate's files again, for connections from now on. */
   renewCertificates(): Promise<void>;
   /** Reads the file with groups again, where there is one; what goes wrong is in the log. */
@@ -40,7 +44,10 @@ export type StartServer = (config: Config, deps: { readonly log: Log }) => Promi
 /** What a serving process is made of. */
 export interface ServeContext {
   readonly startServer: StartServer;
-  readonly log: Log;
+  readonly log: Log & Partial<Pick<LeveledLog, 'setLevel'>>;
+  /** Reads the configuration again; absent where there is no file.
+   *  @throws ConfigError */
+  readonly readConfig?: () => Config;
   /** Shows the banner. */
   readonly announce: (addresses: Addresses, inspector: string | undefined) => void;
   /** Where signals arrive: `process`, but for tests. */
@@ -56,9 +63,10 @@ type Ending = keyof typeof exitCodes;
 /** Serves until it is told to stop.
  *  @example
  *  await serve(config, { startServer, log, announce, signals: process, exit: process.exit }); */
-export async function serve(config: Config, { startServer, log, announce, signals, exit }: ServeContext): Promise<Outcome> {
+export async function serve(config: Config, context: ServeContext): Promise<Outcome> {
+  const { startServer, log, announce, signals, exit } = context;
   const ending = firstSignal(signals, exit);
-  const renewals = renewing(signals, log);
+  const renewals = renewing(config, context);
   try {
     const server = await startServer(config, { log });
     announce(server.addresses, server.inspector);
@@ -100,9 +108,27 @@ function firstSignal(signals: EventEmitter, exit: (code: number) => void): { rea
 
 /** Hears SIGHUP from the beginning, or it would end the process; what is asked for while the server starts is
  *  done when it has started. */
-function renewing(signals: EventEmitter, log: Log): { begin(server: RunningServer): void; forget(): void } {
+function renewing(config: Config, context: ServeContext): { begin(server: RunningServer): void; forget(): void } {
+  const { signals, log, readConfig } = context;
   const started = Promise.withResolvers<RunningServer>();
-  const hear = (): void => void started.promise.then((server) => Promise.all([renewCertificates(server, log), server.readGroups?.()]));
+  const reloader = new Reloader(config, log, async (changed) => {
+    await (await started.promise).reconfigure(changed);
+    log.setLevel?.(changed.logLevel);
+  });
+  // One after the other, so that an older file never has the last word.
+  let last = started.promise;
+  const hear = (): void => {
+    last = last.then(async (server) => {
+      try {
+        if (readConfig !== undefined) await reloader.take(readConfig());
+      } catch (error) {
+        log.error({}, `the configuration could not be read again, and stays as it is: ${(error as Error).message}`);
+      }
+      // Also after a mistake in the configuration: a renewed certificate must not wait for its repair.
+      await Promise.all([renewCertificates(server, log), server.readGroups?.()]);
+      return server;
+    });
+  };
   signals.on('SIGHUP', hear);
   return { begin: started.resolve, forget: () => void signals.off('SIGHUP', hear) };
 }

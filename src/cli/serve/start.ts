@@ -1,6 +1,7 @@
 /** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
 import type { Cluster } from '../../cluster/node/cluster.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
+import type { Driver } from '../../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { FileStorage } from '../../runtime/files/storage.ts';
 import type { Log } from '../../runtime/log.ts';
@@ -14,6 +15,7 @@ import { Files } from '../data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
 import { isExposed } from '../data/secret.ts';
+import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './serve.ts';
 import { startAlone } from './start-alone.ts';
 import { coreConfigOf } from './start-core.ts';
@@ -73,8 +75,13 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
 
   const { secret } = coreConfig;
   const certificates = new Certificates(config, log, ownCertificate);
+  let feed: Driver['feed'] = () => {};
+  const onDriver: Engine['driven']['onDriver'] = (driver) => {
+    feed = (input) => driver.feed(input);
+    engine.driven.onDriver?.(driver);
+  };
   const server = await startRuntime({
-    ...engine.driven, log, tls: await certificates.read(), ...(await runtimeOptionsOf(config, store, secret)),
+    ...engine.driven, onDriver, log, tls: await certificates.read(), ...(await runtimeOptionsOf(config, store, secret)),
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());
@@ -92,6 +99,11 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),
+    async reconfigure(changed) {
+      certificates.reconfigure(changed);
+      groups.reconfigure(changed);
+      feed({ type: 'config.changed', config: reloadableOf(changed) });
+    },
     renewCertificates: async () => server.renew(await certificates.read(), (await authoritiesOf(config)).authorities),
     readGroups: () => groups.look(),
   };

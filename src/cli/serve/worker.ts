@@ -3,14 +3,14 @@
 import { rmSync } from 'node:fs';
 import { FIRST_SHARD } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
-import type { Log, LogLine } from '../../runtime/log.ts';
+import type { LogLine } from '../../runtime/log.ts';
 import { version } from '../../version.ts';
 import { Channel, type Call, type Port } from '../../cluster/workers/channel.ts';
 import { Membership, type MemberCalls, type WorkerSlot } from '../../cluster/workers/membership.ts';
 import { remoteFiles, type FileCalls, type UploadCalls } from '../../cluster/workers/shared-files.ts';
 import { RemoteStore, type StoreCalls } from '../../cluster/workers/shared-store.ts';
 import type { Config } from '../config/config.ts';
-import { createLog } from './log.ts';
+import { createLog, type LeveledLog } from './log.ts';
 import type { RunningServer } from './serve.ts';
 import { explainError } from '../data/server-error.ts';
 
@@ -31,6 +31,7 @@ export interface WorkerCalls extends UploadCalls {
   start(assignment: Assignment): Promise<WorkerAddresses>;
   setMembers(names: readonly string[]): void;
   ping(): void;
+  reconfigure(config: Config): Promise<void>;
   renewCertificates(): Promise<void>;
   readGroups(): Promise<void>;
   stop(): Promise<void>;
@@ -49,6 +50,7 @@ export function runWorker(): void {
   // A terminal or a service manager signals every process of the server; the primary sees to the order.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
   let cluster: Membership | undefined;
+  let ownLog: LeveledLog | undefined;
   let server: Promise<RunningServer> | undefined;
   const channel: Channel<WorkerCalls, PrimaryCalls> = new Channel<WorkerCalls, PrimaryCalls>(process as Port, {
     async start({ config, slot, secret, version: running }) {
@@ -57,7 +59,7 @@ export function runWorker(): void {
       // A primary that was killed has left the sockets' directory behind.
       process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
       const store = new RemoteStore(call);
-      const log = logOf(config, slot, call);
+      const log = (ownLog = logOf(config, slot, call));
       cluster = new Membership(slot, secret, call);
       const surroundings = {
         log,
@@ -78,6 +80,10 @@ export function runWorker(): void {
     setMembers: (names) => cluster?.setMembers(names),
     ping: () => {},
     nextPiece: (upload) => fileStorage.nextPiece(upload),
+    async reconfigure(config) {
+      ownLog?.setLevel(config.logLevel);
+      await (await server)?.reconfigure(config);
+    },
     renewCertificates: async () => (await server)?.renewCertificates(),
     readGroups: async () => (await server)?.readGroups?.(),
     stop: async () => (await server)?.stop(),
@@ -93,7 +99,7 @@ const addressesOf = ({ addresses, inspector }: RunningServer): WorkerAddresses =
 });
 
 /** A worker's log, in which each line names the worker. Standard error is that of the primary. */
-function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): Log {
+function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<PrimaryCalls>): LeveledLog {
   const log = createLog({
     level,
     plain: process.stderr.isTTY,
@@ -103,5 +109,5 @@ function logOf({ logLevel: level }: Config, { shard }: WorkerSlot, call: Call<Pr
     (line: LogLine): LogLine =>
     (facts, sentence) =>
       line({ worker: shard, ...facts }, sentence);
-  return { debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
+  return { ...log, debug: named(log.debug), info: named(log.info), warn: named(log.warn), error: named(log.error) };
 }

@@ -1,6 +1,7 @@
 /** One process of a cluster, without I/O: its pre-authentication core, its homes, its edge and its links. To a driver
  *  it is one core; the same inputs at the same times give the same effects and frames. Not here: who is there and has
  *  which shard (cluster.ts), promises and clocks (member.ts). @module */
+import type { ReloadableConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { Input, Order, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
@@ -60,6 +61,8 @@ export class Node implements Core {
   readonly #observers = new Map<Observer, WeakMap<Core, () => void>>();
   /** The last order that named groups, which new homes are given. */
   #groups: Order | undefined;
+  /** The keys that have changed since the start, which new homes are given too. */
+  #config: ReloadableConfig | undefined;
 
   constructor(options: NodeOptions) {
     this.#options = options;
@@ -216,6 +219,9 @@ export class Node implements Core {
       case 'groups.changed':
         if (told.groups !== undefined) this.#groups = told;
         return this.#hosted.forEach((hosted) => hosted.feed(told));
+      case 'config.changed':
+        this.#config = { ...this.#config, ...told.config };
+        return this.#hosted.forEach((hosted) => hosted.feed(told));
       default:
         return this.#hosted.get(PRE_AUTH)?.feed(told);
     }
@@ -279,6 +285,7 @@ export class Node implements Core {
     this.#hosted.set(shard, hosted);
     for (const [observer, stops] of this.#observers) stops.set(hosted.core, hosted.core.observe(observer));
     if (shard !== PRE_AUTH) this.#dispatcher.sendToAll(['taken', shard, epoch]);
+    if (this.#config !== undefined) hosted.feed({ type: 'config.changed', config: this.#config });
     if (this.#groups !== undefined) hosted.feed(this.#groups);
     hosted.open();
   }

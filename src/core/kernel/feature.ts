@@ -230,3 +230,13 @@ export interface Feature {
    *  @param origin where the peer comes from */
   beforeAuthentication?(host: Host, iq: Element, origin: string): Task<IqAnswer> | undefined;
 }
+
+/** An extension whose `stanza` may be `async`. Every {@link Feature} is one. */
+export interface AsyncFeature extends Omit<Feature, 'stanza'> {
+  /** As that of a {@link Feature}. Until the promise settles, what the sender has sent next waits (RFC 6120 §10.1).
+   *  If it is rejected or late, the sender gets `internal-server-error` and nobody gets the stanza. After the first
+   *  `await`, `host.submit` and `host.request` throw. */
+  stanza?(host: Host, entering: EnteringStanza): StanzaVerdict | Task<StanzaVerdict> | Promise<StanzaVerdict | void>;
+  /** How long the promise may take, in milliseconds; 5,000 unless given. */
+  readonly stanzaTimeoutMs?: number;
+}

@@ -11,6 +11,7 @@ import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
 import type { Decision, Fate, FollowUp, Refusal, Removal, Transition } from './observer.ts';
 import { SharedGroups } from '../groups.ts';
+import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
 import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
@@ -27,12 +28,14 @@ import { TaskRunner } from './task-runner.ts';
 /** Accounts of which it is remembered when they were there last. */
 const MOST_REMEMBERED = 10_000;
 
+const outsideStep = 'an extension can send only while the core calls it; after an await, send through the server';
+
 export class Kernel extends TaskRunner implements Host {
-  readonly config: CoreConfig;
-  readonly features: readonly Feature[];
+  config: CoreConfig;
+  features: readonly Feature[];
   /** Those that are asked about stanzas. */
   readonly interceptors: readonly Feature[];
-  readonly extensions: Extensions;
+  extensions: Extensions;
   /** Absent where push notifications are switched off. */
   push: Push | undefined;
   /** Absent where this core is the whole server. */
@@ -99,6 +102,8 @@ export class Kernel extends TaskRunner implements Host {
   onRemoval: ((removal: Removal) => void) | undefined;
   /** The server says goodbye to its clients, and will to other servers once they have left. */
   isStopping = false;
+  /** No step is running, so nobody would carry out an effect. */
+  isBetweenSteps = false;
   #lastGeneration = 0;
   readonly #timers = new Map<string, () => void>();
 
@@ -116,6 +121,13 @@ export class Kernel extends TaskRunner implements Host {
     this.extensions = new Extensions(this);
   }
 
+  /** Replaces the configuration and the extensions. The interceptors and services stay. */
+  reconfigure(config: CoreConfig, features: readonly Feature[]): void {
+    this.config = config;
+    this.features = features;
+    this.extensions = new Extensions(this);
+  }
+
   /** How many timers run. */
   get timers(): number {
     return this.#timers.size;
@@ -127,10 +139,12 @@ export class Kernel extends TaskRunner implements Host {
   }
 
   submit(stanza: Element): void {
+    invariant(!this.isBetweenSteps, outsideStep);
     this.wiring.submit(stanza);
   }
 
   request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void {
+    invariant(!this.isBetweenSteps, outsideStep);
     this.wiring.request(question, answered);
   }
 

@@ -9,6 +9,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { deliver, route } from '../kernel/destination.ts';
+import { unpromised } from '../kernel/promised.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -50,7 +51,7 @@ function askFrom(kernel: Kernel, index: number, entering: EnteringStanza, onward
     restore(verdict, feature.name);
     return askFrom(kernel, index + 1, { ...entering, stanza: verdict }, onward);
   };
-  const verdict = feature.stanza(kernel, entering);
+  const verdict = unpromised(feature, entering.stanza, feature.stanza(kernel, entering));
   if (!isTask(verdict)) return proceed(verdict);
   return (function* (): Task {
     const rest = proceed(yield* verdict);

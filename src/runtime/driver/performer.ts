@@ -4,7 +4,9 @@
 import { availableParallelism } from 'node:os';
 import type { Effect, UserAgent } from '../../core/effect.ts';
 import type { ConnectFailure, Input, StreamId } from '../../core/input.ts';
-import type { Credentials, Store, StoreRequest } from '../../core/store/store.ts';
+import { isVerdictRequest } from '../../core/kernel/promised.ts';
+import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
+import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { FairQueue } from './fair-queue.ts';
 import type { Log } from '../log.ts';
@@ -189,6 +191,7 @@ export class Performer {
 
   #ask({ request, operation, after }: Extract<Effect, { type: 'store' }>, cause: StreamId | undefined): void {
     this.#asked += 1;
+    if (isVerdictRequest(operation)) return this.#awaitVerdict(request, operation, cause);
     if (after === undefined) return this.#askStore(request, operation, cause);
     this.#sent(after).then(
       (isSent) => (isSent ? this.#askStore(request, operation, cause) : this.#answer({ type: 'store.failed', request }, cause)),
@@ -200,6 +203,28 @@ export class Performer {
     attempt(() => this.#options.store.perform(operation)).then(
       (reply) => this.#answer({ type: 'store.replied', request, reply }, cause),
       (error: unknown) => this.#fail(request, operation.op, cause, error));
+  }
+
+  /** Answers once: with the verdict of an asynchronous extension, or with null when that fails or is late. */
+  #awaitVerdict(request: number, { extension, verdict, timeoutMs }: VerdictRequest, cause: StreamId | undefined): void {
+    const timer = `verdict ${request}`;
+    let isAnswered = false;
+    const answer = (reply: VerdictReply): void => {
+      if (isAnswered) return;
+      isAnswered = true;
+      this.#timers.cancel(timer);
+      this.#answer({ type: 'store.replied', request, reply: reply as unknown as StoreReply }, cause);
+    };
+    const refuse = (facts: object, problem: string): void => {
+      if (isAnswered) return;
+      this.#options.log.error({ ...facts, extension, stream: cause }, `${problem}; a stanza was refused`);
+      answer(null);
+    };
+    this.#timers.start(timer, timeoutMs, () => refuse({ timeoutMs }, 'a filter has not answered in time'));
+    verdict.then(
+      (given) => answer({ verdict: given }),
+      (error: unknown) => refuse({ err: error }, 'a filter has failed'),
+    );
   }
 
   /** Whether all that was sent over a stream has left the process; false when the stream ended first. */

@@ -27,6 +27,7 @@ function acted({ renewal = (): Promise<void> => Promise.resolve(), start = (): P
         addresses,
         failure,
         stop: () => (did.push('stop'), stopped.promise),
+        reconfigure: async () => {},
         renewCertificates: () => (did.push('renew'), renewal()),
       };
     },

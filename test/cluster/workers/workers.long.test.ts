@@ -2,7 +2,7 @@
  *  @module */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
@@ -115,6 +115,32 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     expect(server.complaints).toEqual([]);
   });
 
+  test('applies a changed list of administrators in every worker, and in one that replaces another', async () => {
+    const names = await pair('chief');
+    const settings = JSON.parse(readFileSync(server.config, 'utf8'));
+    const reloads = (): number => server.log.filter(({ msg }) => String(msg).endsWith('applied: admins')).length;
+    const appoint = async (admins: readonly string[]): Promise<void> => {
+      const before = reloads();
+      writeFileSync(server.config, JSON.stringify({ ...settings, admins: admins.map((name) => `${name}@localhost`) }));
+      process.kill(server.pid, 'SIGHUP');
+      await expect.poll(reloads, patience).toBe(before + 1);
+    };
+    const answerTo = async (name: string): Promise<string | undefined> => {
+      const node = 'http://jabber.org/protocol/admin#get-registered-users-num';
+      const client = await server.online(name);
+      const command = `<command xmlns="http://jabber.org/protocol/commands" node="${node}"/>`;
+      client.send(`<iq id="count" type="set" to="localhost">${command}</iq>`);
+      const answer = (await until(client, 'id="count"')).at(-1);
+      client.drop();
+      return answer?.attrs['type'];
+    };
+    await appoint(names);
+    await server.replace(1, 'SIGKILL');
+    expect(await Promise.all(names.map(answerTo))).toEqual(['result', 'result']);
+    await appoint([]);
+    expect(await Promise.all(names.map(answerTo))).toEqual(['error', 'error']);
+  });
+
   test('loses no message when a worker is killed amid a chat (XEP-0198 §5)', async () => {
     const names = await pair('lover');
     const port = Number((await server.addresses)['c2s']?.split(':')[1]);
@@ -168,7 +194,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     expect([await server.ended, server.directories, server.complaints]).toEqual([
       0,
       [],
-      ['a worker has died', 'a worker has died'],
+      Array(3).fill('a worker has died'),
     ]);
   });
 });
