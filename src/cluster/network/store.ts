@@ -14,6 +14,7 @@ export interface NodeStore extends FullStore, AccountLocks {
     request: { readonly op: O } & KnownOperations[O]['request'],
   ): Promise<KnownOperations[O]['reply']>;
   domains(): Promise<readonly KeptDomain[]>;
+  problem(): Promise<string | undefined>;
   /** Settles, with the reason, when the node has lost its membership and may not join again. */
   readonly failure: Promise<Error>;
 }
@@ -29,6 +30,7 @@ export function nodeStore(present: () => Incarnation, ending: Pick<NodeStore, 'f
     keepsRecoveryNotes: true,
     perform: (request) => present().store.perform(request),
     domains: () => present().store.domains(),
+    problem: () => present().store.problem(),
     withLock: (account, change) => withLock(present(), account, change),
   };
 }

@@ -2,15 +2,18 @@
  *  connection, so there is an epoch too: each new owner raises it, and each transaction checks it first. Not here: the
  *  transactions (fence.ts), a database that nodes share (cluster/). @module */
 import { randomUUID } from 'node:crypto';
+import { connected } from './connected.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, stateOf } from './failure.ts';
-import { connected, Fence, fenceFunction } from './fence.ts';
+import { Fence, fenceFunction } from './fence.ts';
 import { migrate, replaceFunctions } from './migrate.ts';
-import type { PostgresStoreOptions } from './options.ts';
+import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
 import { endIncarnations, hasLapsed, lock, raiseEpoch, thisProcess } from './ownership.ts';
 import { functionsOf } from './procedures.ts';
 
 const noTable = '42P01';
+/** The least time for the first commit, which may have a migration to write. */
+const leastCommitMs = 5_000;
 
 /** A database that this process owns.
  *  @internal */
@@ -38,7 +41,10 @@ export class Claim extends Fence {
         functionsOf('alone') + fenceFunction('_epoch bigint', 'shard', 'id = 0 AND epoch = _epoch'),
       );
       const epoch = await raiseEpoch(connection, thisProcess());
-      await connection.run('COMMIT');
+      await connection.within(
+        Math.max(leastCommitMs, options.patienceMs ?? defaultPatienceMs),
+        connection.run('COMMIT'),
+      );
       return new Claim(options, name, epoch, connection);
     });
   }

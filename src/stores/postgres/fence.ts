@@ -1,8 +1,9 @@
 /** The transactions of one writer. Each begins at the fence: a row that is there only as long as the writer may write.
  *  The row also counts commits, which tells a writer that comes back what became of its last one. Not here: whose row
  *  it is (claim.ts, cluster/incarnation-fence.ts), when it comes back (store.ts). @module */
-import { Connection } from './connection.ts';
-import { failureOf, isContention, isRefusal, stateOf } from './failure.ts';
+import { connected } from './connected.ts';
+import type { Connection } from './connection.ts';
+import { failureOf, isContention, isFault, isRefusal, stateOf } from './failure.ts';
 import type { DatabaseFailure } from './failure.ts';
 import type { PostgresStoreOptions } from './options.ts';
 import { define } from './procedure.ts';
@@ -26,11 +27,12 @@ export const fenceFunction = (key: string, table: string, condition: string): st
   );
 
 /** What became of a group. `lost`: the connection is of no use any more; with `answers` the group may have been
- *  committed. `contended`: another transaction was in its way, and nothing was kept.
+ *  committed. `contended`: another transaction was in its way, and nothing was kept. `faulted`: refused for a reason
+ *  that lies in the database and not in the request.
  *  @internal */
 export type Attempt =
   | { readonly type: 'done'; readonly answers: readonly unknown[] }
-  | { readonly type: 'refused' | 'contended'; readonly failure: DatabaseFailure }
+  | { readonly type: 'refused' | 'contended' | 'faulted'; readonly failure: DatabaseFailure }
   | { readonly type: 'lost'; readonly failure: DatabaseFailure; readonly answers?: readonly unknown[] };
 
 /** The name of the fence function in the database, and its first argument. */
@@ -93,7 +95,7 @@ export abstract class Fence {
           () => false,
         ));
       if (!isUndone) return { type: 'lost', failure };
-      return { type: isContention(error) ? 'contended' : 'refused', failure };
+      return { type: isContention(error) ? 'contended' : isFault(error) ? 'faulted' : 'refused', failure };
     }
   }
 
@@ -131,22 +133,5 @@ export abstract class Fence {
       `[${requests.join()}]`,
     );
     return rows.map(({ fenced }) => fenced);
-  }
-}
-
-/** Does something with a new connection, which stays open unless that fails.
- *  @internal */
-export async function connected<T>(
-  options: PostgresStoreOptions,
-  name: string,
-  work: (connection: Connection) => Promise<T>,
-): Promise<T> {
-  let connection: Connection | undefined;
-  try {
-    connection = await Connection.open(options, name);
-    return await work(connection);
-  } catch (error) {
-    await connection?.close();
-    throw failureOf(options.url, error);
   }
 }

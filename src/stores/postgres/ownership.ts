@@ -27,6 +27,11 @@ export const hasLapsed = `renewed + lease < ${now}`;
 export const thisProcess = (): string =>
   `process ${process.pid} on ${hostname()}, since ${new Date().toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
+/** Gives a row if the holder of the lock waits for a standby. Its process may have been killed long ago. */
+const holderAwaitsStandby = `
+  SELECT FROM pg_locks JOIN pg_stat_activity USING (pid)
+  WHERE locktype = 'advisory' AND granted AND datname = current_database() AND wait_event = 'SyncRep'`;
+
 /** Takes the lock of the database, by default for as long as the connection lasts.
  *  @throws (rejects) DatabaseFailure when another process keeps it
  *  @internal */
@@ -50,7 +55,9 @@ export async function lock(
     const [shard] = await connection
       .withTimeout(connection.rows<{ holder: string }>('SELECT holder FROM shard'))
       .catch(() => []);
-    throw new DatabaseFailure(url, `is in use by ${shard?.holder ?? 'another process'}`, 'owner');
+    const stuck = await connection.withTimeout(connection.rows(holderAwaitsStandby)).catch(() => []);
+    const note = stuck.length === 0 ? '' : ', whose connection waits for a synchronous standby';
+    throw new DatabaseFailure(url, `is in use by ${shard?.holder ?? 'another process'}${note}`, 'owner');
   }
 }
 

@@ -139,6 +139,13 @@ export const migrations: readonly string[] = [
   ALTER TABLE archive ADD COLUMN former_id text;
   CREATE UNIQUE INDEX archive_former_id ON archive (former_id, owner) WHERE former_id IS NOT NULL;
   `,
+  `
+  -- A table in a publication refuses updates and deletes unless it has a primary key or a replica identity. These three
+  -- have no index that could serve as one.
+  ALTER TABLE waystate_version REPLICA IDENTITY FULL;
+  ALTER TABLE retired REPLICA IDENTITY FULL;
+  ALTER TABLE document REPLICA IDENTITY FULL;
+  `,
 ];
 
 /** The schema of this release, and the oldest whose nodes can go on working in it. A migration that takes from them

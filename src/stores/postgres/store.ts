@@ -8,9 +8,10 @@ import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
 import { Claim } from './claim.ts';
+import { warnOfRisks } from './diagnostics.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { Fence } from './fence.ts';
-import type { PostgresStoreOptions } from './options.ts';
+import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
 import { replyOf, textOf } from './procedures.ts';
 import type { AdminQuery } from './procedures.ts';
 import { Queue } from './queue.ts';
@@ -42,6 +43,8 @@ export class GroupedStore implements FullStore {
   #wake = (): void => {};
   /** Why no request is taken any more. */
   #refusal: Error | undefined;
+  /** Why writes fail or wait at the moment. */
+  #problem: DatabaseFailure | undefined;
   #clearing: NodeJS.Timeout | undefined;
 
   constructor(fence: Fence, options: PostgresStoreOptions) {
@@ -56,6 +59,7 @@ export class GroupedStore implements FullStore {
 
   /** @throws (rejects) DatabaseFailure */
   static async open(options: PostgresStoreOptions): Promise<GroupedStore> {
+    await warnOfRisks(options);
     return new GroupedStore(await Claim.take(options), options);
   }
 
@@ -68,6 +72,11 @@ export class GroupedStore implements FullStore {
   /** The domains that have accounts or rooms in the store. */
   domains(): Promise<readonly KeptDomain[]> {
     return this.#query('domains') as Promise<readonly KeptDomain[]>;
+  }
+
+  /** Why the store can't write at the moment, in one sentence; undefined while it can. */
+  async problem(): Promise<string | undefined> {
+    return this.#problem?.message;
   }
 
   close(): Promise<void> {
@@ -100,7 +109,7 @@ export class GroupedStore implements FullStore {
 
   /** The time up to which pending requests have timed out. */
   get #overdue(): number {
-    return performance.now() - (this.#options.patienceMs ?? 30_000);
+    return performance.now() - (this.#options.patienceMs ?? defaultPatienceMs);
   }
 
   async #work(): Promise<void> {
@@ -127,10 +136,14 @@ export class GroupedStore implements FullStore {
    *  savepoint. One that has met the locks of another writer is halved too, since a smaller one holds fewer; a single
    *  request is tried again. */
   async #runGroup(group: readonly Pending[]): Promise<Outage | undefined> {
+    // After a fault the heartbeat writes, since a server that is not ready may get no request that would.
+    const writes = group.length === 0 ? this.#problem !== undefined : group.some((request) => request.writes);
     const attempt = await this.#fence.attempt(
       group.map(({ text }) => text),
-      group.some(({ writes }) => writes),
+      writes,
     );
+    if (attempt.type === 'lost' || attempt.type === 'faulted') this.#problem = attempt.failure;
+    else if (attempt.type === 'done' && writes) this.#problem = undefined;
     if (attempt.type === 'lost')
       return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
     if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
@@ -155,12 +168,13 @@ export class GroupedStore implements FullStore {
         if (outcome) this.#queue.answer(doubted ?? []);
         // Requests expire after a reconnection too, or one that breaks each connection would be tried for ever.
         this.#queue.expire(failure, overdue);
+        this.#problem = undefined;
         this.#watch();
         return log?.info({ afterMs: Math.round(performance.now() - since) }, 'the connection to the database is back');
       }
       if (outcome.matter === 'content') return this.#fail(outcome);
       if (outcome.message !== failure.message) log?.warn({ reason: outcome.message }, 'the database is still away');
-      failure = outcome;
+      this.#problem = failure = outcome;
       // A refusal says that nothing was kept. Where that is not known, the server must not go on as if it were.
       if (doubted === undefined) this.#queue.expire(failure, overdue);
       else if (since <= overdue)

@@ -15,7 +15,7 @@ const programs = globSync('/usr/lib/postgresql/*/bin/initdb').map(dirname).sort(
 export const isInstalled = programs !== '';
 
 /** PostgreSQL refuses to run as root; then it runs as nobody. */
-const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
+export const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
 /** Of the user `waystate`, who is no superuser and owns the database `waystate`. It is asked for over TCP only. */
 export const password = 'wh@t/light #breaks';

@@ -2,9 +2,9 @@
  *  time. Not here: which nodes are compatible (src/cluster/network/compatibility.ts). @module */
 import { shardOf } from '../../../core/shards.ts';
 import { startNumbers } from '../archive.ts';
+import { connected } from '../connected.ts';
 import type { Connection } from '../connection.ts';
 import { isContention } from '../failure.ts';
-import { connected } from '../fence.ts';
 import { migrate } from '../migrate.ts';
 import type { PostgresStoreOptions } from '../options.ts';
 import {

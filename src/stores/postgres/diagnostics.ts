@@ -1,0 +1,60 @@
+/** Finds the risks in a setup of PostgreSQL that works. It takes no lock and changes nothing, so it can run beside a
+ *  server. @module */
+import { Connection } from './connection.ts';
+import { failureOf } from './failure.ts';
+import type { DatabaseOptions } from './options.ts';
+import { databaseName, readUrl } from './url.ts';
+
+/** Connects to a database, and gives a warning for each risk.
+ *  @throws (rejects) DatabaseFailure when it can't connect
+ *  @internal */
+export async function risksOf(options: DatabaseOptions): Promise<readonly string[]> {
+  const [url, name] = [readUrl(options.url), databaseName(options.url)];
+  const risks: string[] = [];
+  if (url?.files.ca === undefined && url?.hosts.some(({ sslmode }) => sslmode === 'verify-ca')) {
+    risks.push(
+      'With sslmode=verify-ca and no sslrootcert, anybody who has a certificate from a public authority, for any '
+        + `name, can pose as the ${name}: use sslmode=verify-full.`,
+    );
+  }
+  const connection = await Connection.openPlain(options, 'waystate');
+  try {
+    if (await connection.withTimeout(isPooledByTransaction(connection))) {
+      risks.push(
+        `The ${name} is behind a pooler in transaction mode, so a second server can take its lock, and Waystate's `
+          + 'settings leak to other clients of the pool: connect directly, or use pool_mode = session.',
+      );
+    }
+    return risks;
+  } catch (error) {
+    throw failureOf(options.url, error);
+  } finally {
+    await connection.close();
+  }
+}
+
+/** Logs the risks of a database, if the options have a log.
+ *  @throws (rejects) DatabaseFailure when it can't connect
+ *  @internal */
+export async function warnOfRisks(options: DatabaseOptions): Promise<void> {
+  if (options.log === undefined) return;
+  for (const risk of await risksOf(options)) options.log.warn({}, risk);
+}
+
+/** In session mode each client keeps a server process of its own. In transaction mode two clients that take turns get
+ *  the same process, or one client gets several, whichever order the pooler hands them out in. */
+async function isPooledByTransaction(connection: Connection): Promise<boolean> {
+  const pidOf = async (client: Connection): Promise<number> =>
+    (await client.row<{ pid: number }>('SELECT pg_backend_pid() AS pid')).pid;
+  const first = await pidOf(connection);
+  if (first === connection.announcedPid) return false;
+  return (
+    connection
+      .withSibling(async (sibling) => {
+        const other = await pidOf(sibling);
+        return other === first || (await pidOf(sibling)) !== other || (await pidOf(connection)) !== first;
+      })
+      // A pool of one in session mode has no process for the second client.
+      .catch(() => false)
+  );
+}
