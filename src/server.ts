@@ -12,6 +12,8 @@ export type { PostgresStoreOptions } from './stores/postgres/options.ts';
 export { startServer } from './runtime/server.ts';
 export type { RunningServer, ServerOptions } from './runtime/server.ts';
 export type { DriverOptions, TraceListener } from './runtime/driver/driver.ts';
+export type { LoginProtection } from './runtime/logins/guard.ts';
+export type { CountAttempt, ThrottleOptions } from './runtime/logins/throttle.ts';
 export type { Connect } from './runtime/driver/performer.ts';
 export type { ListenerAddress, ListenerKind } from './runtime/listeners/listener.ts';
 export type { WebSocketOptions } from './runtime/listeners/http-door.ts';

@@ -6,6 +6,7 @@ import {
   changePassword,
   listAccounts,
   removeAccount,
+  setDisabled,
   type AccountContext,
   type AccountOptions,
 } from './commands/account.ts';
@@ -94,6 +95,10 @@ takesPassword(
     )
     .option('--keep-sessions', 'Keep the open sessions of the account.'),
 );
+accountCommand('disable', 'End the sessions of an account and refuse its logins. Its data stays.', (context, jid) =>
+  setDisabled(context, jid, true),
+);
+accountCommand('enable', 'Let a disabled account log in again.', (context, jid) => setDisabled(context, jid, false));
 accountCommand('remove', 'Remove an account and all its data.', removeAccount).option(
   '--yes',
   'Remove the account without asking for confirmation.',
@@ -114,7 +119,11 @@ addConfigOptions(
 addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), [
   'domain',
   ...storeKeys,
-]).action((_options, command: Command) => report(listAccounts(contextOf(command))));
+])
+  .option('--disabled', 'List only the disabled accounts.')
+  .action(({ disabled = false }: { readonly disabled?: boolean }, command: Command) =>
+    report(listAccounts(contextOf(command), disabled)),
+  );
 
 program
   .command('store')

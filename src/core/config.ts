@@ -160,6 +160,11 @@ export interface CoreConfig extends AccountLimits {
   readonly home?: { readonly shards: number; readonly shard: number; readonly epoch: number };
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
+  /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,
+   *  as `startServer` does with `loginProtection`. */
+  readonly disablesAccounts?: boolean;
+  /** How many messages an account takes from strangers in an hour; any number unless given. */
+  readonly strangerMessagesPerHour?: number;
   /** Without it, nobody outside this server can be reached. */
   readonly federation?: FederationConfig;
   /** Without it there are no rooms. */

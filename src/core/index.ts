@@ -4,7 +4,7 @@
 export { createCore } from './server.ts';
 export type { Census, Core } from './server.ts';
 export type { Observer, Fate, Transition, Decision, Removal, RouteView, Place } from './kernel/observer.ts';
-export type { FollowUp, FollowUpEvent, MessageName, Refusal } from './kernel/observer.ts';
+export type { AuditEntry, FollowUp, FollowUpEvent, MessageName, Refusal } from './kernel/observer.ts';
 export type { DenyingItem, FateReason } from './kernel/reason.ts';
 export type { Wait, WaitingMessage } from './kernel/wait.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';

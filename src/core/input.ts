@@ -107,8 +107,9 @@ export type Order =
   /** The account is to be removed, with all that belongs to it here and in the eyes of others (XEP-0077 §3.2). What comes of it is told to
    *  observers (`onRemoval`). */
   | { readonly type: 'account.removing'; readonly account: BareJid }
-  /** It has another password: whoever got in with the old one is out. */
-  | { readonly type: 'password.changed'; readonly account: BareJid }
+  /** It has another password: whoever got in with the old one is out. With `isDisabled` no password lets anybody
+   *  in, and the sessions are told that. */
+  | { readonly type: 'password.changed'; readonly account: BareJid; readonly isDisabled?: boolean }
   /** Other accounts are to see each other without asking; without `groups` there are other accounts than before. */
   | { readonly type: 'groups.changed'; readonly groups?: Groups }
   /** These keys of the configuration have other values from now on. */

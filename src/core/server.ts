@@ -258,7 +258,7 @@ function dispatch(
     case 'account.removing':
       return kernel.run(removeAccount(kernel, input.account), (isRemoved) => void (isRemoved && kernel.expel(input.account)), () => {});
     case 'password.changed':
-      return lockOut(kernel, input.account);
+      return lockOut(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
       return regroupLater(kernel, input.groups);
     case 'errand.arrived': // only a home has a request queue

@@ -10,11 +10,17 @@ export function isLoopback(host: string): boolean {
   return address === 'localhost' || address === '::1' || /^127\.\d+\.\d+\.\d+$/.test(address);
 }
 
+/** An address as people and firewalls write it: IPv4 without the prefix of an IPv6 socket, and no zone. */
+export const plainAddress = (address: string): string => address.replace(mapped, '').replace(/%.*$/, '');
+
+/** The address for a network of {@link networkOf}, in a log. */
+export const networkText = (network: string): string => (network.includes(':') ? `${network}::/64` : network);
+
 /** The name under which the connections of an address are counted: an IPv4 address itself, and for
  *  IPv6 its /64, of which one host has every address to choose from. */
 export function networkOf(address: string): string {
   if (!address.includes(':')) return address;
-  const plain = address.replace(mapped, '').replace(/%.*$/, '');
+  const plain = plainAddress(address);
   if (!isIPv6(plain)) return plain;
   const [head = '', tail] = plain.split('::');
   const first = head === '' ? [] : head.split(':');

@@ -5,8 +5,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
+import type { AuditEntry } from '../core/kernel/observer.ts';
 import type { Input, Order } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
+import { networkText } from './address.ts';
 import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
@@ -87,12 +89,13 @@ export interface RunningServer {
   removeAccount(account: BareJid): Promise<boolean>;
   /** Ends every session of an account that you have given another password: whoever got in with the old one is out. They hear the
    *  stream error `reset` (RFC 6120 §4.9.3.16). The account's devices get no push notifications until they enable them again.
+   *  @param reason with `disabled` they hear instead that the account has been disabled
    *  @example
    *  async function lockOut(server: RunningServer, store: Store, account: BareJid): Promise<void> {
    *    await store.perform({ op: 'credentials.write', account, credentials: await deriveCredentials('known to nobody') });
    *    server.endSessions(account);
    *  } */
-  endSessions(account: BareJid): void;
+  endSessions(account: BareJid, reason?: 'disabled'): void;
   /** Lets accounts see each other without asking: each member of a group has the others as contacts. Call it again, without groups, when you have made an account yourself and it
    *  is to be there before its first login.
    *  @param groups members by the name of the group, bare JIDs or `@all`; the ones that there are unless given, none with `{}`
@@ -146,11 +149,13 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   });
   warnOfNoMechanism(options, listeners.addresses.map(({ kind }) => kind));
   const removals = new Removals(options.core, driver);
+  const stopAudit = options.core.observe?.({ onAudit: (entry) => logAudit(options, entry) });
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     listeners.refuse();
     await driver.stop(options.stopTimeoutMs ?? stopGraceMs + lingerOf(limits));
     removals.stop();
+    stopAudit?.();
     outgoing.close();
     await stopFiles();
     await listeners.close();
@@ -167,7 +172,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       driver.feed({ type: 'stanza.submitted', element: stanzaOf(stanza) });
     },
     removeAccount: (account) => (stopping === undefined ? removals.remove(account) : Promise.reject(new Error('the server has been stopped'))),
-    endSessions: (account) => driver.feed({ type: 'password.changed', account }),
+    endSessions: (account, reason) =>
+      driver.feed({ type: 'password.changed', account, ...(reason === 'disabled' && { isDisabled: true }) }),
     setGroups: (groups) => driver.feed({ type: 'groups.changed', ...(groups && { groups }) }),
     renew(pair, authorities) {
       if (tls === undefined) throw new Error('there is no certificate to renew');
@@ -176,6 +182,11 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     },
     stop: () => (stopping ??= stop()),
   };
+}
+
+function logAudit({ log }: ServerOptions, { by, origin, action, targets }: AuditEntry): void {
+  const sentence = action.startsWith('report-') ? 'abuse report' : 'administrative action';
+  log.info({ address: origin && networkText(origin), by, action, targets }, sentence);
 }
 
 /** A store of the first release goes on working; whoever runs it is to know what its users lack. */

@@ -31,7 +31,7 @@ describe('command line: what it says of itself', () => {
       expect([code, stderr]).toEqual([0, '']);
       return `\`\`\`text\n${stdout.trim()}\n\`\`\``;
     });
-    expect(fresh.match(/^Usage: /gm)).toHaveLength(15);
+    expect(fresh.match(/^Usage: /gm)).toHaveLength(fresh.match(/^#{2,3} waystate\b/gm)?.length ?? NaN);
     for (const { flags } of configOptions) expect(fresh).toContain(flags);
     await expect(fresh).toMatchFileSnapshot(page.pathname);
   });

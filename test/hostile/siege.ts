@@ -72,7 +72,9 @@ export function besiege(settings: { readonly limits?: JsonObject } & JsonObject 
 function configOf({ limits = {}, ...settings }: { readonly limits?: JsonObject } & JsonObject): ReturnType<typeof parseConfig> {
   const config = {
     memory: true, host: '127.0.0.1', ports: { c2s: 0, c2sTls: 0, http: 0, https: 0 }, insecurePlain: true, openRegistration: true,
-    auth: { iterations: 4096 }, drainTimeoutMs: 50, ...settings, limits: { closeTimeoutMs: 150, lingerMs: 1_500, ...limits },
+    // Attackers and users share one address here, so wrong passwords would delay everybody.
+    auth: { iterations: 4096, maxDelayMs: 0 },
+    drainTimeoutMs: 50, ...settings, limits: { closeTimeoutMs: 150, lingerMs: 1_500, ...limits },
   };
   return parseConfig(JSON.stringify(config), 'config.json');
 }

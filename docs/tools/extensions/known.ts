@@ -61,6 +61,7 @@ export const knownXeps: readonly KnownXep[] = [
   ['0359', 'Unique and Stable Stanza IDs', '0.7.0'],
   ['0363', 'HTTP File Upload', '1.2.0'],
   ['0368', 'SRV records for XMPP over TLS', '1.1.0'],
+  ['0377', 'Blocking Command Reports', '0.4.1'],
   ['0386', 'Bind 2', '1.1.0'],
   [
     '0388',

@@ -69,9 +69,18 @@ export const removeAccount = (context: AccountContext, text: string, options: Ac
     return within(context.config, async (accounts) => ((await accounts.remove(account)) ? done(`Removed the account ${account}.`) : unknown(context.config, account)));
   });
 
+/** `account disable` and `account enable`. */
+export const setDisabled = ({ config }: AccountContext, text: string, isDisabled: boolean): Promise<Outcome> =>
+  withAccount(text, (account) => existing(config) ?? within(config, async (accounts) => {
+    if (!(await accounts.setDisabled(account, isDisabled))) return unknown(config, account);
+    if (!isDisabled) return done(`Enabled the account ${account}.`);
+    return done(`Disabled the account ${account}. Its sessions have ended.`);
+  }));
+
 /** `account list`: the accounts of the domain, one on a line. */
-export const listAccounts = async ({ config }: AccountContext): Promise<Outcome> =>
+export const listAccounts = async ({ config }: AccountContext, onlyDisabled = false): Promise<Outcome> =>
   existing(config) ?? within(config, async (accounts) => {
+    if (onlyDisabled) return done((await accounts.listDisabled(config.domain)).join('\n'));
     const list = await accounts.list(config.domain);
     return list.length > 0 ? done(list.join('\n')) : done(undefined, `There is no account at ${config.domain} yet.`);
   });

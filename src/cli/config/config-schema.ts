@@ -99,6 +99,7 @@ const formats: Readonly<Record<string, string>> = {
   account: 'an account such as juliet@example.org',
   member: 'an account such as juliet@example.org or @all',
   address: 'an IP address or localhost',
+  subnet: 'an IP address, or a network such as 10.0.0.0/8',
   loopback: 'a loopback address such as 127.0.0.1',
   hostname: 'the host name or the IP address of a server',
   target: 'an address such as 127.0.0.3:5269',

@@ -59,10 +59,14 @@ export interface Config extends OtherDomains {
     /** TLS before authentication on loopback too. */
     readonly required: boolean;
   };
-  readonly webSocket: { readonly behindProxy: boolean; readonly origins?: readonly string[]; readonly url?: string };
+  readonly webSocket: {
+    readonly behindProxy: boolean; readonly origins?: readonly string[]; readonly url?: string;
+    readonly trustedProxies?: readonly string[];
+  };
   readonly auth: {
     readonly mechanisms: readonly string[]; readonly anonymous: boolean; readonly iterations: number;
     readonly downgradeProtection?: boolean; readonly tokenDays?: number; readonly tokenLimit?: number;
+    readonly freeFailures?: number; readonly maxDelayMs?: number;
   };
   readonly insecurePlain: boolean;
   /** Set also when `openRegistration` is. */
@@ -74,7 +78,9 @@ export interface Config extends OtherDomains {
   /** Prepared, and of the domain. */
   readonly admins?: readonly string[];
   /** What one account may grow to, and how many may be made from one address in an hour. */
-  readonly accounts: AccountLimits & { readonly registrationsPerHour: number };
+  readonly accounts: AccountLimits & {
+    readonly registrationsPerHour: number; readonly strangerMessagesPerHour?: number;
+  };
   readonly streamManagement?: boolean;
   /** How long clients may be away and come back, and how much is kept for them. */
   readonly resumption?: { readonly seconds: number; readonly longestSeconds: number; readonly pushSeconds: number; readonly sessions: number; readonly queueBytes: number; readonly waitingBytes: number };

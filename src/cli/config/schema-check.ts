@@ -4,6 +4,7 @@
 import { isIP } from 'node:net';
 import { parseBare, prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { isLoopback } from '../../runtime/address.ts';
+import { readSubnet } from '../../runtime/listeners/proxies.ts';
 import { readUrl } from '../../stores/postgres/url.ts';
 import { resolved, type KeyPath, type SchemaNode } from './config-schema.ts';
 import { isHostname, readTarget } from './target.ts';
@@ -23,6 +24,7 @@ export const formats: Readonly<Record<string, (text: string) => boolean>> = {
   target: (text) => readTarget(text) !== undefined,
   loopback: (text) => (text === 'localhost' || isIP(text) !== 0) && isLoopback(text),
   address: (text) => text === 'localhost' || isIP(text) !== 0,
+  subnet: (text) => readSubnet(text) !== undefined,
   origin: (text) => URL.parse(text)?.origin === text,
   websocket: (text) => /^wss?:$/.test(URL.parse(text)?.protocol ?? ''),
   website: (text) => /^https?:$/.test(URL.parse(text)?.protocol ?? '') && !/[?#]/.test(text),

@@ -1,8 +1,10 @@
 /** An operator's operations on accounts: inside the server that has the store, through its control socket, or on the
  *  store alone. Not here: the commands (account.ts), how they reach a server that runs (control.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled, writeDisabled } from '../../core/accounts/disabled.ts';
 import { revocationOf } from '../../core/accounts/push-services.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
+import type { Log } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
 
 /** The accounts of a data directory. */
@@ -13,6 +15,11 @@ export interface Accounts {
   /** @param endsSessions whether to end the sessions that logged in with the old password
    *  @returns false when there is no such account */
   changePassword(account: BareJid, credentials: Credentials, endsSessions: boolean): Promise<boolean>;
+  /** Disables an account and ends its sessions, or enables it again.
+   *  @returns false when there is no such account */
+  setDisabled(account: BareJid, isDisabled: boolean): Promise<boolean>;
+  /** The disabled accounts of a domain. */
+  listDisabled(domain: string): Promise<readonly BareJid[]>;
   /** @returns false when there is no such account */
   remove(account: BareJid): Promise<boolean>;
 }
@@ -38,6 +45,38 @@ export function accountsOf(
       server.endSessions(account);
       return isKnown;
     },
+    async setDisabled(account, isDisabled) {
+      if (!(await store.perform({ op: 'account.read', account })).exists) return false;
+      await store.perform(writeDisabled(account, isDisabled));
+      if (!isDisabled) return true;
+      await store.perform(revocationOf(account));
+      server.endSessions(account, 'disabled');
+      return true;
+    },
+    async listDisabled(domain) {
+      const accounts = await store.perform({ op: 'account.list', domain });
+      const marks = await Promise.all(accounts.map((account) => store.perform(readDisabled(account))));
+      return accounts.filter((_, index) => isDisabledMark(marks[index] ?? null));
+    },
     remove: (account) => server.removeAccount(account),
+  };
+}
+
+/** Logs each change that succeeds, under the name that the same command has for administrators (XEP-0133).
+ *  @param by who makes the changes */
+export function audited(accounts: Accounts, log: Log, by: string): Accounts {
+  const logged = async (action: string, account: BareJid, change: Promise<boolean>): Promise<boolean> => {
+    const isDone = await change;
+    if (isDone) log.info({ by, action, targets: [account] }, 'administrative action');
+    return isDone;
+  };
+  return {
+    ...accounts,
+    add: (account, ...rest) => logged('add-user', account, accounts.add(account, ...rest)),
+    changePassword: (account, ...rest) =>
+      logged('change-user-password', account, accounts.changePassword(account, ...rest)),
+    setDisabled: (account, isDisabled) =>
+      logged(isDisabled ? 'disable-user' : 'reenable-user', account, accounts.setDisabled(account, isDisabled)),
+    remove: (account) => logged('delete-user', account, accounts.remove(account)),
   };
 }

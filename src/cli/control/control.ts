@@ -89,7 +89,7 @@ async function carriedOut(calls: Calls, line: string): Promise<Answer> {
     const { call, given } = JSON.parse(line) as { readonly call: keyof Calls; readonly given: readonly unknown[] };
     if (!Object.hasOwn(calls, call))
       return { error: `the server does not know the call ${call}; it may be another release` };
-    if (call !== 'list' && call !== 'status' && parseBare(String(given[0])) !== given[0])
+    if (!['list', 'listDisabled', 'status'].includes(call) && parseBare(String(given[0])) !== given[0])
       return { error: 'this is not the address of an account' };
     const carryOut = calls[call] as (...given: readonly unknown[]) => Promise<unknown>;
     return { result: await carryOut(...given) };
@@ -120,7 +120,14 @@ export function accountsAt(path: string): Accounts {
     (name: keyof Accounts) =>
     (...given: readonly unknown[]): Promise<never> =>
       callAt(path, name, given);
-  return { list: call('list'), add: call('add'), changePassword: call('changePassword'), remove: call('remove') };
+  return {
+    list: call('list'),
+    listDisabled: call('listDisabled'),
+    setDisabled: call('setDisabled'),
+    add: call('add'),
+    changePassword: call('changePassword'),
+    remove: call('remove'),
+  };
 }
 
 /** The status of a running server. A server that hangs is not waited for. */

@@ -80,6 +80,12 @@ export class Overview {
           await this.#requireHome(account, 'The password is changed, but open sessions may go on');
         return isKnown;
       },
+      setDisabled: async (account, isDisabled) => {
+        const isKnown = await inner.setDisabled(account, isDisabled);
+        if (isKnown && isDisabled)
+          await this.#requireHome(account, 'The account is disabled, but open sessions may go on');
+        return isKnown;
+      },
       remove: async (account) => {
         await this.#requireHome(account, 'Nothing was removed');
         return within(

@@ -9,7 +9,7 @@ import type { KeptDomain } from '../../stores/sqlite/domains.ts';
 import { describe, ownerOf } from '../../stores/sqlite/owner.ts';
 import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
 import { removeOffline, sendUnsent } from '../control/offline-removal.ts';
-import { accountsOf } from '../control/accounts.ts';
+import { accountsOf, audited } from '../control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from '../control/control.ts';
 import type { Engine } from './engine.ts';
@@ -47,13 +47,13 @@ export async function startOperatorServices(
   await sendUnsent(data, domain, (stanza) => server.send(stanza));
   const isServed = (account: BareJid): boolean => account.endsWith(`@${domain}`);
   const accounts = accountsOf(store, {
-    endSessions: (account) => server.endSessions(account),
+    endSessions: (account, reason) => server.endSessions(account, reason),
     setGroups: () => server.setGroups(),
     removeAccount: (account) =>
       isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
   });
   const control = await openControl(
-    { ...(engine.accounts?.(accounts) ?? accounts), status: () => engine.status() },
+    { ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'), status: () => engine.status() },
     data,
   ).catch((error: unknown) => {
     log.warn({ err: error }, "the account commands can't reach this server");

@@ -7,6 +7,7 @@ import { FIRST_SHARD, keepsNotes } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { Log } from '../../runtime/log.ts';
 import { reshardNotes } from '../../stores/reshard.ts';
+import { loginThrottle, type CountAttempt } from '../../runtime/logins/throttle.ts';
 import { version } from '../../version.ts';
 import { Channel, type Call } from '../../cluster/workers/channel.ts';
 import { forkWorker } from '../../cluster/workers/child.ts';
@@ -21,7 +22,7 @@ import { cleanUp } from './cleanup.ts';
 import { storageOf } from '../data/files.ts';
 import { keptSecret, makeSecret } from '../data/secret.ts';
 import type { RunningServer } from './serve.ts';
-import { stopTimeoutOf } from './start-runtime.ts';
+import { stopTimeoutOf, throttleOptionsOf } from './start-runtime.ts';
 import { domainsOf, openStore, type OpenedStore } from '../data/store.ts';
 import type { PrimaryCalls, WorkerAddresses, WorkerCalls } from './worker.ts';
 
@@ -45,6 +46,7 @@ interface Shared extends PrimaryOptions {
   readonly store: SharedStore;
   readonly files: SharedFiles;
   readonly ownCertificate: () => Promise<KeyAndCertificate>;
+  readonly countLogin: CountAttempt;
   readonly onAddresses: (reported: WorkerAddresses) => void;
 }
 
@@ -84,6 +86,7 @@ async function supervise(config: Config, store: OpenedStore, options: PrimaryOpt
     store: new SharedStore(store, () => domainsOf(store, config.data)),
     files: new SharedFiles(storageOf(config)),
     ownCertificate: await certificateMaker(config, log),
+    countLogin: loginThrottle(throttleOptionsOf(config), () => performance.now()),
     onAddresses(latest) {
       if (reported !== undefined && latest.inspector !== undefined) showInspector(latest.inspector);
       reported = latest;
@@ -151,6 +154,7 @@ function startWorker(
     ...store.calls,
     ...shared.files.serve(call),
     ownCertificate,
+    countLogin: shared.countLogin,
     log: (line) => logFile.write(line),
   });
   void ended.then((reason) => channel.close(new Error(`A worker has ended unexpectedly (${reason}).`)));

@@ -64,6 +64,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(contacts && { contacts }),
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
+    disablesAccounts: true,
     streamManagement,
     // A page has up to three bytes for each character.
     pageLength: Math.min(262_144, Math.floor(limits.maxQueuedBytes / 3)),

@@ -3,6 +3,7 @@ import { isIPv6 } from 'node:net';
 import type { Store } from '../../core/store/store.ts';
 import { lingerOf } from '../../runtime/limits.ts';
 import type { ListenerAddress, ListenerKind } from '../../runtime/listeners/listener.ts';
+import type { CountAttempt, ThrottleOptions } from '../../runtime/logins/throttle.ts';
 import { saslAuthenticator } from '../../runtime/sasl/authenticator.ts';
 import type { SaslOptions } from '../../runtime/sasl/authenticator.ts';
 import { deriveCredentials } from '../../runtime/sasl/credentials.ts';
@@ -10,6 +11,7 @@ import type { ServerOptions } from '../../runtime/server.ts';
 import { httpHostOf } from '../config/addresses.ts';
 import { authoritiesOf } from './certificates.ts';
 import type { Config } from '../config/config.ts';
+import { makeSecret } from '../data/secret.ts';
 import type { Addresses } from './serve.ts';
 
 /** What is left of a stop after the drain and the time that clients have to read: the store's last answers. */
@@ -23,6 +25,7 @@ export async function runtimeOptionsOf(
   config: Config,
   store: Store,
   secret: string | undefined,
+  count?: CountAttempt,
 ): Promise<Omit<ServerOptions, 'core' | 'log'>> {
   const { auth, domain, limits, insecurePlain, webSocket } = config;
   return {
@@ -32,12 +35,17 @@ export async function runtimeOptionsOf(
     insecurePlain,
     webSocket,
     authenticator: saslAuthenticator(saslOptionsOf(config, store, secret)),
+    loginProtection: { ...throttleOptionsOf(config), secret: secret ?? makeSecret(), ...(count && { count }) },
     deriveCredentials: (password) => deriveCredentials(password, auth.iterations, undefined, auth.mechanisms),
     listeners: listenersOf(config),
     requireTls: config.tls.required,
     s2s: { targets: config.s2s.targets, ...(await authoritiesOf(config)) },
     stopTimeoutMs: stopTimeoutOf(config),
   };
+}
+
+export function throttleOptionsOf({ auth: { freeFailures = 5, maxDelayMs = 10_000 } }: Config): ThrottleOptions {
+  return { freeFailures, maxDelayMs };
 }
 
 export function saslOptionsOf({ auth }: Config, store: Store, secret: string | undefined): SaslOptions {

@@ -5,6 +5,7 @@ import type { Driver } from '../../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { FileStorage } from '../../runtime/files/storage.ts';
 import type { Log } from '../../runtime/log.ts';
+import type { CountAttempt } from '../../runtime/logins/throttle.ts';
 import { startServer as startRuntime } from '../../runtime/server.ts';
 import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
@@ -37,6 +38,8 @@ export interface Surroundings {
   /** Where another process keeps the uploaded files, and the self-signed certificate. */
   readonly fileStorage?: FileStorage;
   readonly ownCertificate?: () => Promise<KeyAndCertificate>;
+  /** Where another process counts failed logins, for all workers together. */
+  readonly countLogin?: CountAttempt;
 }
 
 /** Starts the server that a configuration describes.
@@ -81,7 +84,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     engine.driven.onDriver?.(driver);
   };
   const server = await startRuntime({
-    ...engine.driven, onDriver, log, tls: await certificates.read(), ...(await runtimeOptionsOf(config, store, secret)),
+    ...engine.driven, onDriver, log, tls: await certificates.read(),
+    ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { FIRST_SHARD } from '../../core/shards.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { LogLine } from '../../runtime/log.ts';
+import type { CountAttempt } from '../../runtime/logins/throttle.ts';
 import { version } from '../../version.ts';
 import { Channel, type Call, type Port } from '../../cluster/workers/channel.ts';
 import { Membership, type MemberCalls, type WorkerSlot } from '../../cluster/workers/membership.ts';
@@ -41,6 +42,7 @@ export interface WorkerCalls extends UploadCalls {
 /** What a worker asks of the primary. */
 export interface PrimaryCalls extends MemberCalls, StoreCalls, FileCalls {
   ownCertificate(): Promise<KeyAndCertificate>;
+  readonly countLogin: CountAttempt;
   /** Writes a log line through the primary. Lines that several processes write to one pipe may get mixed up. */
   log(line: string): void;
 }
@@ -68,6 +70,7 @@ export function runWorker(): void {
         store: Promise.resolve(store),
         servesOperators: slot.shard === FIRST_SHARD,
         ownCertificate: () => call('ownCertificate'),
+        countLogin: (keys: readonly string[], isFailure: boolean) => call('countLogin', keys, isFailure),
       };
       server = import('./start.ts').then(({ startServer }) => startServer(config, surroundings));
       return addressesOf(

@@ -14,6 +14,7 @@ import type { Resource } from '../state/resources.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
+import { forwardReports } from './administration/reports.ts';
 import type { CoreRequest } from './kernel-of.ts';
 
 /** What the default list is called that the first block makes. */
@@ -38,7 +39,7 @@ function blockList(_host: Host, { resource }: CoreRequest): IqAnswer {
   return answer;
 }
 
-function* block(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> {
+function* block(host: Host, { payload, from, resource }: CoreRequest): Task<IqAnswer> {
   invariant(host instanceof Kernel, 'privacy lists belong to the core');
   if (resource === undefined) return new StanzaError('forbidden');
   const jids = itemsOf(payload);
@@ -52,6 +53,7 @@ function* block(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   if (blockListOf(privacy).length + jids.length > limits.blocked) return beyond(limits.blocked, 'blocked addresses');
   if (!privacy.lists.has(name) && privacy.lists.size >= limits.lists) return beyond(limits.lists, 'lists');
   yield* keepPrivacy(host, resource.account, { ...withList(privacy, name, next), default: name }, { by: 'blocking', list: name });
+  forwardReports(host, from, payload);
   return null;
 }
 

@@ -9,6 +9,7 @@ import { calls } from './calls.ts';
 import { commands } from './commands/commands.ts';
 import { pep } from './pep/pep.ts';
 import { push } from './push/push.ts';
+import { strangers } from './strangers.ts';
 
 /** The given extensions, and those that the configuration switches on for the whole life of a core. */
 export function withStandard(config: CoreConfig, given: readonly Feature[]): readonly Feature[] {
@@ -18,6 +19,7 @@ export function withStandard(config: CoreConfig, given: readonly Feature[]): rea
     ...(config.pubsub === undefined ? [] : [pep(config.pubsub)]),
     ...(config.push === true ? [push] : []),
     ...(config.calls === undefined ? [] : [calls(config.calls)]),
+    ...(config.strangerMessagesPerHour === undefined ? [] : [strangers]),
   ];
 }
 

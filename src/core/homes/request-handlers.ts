@@ -28,6 +28,8 @@ import { ask } from '../store/task.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { disown, receiveSubscription } from '../presence/subscriptions.ts';
 import { regroup } from '../presence/groups.ts';
+import { admitMessage } from '../features/strangers.ts';
+import { audit } from '../kernel/audit.ts';
 import { countRegistration } from '../features/register.ts';
 import { putQuestion, takeAnswer } from '../routing/questions.ts';
 import { nodesOf } from '../features/pep/account-nodes.ts';
@@ -85,8 +87,8 @@ export const handlers: {
     if (isRemoved) kernel.expel(account);
     return isRemoved;
   },
-  'account.bar'(kernel, { account, outcome }) {
-    lockOut(kernel, account);
+  'account.bar'(kernel, { account, outcome, isDisabled }) {
+    lockOut(kernel, account, undefined, isDisabled);
     if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
   'contact.leave': (kernel, { from, to, kind: type }) =>
@@ -111,6 +113,8 @@ export const handlers: {
   'admin.profile': (kernel, { account, withContacts }) => profileOf(kernel, account, withContacts),
   'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
   'admin.announce': (kernel, { text }) => tellAll(kernel, text),
+  'admin.audit': (kernel, { by, action, targets }) => audit(kernel, jidOf(by), action, targets),
+  'stranger.admit': (kernel, { account, sender }) => admitMessage(kernel, account, jidOf(sender)),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, home) => recover(kernel, home),

@@ -86,7 +86,7 @@ export class RequestQueue {
         () => kernel.onRemoval?.({ account, outcome: 'failed' }),
       );
     } else if (input.type === 'password.changed')
-      kernel.run(home.ask(shardOf(input.account, shards), { type: 'account.bar', account: input.account }));
+      kernel.run(home.ask(shardOf(input.account, shards), { ...input, type: 'account.bar' }));
     else if (input.type === 'groups.changed' && input.groups === undefined) regroupAll(kernel);
     else if (input.type === 'stanza.submitted') {
       const from = parseJid(input.element.attrs.from ?? '');

@@ -9,7 +9,7 @@ import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
 import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
-import type { Decision, Fate, FollowUp, Refusal, Removal, Transition } from './observer.ts';
+import type { AuditEntry, Decision, Fate, FollowUp, Refusal, Removal, Transition } from './observer.ts';
 import { SharedGroups } from '../groups.ts';
 import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
@@ -100,6 +100,8 @@ export class Kernel extends TaskRunner implements Host {
   onRefusal: ((refusal: Refusal) => void) | undefined;
   /** Told what came of each removal of an account. */
   onRemoval: ((removal: Removal) => void) | undefined;
+  /** Told of administrators' actions and of abuse reports (audit.ts). */
+  onAudit: ((entry: AuditEntry) => void) | undefined;
   /** The server says goodbye to its clients, and will to other servers once they have left. */
   isStopping = false;
   /** No step is running, so nobody would carry out an effect. */

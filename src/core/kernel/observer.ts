@@ -19,6 +19,20 @@ export interface Observer {
   onRefusal?(refusal: Refusal): void;
   /** Told what came of each removal of an account, whoever has asked for it. */
   onRemoval?(removal: Removal): void;
+  /** Told of each action of an administrator, and of each abuse report of a user. */
+  onAudit?(entry: AuditEntry): void;
+}
+
+/** An action that belongs into the operator's log. */
+export interface AuditEntry {
+  /** The full JID of the session that has acted. */
+  readonly by: string;
+  /** The `origin` of its stream, unless the session has ended. */
+  readonly origin: string | undefined;
+  /** The name of a command, such as `delete-user`; `configure-room`, `report-spam` and the like. */
+  readonly action: string;
+  /** The accounts, rooms or other addresses that the action concerns. */
+  readonly targets: readonly string[];
 }
 
 /** What came of the removal of an account (XEP-0077 §3.2). */

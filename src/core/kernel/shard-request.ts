@@ -118,6 +118,13 @@ interface FeatureRequests {
   /** Ends the sessions of an address; false when it has none. */
   'admin.dismiss': { request: { readonly address: string }; reply: boolean };
   'admin.announce': { request: { readonly text: string }; reply: null };
+  /** An action of a session of this home, for the observers. */
+  'admin.audit': {
+    request: { readonly by: string; readonly action: string; readonly targets: readonly string[] };
+    reply: null;
+  };
+  /** Whether an account takes a message from a sender who may be a stranger to it. */
+  'stranger.admit': { request: { readonly account: BareJid; readonly sender: string }; reply: boolean };
   'motd.keep': { request: { readonly message: Motd }; reply: null };
   /** Tells the message of the day to all who are there and have not had it. */
   'motd.tell': { request: object; reply: null };
@@ -148,7 +155,12 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   /** Ends the sessions of an account whose password has changed; at a pre-authentication core, the logins that may have
    *  used the old password. `outcome`: the result of the account's removal, for the observers of that node. */
   'account.bar': {
-    request: { readonly account: BareJid; readonly outcome?: Removal['outcome'] | undefined };
+    request: {
+      readonly account: BareJid;
+      readonly outcome?: Removal['outcome'] | undefined;
+      /** The sessions end because the account has been disabled. */
+      readonly isDisabled?: boolean;
+    };
     reply: null;
   };
   /** The node's first request: recovers what the former home has left. */

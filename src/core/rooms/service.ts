@@ -16,6 +16,7 @@ import { beyond } from '../stanzas/error.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
+import { audit } from '../kernel/audit.ts';
 import { retentionOf } from '../messages/tidy.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
@@ -83,7 +84,14 @@ class Rooms implements Service, RoomsAtHome {
       finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
     });
     const { archive, isRedacted } = kernel.config;
-    this.#surroundings = { limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false, retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config), transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event) };
+    this.#surroundings = {
+      limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false,
+      retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config),
+      transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
+      isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,
+      // What the server does in its own name is reported as the command that has asked for it.
+      audit: (actor, action, room) => void (actor.local !== undefined && audit(kernel, actor, action, [room])),
+    };
     this.#directory = new RoomDirectory(kernel, domain, this.#surroundings);
   }
 

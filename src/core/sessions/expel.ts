@@ -15,6 +15,9 @@ export const removed: StreamErrorContent = { condition: 'not-authorized', text: 
 /** The stream error for sessions that logged in with the former password. */
 const outdated: StreamErrorContent = { condition: 'reset', text: 'The password has been changed.' };
 
+/** The stream error for the sessions of an account that has been disabled. */
+const disabled: StreamErrorContent = { condition: 'policy-violation', text: 'The account has been disabled.' };
+
 /** Ends every session of an account, and what is about to become one.
  *  @param spared the stream of a session that goes on */
 export function endSessions(kernel: Kernel, account: BareJid, error: StreamErrorContent, spared?: Stream): void {
@@ -30,14 +33,15 @@ export function endSessions(kernel: Kernel, account: BareJid, error: StreamError
 
 /** The password has been changed: whoever got in with the former one is out, and gets no more push notifications. A
  *  lost telephone could not switch them off.
- *  @param spared the session that has changed it */
-export function lockOut(kernel: Kernel, account: BareJid, spared?: Resource): void {
+ *  @param spared the session that has changed it
+ *  @param isDisabled the account has been disabled instead, which has the same consequences */
+export function lockOut(kernel: Kernel, account: BareJid, spared?: Resource, isDisabled = false): void {
   // First, since a session that ends may cause a notification.
   if (kernel.home?.owns(account) !== false) {
     if (kernel.push === undefined) kernel.run(revokeStored(account));
     else kernel.push.revoke(account, spared);
   }
-  endSessions(kernel, account, outdated, spared?.stream);
+  endSessions(kernel, account, isDisabled ? disabled : outdated, spared?.stream);
 }
 
 /** Ends the detached sessions of an account, so that they can't be resumed. */

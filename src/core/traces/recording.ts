@@ -137,7 +137,8 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'errand.arrived': ({ errand }) => `an errand arrives: ${errand.type}`,
   'groups.changed': ({ groups }) => (groups === undefined ? 'accounts are looked up for the groups' : `the groups are ${Object.keys(groups).join(', ') || 'none'}`),
   'config.changed': () => 'the operator reloads the configuration',
-  'password.changed': ({ account }) => `the operator gives ${account} another password`,
+  'password.changed': ({ account, isDisabled }) =>
+    (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),
   'server.stopping': () => 'the server is stopping',
 };
 

@@ -1,6 +1,6 @@
 /** Who watches a core at work: any number of observers. While there is none nothing is made for them, and while
  *  there is one it is called as it is. Not here: what there is to see (observer.ts). @module */
-import type { Decision, Fate, FollowUp, Observer, Refusal, Removal, Transition } from '../kernel/observer.ts';
+import type { AuditEntry, Decision, Fate, FollowUp, Observer, Refusal, Removal, Transition } from '../kernel/observer.ts';
 
 /** What the core tells of itself; what nobody wants to hear of is not set. */
 export interface Watched {
@@ -10,6 +10,7 @@ export interface Watched {
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
   onRemoval: ((removal: Removal) => void) | undefined;
+  onAudit: ((entry: AuditEntry) => void) | undefined;
 }
 
 /** Gives the function that adds an observer, and gives back the one that takes it away again.
@@ -26,6 +27,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onFollowUp = toEach(all.flatMap((each) => each.onFollowUp?.bind(each) ?? []));
     watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
+    watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
   };
   return (observer) => {
     observers.add(observer);

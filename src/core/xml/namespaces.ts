@@ -58,6 +58,7 @@ export const NS = {
   invisible: 'urn:xmpp:invisible:1', // XEP-0186
   blocking: 'urn:xmpp:blocking', // XEP-0191
   blockingErrors: 'urn:xmpp:blocking:errors',
+  reporting: 'urn:xmpp:reporting:1', // XEP-0377
   streamManagement: 'urn:xmpp:sm:3', // XEP-0198
   ping: 'urn:xmpp:ping', // XEP-0199
   time: 'urn:xmpp:time', // XEP-0202

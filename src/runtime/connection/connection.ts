@@ -11,6 +11,7 @@ import type { Transition } from '../../core/kernel/observer.ts';
 import { requestXml } from '../../core/stanzas/acknowledgements.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
+import { networkOf } from '../address.ts';
 import type { SaslChannel } from '../authenticator.ts';
 import type { Security, SecurityPolicy } from '../channel.ts';
 import type { Clock, Timeout } from '../clock.ts';
@@ -85,7 +86,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   /** Writes these strings as they are, in one go.
    *  @param written told when the kernel has all of it, or why it won't */
   protected abstract write(frames: readonly string[], written: (error?: Error | null) => void): void;
-  abstract readonly origin: string;
+  abstract readonly address: string;
   protected abstract readonly isDestroyed: boolean;
   /** What was written and hasn't reached the kernel yet. */
   protected abstract readonly unsent: number;
@@ -97,6 +98,10 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   abstract restart(): void;
   abstract startTls(): void;
   abstract destroy(): void;
+
+  get origin(): string {
+    return networkOf(this.address);
+  }
 
   get channel(): Channel {
     return this.security.channel;

@@ -5,7 +5,7 @@ import type { StreamId } from '../../core/input.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
-import { networkOf } from '../address.ts';
+import { plainAddress } from '../address.ts';
 import { Connection } from './connection.ts';
 import type { Surroundings } from './connection.ts';
 import { tcpFraming } from './framing.ts';
@@ -142,8 +142,8 @@ export class TcpConnection extends Connection {
     this.#socket.write(frames.join(''), written);
   }
 
-  override get origin(): string {
-    return networkOf(this.#socket.remoteAddress ?? '');
+  override get address(): string {
+    return plainAddress(this.#socket.remoteAddress ?? '');
   }
 
   protected override get isDestroyed(): boolean {

@@ -9,7 +9,7 @@ import { NS } from '../../core/xml/namespaces.ts';
 import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
-import { networkOf } from '../address.ts';
+import { plainAddress } from '../address.ts';
 import { Connection } from './connection.ts';
 import type { Surroundings } from './connection.ts';
 import { webSocketFraming } from './framing.ts';
@@ -28,6 +28,7 @@ export class WebSocketConnection extends Connection {
   readonly #socket: Socket;
   readonly #webSocket: WebSocket;
   readonly #reader: StreamReader;
+  #client: string | undefined;
   #opening = true;
 
   private constructor(surroundings: Surroundings, socket: Socket, webSocket: WebSocket, security: Security) {
@@ -38,9 +39,13 @@ export class WebSocketConnection extends Connection {
   }
 
   /** Takes in a WebSocket after its handshake.
-   *  @param socket what it runs over, to write a turn's messages in one go */
-  static begin(surroundings: Surroundings, socket: Socket, webSocket: WebSocket, security: Security): void {
+   *  @param socket what it runs over, to write a turn's messages in one go
+   *  @param client the client's address, where the socket's peer may be a proxy */
+  static begin(
+    surroundings: Surroundings, socket: Socket, webSocket: WebSocket, security: Security, client?: string,
+  ): void {
     const connection = new WebSocketConnection(surroundings, socket, webSocket, security);
+    connection.#client = client;
     connection.attach();
     connection.#listen();
   }
@@ -131,8 +136,8 @@ export class WebSocketConnection extends Connection {
     this.#socket.uncork();
   }
 
-  override get origin(): string {
-    return networkOf(this.#socket.remoteAddress ?? '');
+  override get address(): string {
+    return this.#client ?? plainAddress(this.#socket.remoteAddress ?? '');
   }
 
   protected override get isDestroyed(): boolean {

@@ -16,6 +16,8 @@ import { systemClock } from '../clock.ts';
 import type { Clock } from '../clock.ts';
 import { freshBytes } from '../entropy.ts';
 import type { Log } from '../log.ts';
+import { LoginGuard } from '../logins/guard.ts';
+import type { LoginProtection } from '../logins/guard.ts';
 import type { Metrics } from './metrics.ts';
 import { Performer } from './performer.ts';
 import type { Connect } from './performer.ts';
@@ -35,6 +37,9 @@ export interface DriverOptions {
   readonly core: Pick<Core, 'step' | 'order'> & Partial<Pick<Core, 'observe'>>;
   readonly store: Store;
   readonly authenticator: Authenticator;
+  /** Logs logins, delays them after failures, and refuses disabled accounts, whatever the authenticator. Without it
+   *  none of this is done. */
+  readonly loginProtection?: LoginProtection;
   /** Makes what is kept of a password. */
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
   readonly log: Log;
@@ -105,6 +110,7 @@ class CoreDriver implements Driver {
     this.#performer = new Performer({
       store, authenticator, deriveCredentials, log, feed: (input, cause) => this.#feed(input, cause),
       timers, ...(connect && { connect }),
+      ...(options.loginProtection && { logins: new LoginGuard(options.loginProtection, options, clock) }),
     });
   }
 

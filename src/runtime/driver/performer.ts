@@ -10,6 +10,7 @@ import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/st
 import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authenticator.ts';
 import { FairQueue } from './fair-queue.ts';
 import type { Log } from '../log.ts';
+import type { LoginGuard } from '../logins/guard.ts';
 import type { NamedTimers } from './timers.ts';
 import type { Transport } from './transport.ts';
 
@@ -25,6 +26,7 @@ export interface PerformerOptions {
   readonly deriveCredentials: (password: string) => Promise<Credentials>;
   readonly log: Log;
   readonly connect?: Connect;
+  readonly logins?: LoginGuard;
   readonly timers: NamedTimers;
   /** Takes a result; `cause` is the stream whose input asked for it. */
   readonly feed: (input: Input, cause: StreamId | undefined) => void;
@@ -159,10 +161,13 @@ export class Performer {
   }
 
   #authenticate(stream: StreamId, attached: Attached, { mechanism, data, agent }: { readonly mechanism: string; readonly data?: string; readonly agent?: UserAgent }): void {
-    const { authenticator, feed } = this.#options;
-    const { saslChannel, origin } = attached.transport;
+    const { authenticator, feed, logins } = this.#options;
+    const { saslChannel, origin, address = origin } = attached.transport;
     const inTurn: InTurn = (task) => this.#hashing.run(origin, () => attached.exchange === exchange, task);
-    const exchange = authenticator.begin(saslChannel, mechanism, inTurn, agent);
+    const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
+    const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
+    const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true };
+    const exchange: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
     attached.exchange = exchange;
     attached.client = agent?.digest;
     if (exchange === undefined) feed({ type: 'sasl.failed', stream, condition: 'invalid-mechanism' }, stream);

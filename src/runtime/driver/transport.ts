@@ -13,6 +13,8 @@ export interface Transport {
   readonly peer?: PeerKind;
   /** The network that the peer comes from. */
   readonly origin: string;
+  /** The peer's IP address; behind a trusted proxy, that of the proxy's client. */
+  readonly address?: string;
   /** What a SASL exchange may know of the connection at this moment. */
   readonly saslChannel: SaslChannel;
   open(header: ServerHeader): void;

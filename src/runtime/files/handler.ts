@@ -73,17 +73,27 @@ export class FileHandler {
    *  @param proceed tells a client that waits for it to send the body (RFC 9110 §10.1.1)
    *  @returns false, with nothing done, when the request is for something else */
   answer(request: IncomingMessage, response: ServerResponse, path: string, proceed?: () => void): boolean {
-    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`)
-      ? path.slice(this.#path.length + 1).split('/')
-      : [];
-    const day = dayOf(id);
-    if (day === undefined || name === undefined || more.length > 0) return false;
-    this.#answer(request, response, { id, day }, proceed).catch((error: unknown) => {
+    const file = this.#fileAt(path);
+    if (file === undefined) return false;
+    this.#answer(request, response, file, proceed).catch((error: unknown) => {
       if (response.headersSent || response.destroyed) return void response.destroy();
       this.#dependencies.log.error({ err: error }, 'a file could not be served');
       refuse(request, response, 500, 'The server has failed. Try again later.', true);
     });
     return true;
+  }
+
+  /** Whether a path is the address of a file. */
+  serves(path: string): boolean {
+    return this.#fileAt(path) !== undefined;
+  }
+
+  #fileAt(path: string): { readonly id: string; readonly day: number } | undefined {
+    const [id = '', name, ...more] = path.startsWith(`${this.#path}/`)
+      ? path.slice(this.#path.length + 1).split('/')
+      : [];
+    const day = dayOf(id);
+    return day === undefined || name === undefined || more.length > 0 ? undefined : { id, day };
   }
 
   /** Removes the files of an account, and its uploads in progress. A stop waits for that. */

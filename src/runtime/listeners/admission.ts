@@ -19,12 +19,13 @@ export class Admission {
     this.#limits = limits;
   }
 
-  /** Counts a connection in, unless there are too many; undefined when it is in. */
-  enter(address: string): Refusal | undefined {
+  /** Counts a connection in, unless there are too many; undefined when it is in.
+   *  @param isProxy the address stands for many clients, so only the limit of all connections applies */
+  enter(address: string, isProxy = false): Refusal | undefined {
     const network = networkOf(address);
     const count = this.#byNetwork.get(network) ?? 0;
     if (this.#all >= this.#limits.maxConnections) return 'too many connections';
-    if (count >= this.#limits.maxConnectionsPerAddress) return 'too many connections of this address';
+    if (!isProxy && count >= this.#limits.maxConnectionsPerAddress) return 'too many connections of this address';
     this.#byNetwork.set(network, count + 1);
     this.#all += 1;
     return undefined;

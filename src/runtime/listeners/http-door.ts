@@ -1,13 +1,13 @@
 /** What is answered over HTTP, by whosever server it came in: where a WebSocket begins, the documents that say where that is, and files.
  *  Spec: RFC 7395 §3.1, §4, XEP-0156, RFC 6415. Not here: a listener of its own (http.ts), the stream over a WebSocket
  *  (websocket.ts), what is done with files (files/handler.ts). @module */
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { escapeXML } from 'ltx';
 import { WebSocketServer } from 'ws';
-import { ServerResponse, STATUS_CODES } from '../../node-http.ts';
+import { STATUS_CODES } from '../../node-http.ts';
 import { channelBindings } from '../tls/channel-binding.ts';
 import { plainSecurity, tlsSecurity } from '../channel.ts';
 import type { Security } from '../channel.ts';
@@ -15,6 +15,8 @@ import type { Surroundings } from '../connection/connection.ts';
 import type { FileHandler } from '../files/handler.ts';
 import { certificateOf } from '../tls/tls.ts';
 import { WebSocketConnection } from '../connection/websocket.ts';
+import { declineUpgrade } from './declined-upgrade.ts';
+import { TrustedProxies } from './proxies.ts';
 
 /** Where WebSockets are, and who may open one.
  *  @public */
@@ -25,6 +27,9 @@ export interface WebSocketOptions {
   readonly origins?: readonly string[];
   /** A proxy in front terminates TLS: plain HTTP counts as secure, and is served off loopback too. */
   readonly behindProxy?: boolean;
+  /** The IP addresses or networks (`10.0.0.0/8`) of the proxies whose `X-Forwarded-For` is believed; none unless
+   *  given. */
+  readonly trustedProxies?: readonly string[];
   /** The address that clients are told (XEP-0156); made of the domain and the port unless given. */
   readonly url?: string;
 }
@@ -41,9 +46,10 @@ export interface HttpDoorOptions {
   isLoopback(socket: Socket): boolean;
   /** What a connection over the socket is made with. */
   surroundingsOf(socket: Socket): Surroundings;
-  /** Counts a socket in that is about to be a WebSocket; whoever counts them when they connect has none.
+  /** Counts a socket in that is about to be a WebSocket.
+   *  @param client the client's address, which is not that of the socket's peer behind a trusted proxy
    *  @returns the status that it is refused with, if it is */
-  enter?(socket: Socket): number | undefined;
+  enter?(socket: Socket, client: string): number | undefined;
 }
 
 /** The path of the endpoint, unless another is configured. */
@@ -55,9 +61,11 @@ export const defaultPath = '/xmpp-websocket';
 export class HttpDoor {
   readonly #options: HttpDoorOptions;
   readonly #webSockets: WebSocketServer;
+  readonly #proxies: TrustedProxies;
 
   constructor(options: HttpDoorOptions) {
     this.#options = options;
+    this.#proxies = new TrustedProxies(options.webSocket.trustedProxies);
     this.#webSockets = new WebSocketServer({
       noServer: true, clientTracking: false, perMessageDeflate: false,
       maxPayload: options.maxStanzaBytes,
@@ -89,30 +97,33 @@ export class HttpDoor {
    *  speak it: the request is answered as any other (RFC 9110 §7.8).
    *  @returns false, with nothing done, when it is under another path */
   upgrade(request: IncomingMessage, duplex: Duplex, head: Buffer): boolean {
-    if (!isForWebSocket(request)) return this.#answerOn(duplex as Socket, request);
+    if (!isForWebSocket(request)) {
+      if (!this.#takes(request)) return false;
+      declineUpgrade(request, duplex, head, (...given) => this.answer(...given));
+      return true;
+    }
     if (pathOf(request) !== (this.#options.webSocket.path ?? defaultPath)) return false;
     // A TLSSocket of https is a Socket as well; the types say no more than Duplex.
     const socket = duplex as Socket;
-    const status = this.#refusal(request, socket) ?? this.#options.enter?.(socket);
+    const client = this.#proxies.clientOf(request);
+    const status = this.#refusal(request, socket) ?? this.#options.enter?.(socket, client);
     if (status !== undefined) {
       refuse(socket, status);
       return true;
     }
     this.#webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-      WebSocketConnection.begin(this.#options.surroundingsOf(socket), socket, webSocket, this.#securityOf(socket));
+      const surroundings = this.#options.surroundingsOf(socket);
+      WebSocketConnection.begin(surroundings, socket, webSocket, this.#securityOf(socket), client);
     });
     return true;
   }
 
-  /** Answers on a socket that the HTTP server has let go of. */
-  #answerOn(socket: Socket, request: IncomingMessage): boolean {
-    const response = new ServerResponse(request);
-    response.shouldKeepAlive = false;
-    if (!this.answer(request, response)) return false;
-    socket.on('error', () => socket.destroy());
-    response.once('finish', () => socket.end(() => socket.destroy()));
-    response.assignSocket(socket);
-    return true;
+  /** Whether `answer` would take a request. */
+  #takes(request: IncomingMessage): boolean {
+    const path = pathOf(request) ?? '';
+    if (this.#isServed(request.socket) && this.#options.files?.serves(path) === true) return true;
+    const url = this.#urlFor(request.socket);
+    return url !== undefined && documentOf(path, url) !== undefined;
   }
 
   /** Whether there may be WebSockets here: off loopback credentials don't travel in the clear (RFC 7395 §6). */

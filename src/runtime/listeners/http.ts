@@ -1,9 +1,10 @@
 /** A listener that speaks HTTP for this server alone: what its door does not take is 404. Not here: what it takes
  *  (http-door.ts). @module */
-import type { IncomingMessage, Server, ServerOptions, ServerResponse } from 'node:http';
+import type { Server, ServerOptions } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { createServer } from '../../node-http.ts';
 import type { KeyAndCertificate } from '../tls/certificate.ts';
+import { answerRequests } from './declined-upgrade.ts';
 import { refuse } from './http-door.ts';
 import type { HttpDoor } from './http-door.ts';
 import { tlsOptions } from '../tls/tls.ts';
@@ -35,13 +36,7 @@ export function createHttpServer({ door, tls, tlsHandshakeTimeoutMs: handshakeTi
   const server: Server = tls === undefined
     ? createServer(serverOptions)
     : createSecureServer({ ...serverOptions, ...tlsOptions(tls), handshakeTimeout });
-  const answer = (request: IncomingMessage, response: ServerResponse, proceed?: () => void): void => {
-    response.shouldKeepAlive = false;
-    if (!door.answer(request, response, proceed)) response.writeHead(404).end();
-  };
-  server.on('request', (request, response) => answer(request, response));
-  // What is refused needn't be sent (RFC 9110 §10.1.1).
-  server.on('checkContinue', (request, response) => answer(request, response, () => response.writeContinue()));
+  answerRequests(server, (request, response, proceed) => door.answer(request, response, proceed));
   server.on('upgrade', (request, socket, head) => {
     if (!door.upgrade(request, socket, head)) refuse(socket, 404);
   });

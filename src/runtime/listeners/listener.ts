@@ -23,6 +23,7 @@ import { tcpFraming } from '../connection/framing.ts';
 import { createHttpServer } from './http.ts';
 import { HttpDoor } from './http-door.ts';
 import type { HttpDoorOptions, WebSocketOptions } from './http-door.ts';
+import { TrustedProxies } from './proxies.ts';
 import { lingerOf, regimesOf } from '../limits.ts';
 import type { Limits } from '../limits.ts';
 import { Liveness } from '../connection/liveness.ts';
@@ -132,6 +133,9 @@ class Ports implements Listeners {
   readonly #config: ListenerConfig;
   readonly #identity: Identity;
   readonly #admission: Admission;
+  /** Counts WebSockets that come through a proxy once more, by the address of their client. */
+  readonly #forwarded: Admission;
+  readonly #proxies: TrustedProxies;
   readonly #liveness: Liveness;
   readonly #servers: Server[] = [];
   readonly #closed: Promise<unknown>[] = [];
@@ -146,11 +150,14 @@ class Ports implements Listeners {
     this.#tls = config.tls;
     this.#identity = config.identity;
     this.#admission = new Admission(config.limits);
+    this.#forwarded = new Admission(config.limits);
+    this.#proxies = new TrustedProxies(config.webSocket?.trustedProxies);
     this.#liveness = new Liveness(config.limits, config.driver.turn.clock);
     this.shared = this.#door({
       isLoopback: isLocal,
       surroundingsOf: (socket) => this.#surroundings('client', isLocal(socket)),
-      enter: (socket) => (this.#refusing || this.#enter(socket) !== undefined ? 503 : undefined),
+      enter: (socket, client) =>
+        (this.#refusing || this.#enter(socket) !== undefined ? 503 : this.#enterForwarded(socket, client)),
     });
   }
 
@@ -232,7 +239,8 @@ class Ports implements Listeners {
   #httpServer(loopback: boolean, tls: KeyAndCertificate | undefined): HttpServer {
     const { limits: { tlsHandshakeTimeoutMs } } = this.#config;
     const surroundings = this.#surroundings('client', loopback);
-    const door = this.#door({ isLoopback: () => loopback, surroundingsOf: () => surroundings });
+    const enter = (socket: Socket, client: string): number | undefined => this.#enterForwarded(socket, client);
+    const door = this.#door({ isLoopback: () => loopback, surroundingsOf: () => surroundings, enter });
     const server = createHttpServer({ door, tlsHandshakeTimeoutMs, ...(tls !== undefined && { tls }) });
     // HTTPS tells of the connection before its handshake, too.
     return server.on('connection', (socket: Socket) => {
@@ -266,18 +274,28 @@ class Ports implements Listeners {
   #enter(socket: Socket): Refusal | undefined {
     // There is none when the peer has reset what was waiting to be accepted.
     const address = socket.remoteAddress ?? 'unknown';
-    const refusal = this.#admission.enter(address);
-    if (refusal !== undefined) {
+    const refusal = this.#count(this.#admission, socket, address, this.#proxies.has(address));
+    if (refusal !== undefined) return refusal;
+    this.#sockets.add(socket);
+    socket.once('close', () => this.#sockets.delete(socket));
+    return undefined;
+  }
+
+  /** @returns the HTTP status of a refusal */
+  #enterForwarded(socket: Socket, client: string): number | undefined {
+    if (!this.#proxies.has(socket.remoteAddress ?? '')) return undefined;
+    return this.#count(this.#forwarded, socket, client, false) === undefined ? undefined : 503;
+  }
+
+  #count(admission: Admission, socket: Socket, address: string, isProxy: boolean): Refusal | undefined {
+    const refusal = admission.enter(address, isProxy);
+    if (refusal === undefined) {
+      socket.once('close', () => admission.leave(address));
+    } else {
       this.#config.log.debug({ address }, refusal);
       this.#config.metrics?.refused(refusal);
-      return refusal;
     }
-    this.#sockets.add(socket);
-    socket.once('close', () => {
-      this.#sockets.delete(socket);
-      this.#admission.leave(address);
-    });
-    return undefined;
+    return refusal;
   }
 
   /** RFC 6120 §13.12 rule 1, and the courtesy to say why (§4.9.3): the surplus of one address breaks a

@@ -178,6 +178,8 @@ describe('control', () => {
     ),
     add: async () => Promise.reject(new Error('the disk is full')),
     changePassword: async (...all) => (calls.push(all), true),
+    setDisabled: async () => false,
+    listDisabled: async () => [],
     remove: async () => false,
   };
   /** What comes back for something that no command would say. */

@@ -63,7 +63,8 @@ describe('who administers', () => {
       'edit-motd',
       'delete-motd',
     ];
-    expect(await list(prince)).toEqual(nodes);
+    const forRooms = ['urn:waystate:admin#own-room', 'urn:waystate:admin#destroy-room'];
+    expect(await list(prince)).toEqual([...nodes, ...forRooms]);
     const juliet = await world.connect('juliet', 'balcony');
     expect(await list(juliet)).toEqual([]);
     for (const node of nodes) expect((await run(juliet, node)).status).toBe('forbidden');

@@ -42,13 +42,13 @@ test('observers: every one is told of the same fate, and none of them once it ha
 test('observers: while nobody watches nothing is set that the core would have to call', () => {
   const watched: Watched = {
     onTransition: undefined, onDecision: undefined, onFate: undefined,
-    onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined,
+    onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined,
   };
   const observe = observing(watched);
   const leave = observe({ onTransition: () => {} });
-  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(5).fill('undefined')]);
+  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(6).fill('undefined')]);
   leave();
-  expect(Object.values(watched)).toEqual(Array(6).fill(undefined));
+  expect(Object.values(watched)).toEqual(Array(7).fill(undefined));
 });
 
 test('a decision names every route and what was known of it, who is eligible, and who of them was chosen (DESIGN D2)', async () => {

@@ -12,6 +12,7 @@ import type {
   IqAnswer,
   IqRequest,
 } from '../../kernel/feature.ts';
+import { audit } from '../../kernel/audit.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement, formIn, readFields } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
@@ -20,6 +21,7 @@ import type { Jid } from '../../stanzas/jid.ts';
 import { isTask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
+import { kernelOf } from '../kernel-of.ts';
 import { CommandSessions } from './sessions.ts';
 
 /** Whether somebody administers this server. */
@@ -107,6 +109,7 @@ export function commands(all: readonly Command[]): Feature {
     const ran = command.run(host, { from, resource, values });
     const result = isTask(ran) ? yield* ran : ran;
     if (result instanceof StanzaError) return result;
+    if (command.mayRun === undefined) auditCommand(host, from, command, form, values);
     if (sessionid !== undefined) sessions.end(sessionid);
     const done = resultResponse(command, sessionid ?? sessions.nextId(host.at), result);
     if (result.afterwards !== undefined) later.set(done, result.afterwards);
@@ -128,6 +131,19 @@ export function commands(all: readonly Command[]): Feature {
       },
     ],
   };
+}
+
+/** Reports a command of an administrator with the addresses in its form. Other values may be passwords or texts. */
+function auditCommand(
+  host: Host,
+  from: Jid,
+  { node }: Command,
+  form: CommandForm | undefined,
+  values: Submitted,
+): void {
+  const fields = form?.fields.filter(({ type }) => type === 'jid-single' || type === 'jid-multi') ?? [];
+  const targets = fields.flatMap((field) => values.get(field.var) ?? []);
+  audit(kernelOf(host), from, node.slice(node.lastIndexOf('#') + 1), targets);
 }
 
 /** The submitted values, or an error that names a missing required field. */

@@ -2,6 +2,7 @@
  *  §7.10, §9.5, §10.5, §10.8. Not here: who may enter (enter.ts), who may change a role or an affiliation
  *  (affiliations.ts). @module */
 import type { Affiliation, BareJid } from '../../../../machines/vocabulary.ts';
+import type { Jid } from '../../stanzas/jid.ts';
 import { isAdministrator } from './affiliations.ts';
 import type { Standing } from './affiliations.ts';
 import { presentRoles } from './configuration.ts';
@@ -60,6 +61,19 @@ function isNamedMember(configuration: Configuration, user: Standing): boolean {
 export function standingOf(room: Room, user: BareJid): Standing {
   const roles = sessionsOf(room, user).map(roleOf);
   return { affiliation: affiliationOf(room, user), role: presentRoles.find((role) => roles.includes(role)) ?? 'none' };
+}
+
+/** The affiliation by which a user may configure a room and change its affiliations. Administrators of the server may
+ *  do what owners may, but are not shown as owners and can't enter where others can't. */
+export function authorityOf(room: Room, user: BareJid): Affiliation {
+  return room.surroundings.isServerAdmin?.(user) === true ? 'owner' : affiliationOf(room, user);
+}
+
+/** Reports a change that an administrator of the server makes in somebody else's room. */
+export function auditOverride(room: Room, actor: Jid, action: string): void {
+  if (authorityOf(room, actor.bare) !== affiliationOf(room, actor.bare)) {
+    room.surroundings.audit?.(actor, action, room.jid.bare);
+  }
 }
 
 /** Whether a user has a right in a room now. */

@@ -96,6 +96,10 @@ export interface Surroundings {
   readonly retentionMs?: number;
   /** Characters of one page of an archive. */
   readonly pageLength: number;
+  /** Whether a user administers the server. The server itself does, too. */
+  isServerAdmin?(user: BareJid): boolean;
+  /** Reports what a user has done to a room as an administrator of the server. */
+  audit?(actor: Jid, action: string, room: BareJid): void;
   /** Advances a machine, in sight of whoever watches. */
   transit<M extends AnyStateMachine>(machine: string, of: string, step: Stepper<M>, state: SnapshotFrom<M>, event: EventFrom<M>): Step<M>;
 }

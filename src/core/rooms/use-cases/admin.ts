@@ -7,7 +7,7 @@ import { parseJid } from '../../stanzas/jid.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
-import { may, standingOf } from '../state/access.ts';
+import { auditOverride, authorityOf, may, standingOf } from '../state/access.ts';
 import { isAdministrator, mayChangeAffiliation, mayChangeRole } from '../state/affiliations.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { textIn } from '../../stanzas/forms.ts';
@@ -39,6 +39,7 @@ export function receiveAdmin(room: Room, received: Received, query: Element): re
   }
   const fault = faultOf(room, changes);
   if (fault !== undefined) return refuse(received, fault);
+  if (changes.some((change) => 'user' in change)) auditOverride(room, received.from, 'change-affiliations');
   const actor = actorOf(room, received)?.nick;
   const sent = changes.flatMap((change) => apply(room, received, change, actor));
   if (changes.some((change) => 'user' in change)) noteChange(room);
@@ -63,7 +64,7 @@ function changeOf(room: Room, received: Received, item: Element): Change | Stanz
   if (isRole(role)) return roleChange(room, received, occupantOf(room, nick), role, reason);
   if (!isAffiliation(affiliation)) return new StanzaError('bad-request');
   // Checked before the nick is looked up, or the error would tell anybody whether that nick is in the room.
-  if (!isAdministrator(affiliationOf(room, received.from.bare))) return new StanzaError('forbidden');
+  if (!isAdministrator(authorityOf(room, received.from.bare))) return new StanzaError('forbidden');
   const user = jid === undefined ? occupantOf(room, nick)?.user : parseJid(jid)?.bare;
   if (user === undefined) return new StanzaError(jid === undefined ? 'item-not-found' : 'jid-malformed');
   return affiliationChange(room, received, user, affiliation, jid === undefined ? undefined : nick, reason);
@@ -80,7 +81,7 @@ function roleChange(room: Room, received: Received, occupant: Occupant | undefin
 
 function affiliationChange(room: Room, { from }: Received, user: BareJid, affiliation: Affiliation, nick: string | undefined, reason: string | undefined): Change | StanzaError {
   const before = room.affiliations.get(user);
-  const own = affiliationOf(room, from.bare);
+  const own = authorityOf(room, from.bare);
   const isHimself = user === from.bare || from.bare.endsWith(`@${user}`);
   if (affiliation === 'outcast' && isHimself && isAdministrator(own)) return new StanzaError('conflict'); // §9.1
   const permission = mayChangeAffiliation(own, before?.affiliation ?? 'none', affiliation);

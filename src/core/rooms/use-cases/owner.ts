@@ -7,7 +7,7 @@ import { detached } from '../../xml/detached.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { beyond, StanzaError } from '../../stanzas/error.ts';
 import { ownChildren } from '../../stanzas/stanza.ts';
-import { rights } from '../state/access.ts';
+import { auditOverride, authorityOf, rights } from '../state/access.ts';
 import { answer, confirm, refuse } from '../state/answer.ts';
 import { isArchiving } from './archive.ts';
 import { affiliate } from './invitations.ts';
@@ -27,7 +27,7 @@ const fields = { admin: 'muc#roomconfig_roomadmins', owner: 'muc#roomconfig_room
 
 /** A request of muc#owner. */
 export function receiveOwner(room: Room, received: Received, query: Element): readonly Sent[] {
-  if (affiliationOf(room, received.from.bare) !== 'owner') return refuse(received, 'forbidden');
+  if (authorityOf(room, received.from.bare) !== 'owner') return refuse(received, 'forbidden');
   const [destroy] = ownChildren(query, 'destroy');
   const form = formIn(query);
   if (received.stanza.attrs.type === 'get') {
@@ -57,6 +57,7 @@ function submit(room: Room, received: Received, form: Element): readonly Sent[] 
   if (configuration instanceof StanzaError) return refuse(received, configuration);
   const changes = listed(room, submitted);
   if (changes instanceof StanzaError) return refuse(received, changes);
+  auditOverride(room, received.from, 'configure-room');
   const wasLocked = room.isLocked;
   const before = room.configuration;
   room.configuration = configuration;
@@ -129,6 +130,7 @@ function destroyRoom(room: Room, received: Received, request: Element): readonly
   // Anybody can ask a destroyed room, so only a room that anybody could read keeps the reason and the new address.
   const isOpen = rights.content(room.configuration, { affiliation: 'none', role: 'none' });
   const reason = textIn(destroy, 'reason');
+  auditOverride(room, received.from, 'destroy-room');
   room.destruction = {
     by: received.from.bare,
     at: received.at,

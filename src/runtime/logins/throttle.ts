@@ -1,0 +1,53 @@
+/** Counts failed logins by key, and spaces out the answers to further attempts. Spec: XEP-0205 §4.2. Not here: which
+ *  keys an attempt has, and the waiting itself (guard.ts). @module */
+import { Recent } from '../../core/recent.ts';
+
+/** How failed logins slow down later ones. */
+export interface ThrottleOptions {
+  /** The failures of one key that delay nothing. */
+  readonly freeFailures: number;
+  /** The longest delay, in milliseconds; with 0 nothing is delayed or refused. */
+  readonly maxDelayMs: number;
+}
+
+/** Counts a login attempt against its keys.
+ *  @returns how many milliseconds the answer must wait, or `refused` if that is more than the longest delay */
+export type CountAttempt = (
+  keys: readonly string[],
+  isFailure: boolean,
+) => number | 'refused' | Promise<number | 'refused'>;
+
+interface Failures {
+  readonly count: number;
+  /** The earliest time for the next answer. */
+  readonly nextAt: number;
+}
+
+const firstDelayMs = 1_000;
+/** A key starts again after this time without a failure. */
+const forgetAfterMs = 3_600_000;
+const mostKeys = 100_000;
+
+/** Makes the counter. Each failure beyond the free ones moves the time of the next answer, by twice as much as the one
+ *  before. The delay of an attempt doesn't depend on its own outcome, so it tells nothing, and attempts that run in
+ *  parallel queue up like those that follow each other.
+ *  @param now milliseconds of a clock that never goes back */
+export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now: () => number): CountAttempt {
+  const failures = new Recent<Failures>(mostKeys);
+  return (keys, isFailure) => {
+    const at = now();
+    const current = keys.map((key) => {
+      const { count, nextAt } = failures.get(key) ?? { count: 0, nextAt: at };
+      return { key, count: at - nextAt > forgetAfterMs ? 0 : count, nextAt: Math.max(nextAt, at) };
+    });
+    const delayMs = Math.max(at, ...current.map(({ nextAt }) => nextAt)) - at;
+    // A refused attempt learns nothing, so it isn't counted: the queue ends soon after an attack does.
+    if (delayMs > maxDelayMs) return 'refused';
+    for (const { key, count, nextAt } of isFailure ? current : []) {
+      const excess = count + 1 - freeFailures;
+      const gapMs = excess < 0 ? 0 : Math.min(maxDelayMs, firstDelayMs * 2 ** excess);
+      failures.set(key, { count: count + 1, nextAt: nextAt + gapMs });
+    }
+    return delayMs;
+  };
+}
