@@ -108,6 +108,22 @@ Examples:
   waystate store copy /var/lib/waystate postgres://waystate@localhost/waystate
   waystate store copy postgres://waystate@localhost/waystate /var/lib/waystate`;
 
+/** Under the help of `store backup`. */
+export const backupText = `
+The server may be running. The backup has the store, from SQLite or PostgreSQL, the
+secret, the self-signed certificate and uploaded files. Only this user can read it.
+
+Example:
+  waystate store backup /backup/waystate-2027-01-31 --config /etc/waystate.json`;
+
+/** Under the help of `store restore`. */
+export const restoreText = `
+Stop the server first. The command checks the backup before it changes anything, and
+keeps the data that it replaces in a folder of the data directory.
+
+Example:
+  waystate store restore /backup/waystate-2027-01-31 --config /etc/waystate.json`;
+
 /** Under the help of the commands that set a password. */
 export const passwordText = `
 The command asks for the password and doesn't display it. In a script, use

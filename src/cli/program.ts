@@ -17,6 +17,7 @@ import { loadConfig, type ConfigArguments } from './config/config.ts';
 import type { CopyOptions } from './commands/copy.ts';
 import type { ExportOptions } from './commands/export.ts';
 import {
+  backupText,
   copyText,
   exitCodesText,
   exportText,
@@ -25,6 +26,7 @@ import {
   passwordText,
   programText,
   replayText,
+  restoreText,
   serveText,
   statusText,
   verifyText,
@@ -125,11 +127,44 @@ addConfigOptions(account.command('list').description('List the accounts of the d
     report(listAccounts(contextOf(command), disabled)),
   );
 
-program
+const store = program
   .command('store')
-  .summary('copy the store to PostgreSQL, or back')
-  .description('Manages the store of a server that is stopped.')
-  .helpCommand(false)
+  .summary('back up, restore and copy the stored data')
+  .description('Manages the data that a server has stored.')
+  .helpCommand(false);
+
+addConfigOptions(
+  store
+    .command('backup')
+    .description('Back up all stored data, and verify the backup.')
+    .argument('<target>', 'a new or empty directory'),
+  storeKeys,
+)
+  .option('--quiet', 'Show no progress.')
+  .addHelpText('after', backupText)
+  .action(async (target: string, { quiet }: { readonly quiet?: boolean }, command: Command) => {
+    const { backUp } = await import('./commands/backup.ts');
+    return report(backUp(loadConfig(configArguments(command)), target, quiet ? undefined : process.stderr));
+  });
+addConfigOptions(
+  store
+    .command('restore')
+    .description('Replace all stored data with a backup.')
+    .argument('<source>', 'the directory of the backup'),
+  storeKeys,
+)
+  .option('--dry-run', 'Check the backup, and change nothing. The server may be running.')
+  .option('--quiet', 'Show no progress.')
+  .addHelpText('after', restoreText)
+  .action(
+    async (source: string, options: { readonly dryRun?: boolean; readonly quiet?: boolean }, command: Command) => {
+      const { restore } = await import('./commands/restore.ts');
+      const output = options.quiet ? undefined : process.stderr;
+      return report(restore(loadConfig(configArguments(command)), source, options, output));
+    },
+  );
+
+store
   .command('copy')
   .description('Copy all stored data into an empty store.')
   .argument('<from>', 'a data directory, or a URL such as postgres://user@host/database')

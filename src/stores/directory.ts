@@ -1,5 +1,5 @@
-/** Making a directory. @module */
-import { mkdirSync } from 'node:fs';
+/** Making a directory, and keeping its entries. @module */
+import { chownSync, closeSync, fsyncSync, mkdirSync, openSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /** Makes a directory, and those above it, where they are missing. Node's own `recursive` goes on for ever where a directory is there
@@ -18,5 +18,29 @@ export function makeDirectory(directory: string, mode: number): void {
     if (code !== 'ENOENT' || above === directory) throw error;
     makeDirectory(above, mode);
     mkdirSync(directory, { mode });
+  }
+}
+
+/** Gives what root has made to the owner of its directory, or the server could not open it.
+ *  @internal */
+export function giveToOwnerOfParent(path: string): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(dirname(path));
+  const had = statSync(path);
+  // A file system without owners gives all files the same one, and refuses the call.
+  if (had.uid !== uid || had.gid !== gid) chownSync(path, uid, gid);
+}
+
+/** Waits until the disk has the names in a directory. Windows and some network drives have no such call.
+ *  @internal */
+export function syncDirectory(directory: string): void {
+  if (process.platform === 'win32') return;
+  const descriptor = openSync(directory, 'r');
+  try {
+    fsyncSync(descriptor);
+  } catch (error) {
+    if (!['EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  } finally {
+    closeSync(descriptor);
   }
 }

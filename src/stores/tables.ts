@@ -55,7 +55,7 @@ export interface Tables {
 /** Puts all rows of one store in the place of those of another, and commits that.
  *  @returns how many each table has
  *  @internal */
-export async function copyTables(from: Tables, to: Tables): Promise<ReadonlyMap<Table, number>> {
+export async function copyTables(from: Pick<Tables, 'read'>, to: Tables): Promise<ReadonlyMap<Table, number>> {
   const counts = new Map<Table, number>();
   await to.clear();
   for (const table of tables) {

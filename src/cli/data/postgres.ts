@@ -4,6 +4,7 @@ import { own } from '../../stores/sqlite/owner.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
 import type { PostgresStoreOptions } from '../../stores/postgres/options.ts';
 import { GroupedStore } from '../../stores/postgres/store.ts';
+import { databaseName } from '../../stores/postgres/url.ts';
 import type { SqliteStoreOptions } from '../../stores/sqlite/sqlite-database.ts';
 import type { Config } from '../config/config.ts';
 import { readSecret } from './secret.ts';
@@ -33,7 +34,7 @@ export async function openPostgres(
   options: PostgresStoreOptions,
   directory: SqliteStoreOptions,
 ): Promise<FullStore & Pick<GroupedStore, 'failure' | 'domains'>> {
-  const letGo = own(directory);
+  const letGo = own({ ...directory, database: databaseName(options.url) });
   const store = await GroupedStore.open(options).catch((error: unknown) => {
     letGo();
     throw error;

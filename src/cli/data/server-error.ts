@@ -71,7 +71,8 @@ const fileTrouble: Readonly<Record<string, string>> = {
   EEXIST: 'is a file, not a directory',
 };
 
-const troubleOf = (code: string): string => fileTrouble[code] ?? `fails with ${code}`;
+/** What an error code of the system says of a file, as the rest of a sentence. */
+export const troubleOf = (code: string): string => fileTrouble[code] ?? `fails with ${code}`;
 
 function explainListen({ code, address, port }: SystemError, config: Config): string {
   if (port !== undefined && port !== 0 && config.inspector.port === port) return `${address} port ${port}, for the inspector, ${code === 'EADDRINUSE' ? 'is in use by another program' : `can't be opened (${code})`}. Choose another port with --inspector-port or the key inspector.port.`;

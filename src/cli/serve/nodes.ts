@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Membership } from '../../cluster/network/membership.ts';
 import type { NodeOptions } from '../../cluster/network/options.ts';
 import type { Log } from '../../runtime/log.ts';
+import { databaseName } from '../../stores/postgres/url.ts';
 import { own } from '../../stores/sqlite/owner.ts';
 import type { NodesSettings } from '../config/config-nodes.ts';
 import type { Config } from '../config/config.ts';
@@ -19,7 +20,7 @@ import { startServer } from './start.ts';
  *  @throws (rejects) Error of one sentence when the cluster refuses it, and as `startServer` does; then nothing is left
  *  open */
 export async function startNode(config: Config, { log }: { readonly log: Log }): Promise<RunningServer> {
-  const letGo = own({ directory: config.data, exclusive: true });
+  const letGo = own({ directory: config.data, exclusive: true, database: databaseName(config.store.url ?? '') });
   const cluster = await optionsOf(config, log)
     .then((options) => Membership.open(options))
     .catch((error: unknown) => {

@@ -1,8 +1,10 @@
 /** The PostgreSQL store as rows. Not here: what is done with them (../tables.ts). @module */
 import { anyRow, pageRows, tables } from '../tables.ts';
-import type { Row, Tables } from '../tables.ts';
+import type { Row, Table, Tables } from '../tables.ts';
 import { Claim } from './claim.ts';
-import { failureOf } from './failure.ts';
+import { Connection } from './connection.ts';
+import { DatabaseFailure, failureOf } from './failure.ts';
+import { versionOf } from './migrate.ts';
 import type { PostgresStoreOptions } from './options.ts';
 
 /** SQL that sets each sequence above the ids of copied rows. A restart, unlike `setval` alone, is undone with its
@@ -34,12 +36,7 @@ export async function postgresTables(
   await claim.begin().catch(explain);
   return {
     isEmpty: async () => (await rowsOf(anyRow)).length === 0,
-    async *read(table) {
-      await run(`DECLARE pages NO SCROLL CURSOR FOR SELECT * FROM ${table}`);
-      const next = (): Promise<Row[]> => rowsOf(`FETCH ${pageRows} FROM pages`);
-      for (let rows = await next(); rows.length > 0; rows = await next()) yield rows;
-      await run('CLOSE pages');
-    },
+    read: (table) => pagesOf(table, rowsOf),
     clear: () => run(`TRUNCATE ${tables.join()}`),
     async write(table, rows) {
       // By name, so that a column which is missing here is an error and not a loss.
@@ -52,4 +49,45 @@ export async function postgresTables(
     commit: () => run(`${countOn} ANALYZE ${tables.join()}; COMMIT`),
     close: () => connection.close(),
   };
+}
+
+/** The tables as they are at one moment, beside a running server or on a standby. It takes no ownership and changes
+ *  nothing, so an older schema stays as it is: the tables that it lacks are empty.
+ *  @throws (rejects) DatabaseFailure, as reading does
+ *  @internal */
+export async function postgresSnapshot(options: PostgresStoreOptions): Promise<Pick<Tables, 'read' | 'close'>> {
+  const connection = await Connection.openPlain(options, 'waystate snapshot');
+  const explain = (error: unknown): never => {
+    connection.destroy();
+    throw failureOf(options.url, error);
+  };
+  const present = await beginSnapshot(connection, options.url).catch(explain);
+  return {
+    read: (table) =>
+      present.includes(table) ? pagesOf(table, (text) => connection.rows<Row>(text).catch(explain)) : [],
+    close: () => connection.close(),
+  };
+}
+
+/** @returns the tables that the database has */
+async function beginSnapshot(connection: Connection, url: string): Promise<readonly Table[]> {
+  if ((await versionOf(connection, url)) === 0) throw new DatabaseFailure(url, 'has no store', 'address');
+  const found = await connection.rows<{ name: Table }>(
+    "SELECT name FROM unnest($1::text[]) AS name WHERE to_regclass('waystate.' || name) IS NOT NULL",
+    tables,
+  );
+  const present = found.map(({ name }) => name);
+  // The locks come before the snapshot, since a table that is truncated after it would look empty.
+  await connection.run(`
+    BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path = waystate;
+    SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
+    LOCK ${present.join()} IN ACCESS SHARE MODE`);
+  return present;
+}
+
+async function* pagesOf(table: Table, rowsOf: (text: string) => Promise<Row[]>): AsyncGenerator<readonly Row[]> {
+  await rowsOf(`DECLARE pages NO SCROLL CURSOR FOR SELECT * FROM ${table}`);
+  const next = (): Promise<Row[]> => rowsOf(`FETCH ${pageRows} FROM pages`);
+  for (let rows = await next(); rows.length > 0; rows = await next()) yield rows;
+  await rowsOf('CLOSE pages');
 }

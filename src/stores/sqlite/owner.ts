@@ -7,6 +7,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { makeDirectory } from '../directory.ts';
+import { settleReplacement } from './replacement.ts';
 import { busy, codeOf, createPrivately, defaultPatienceMs, failureOf, pause } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 
@@ -24,7 +25,12 @@ export interface Owner {
   readonly address?: string;
   /** The owner's control socket (src/cli/control/control.ts). */
   readonly control?: string;
+  /** What the owner's store is called, where that is not in the directory. */
+  readonly database?: string;
 }
+
+/** @internal */
+export type OwnerOptions = SqliteStoreOptions & Pick<Owner, 'database'>;
 
 /** The `code` of the error for a second owner; an error class would not survive the transfer between threads. */
 const ownedCode = 'WAYSTATE_OWNED';
@@ -36,12 +42,31 @@ export const isOwned = (error: unknown): boolean =>
 
 const ownerFile = (directory: string): string => join(directory, 'waystate.owner');
 
-/** Makes this process the owner of a directory, which is made where it is missing.
+/** Makes this process the owner of a directory, and finishes or discards a restore that was interrupted.
+ *  @returns lets go of it
+ *  @throws Error as {@link lockDirectory} does, or when that restore must be run again
+ *  @internal */
+export function own(options: OwnerOptions): () => void {
+  const unlock = lockDirectory(options);
+  try {
+    if (settleReplacement(options.directory)) return unlock;
+    throw new Error(
+      `A restore of ${options.directory} was interrupted while PostgreSQL committed it, so the database may not match `
+        + 'the directory: run waystate store restore again.',
+    );
+  } catch (error) {
+    unlock();
+    throw error;
+  }
+}
+
+/** Takes the lock of a directory, which is made where it is missing.
  *  @returns lets go of it
  *  @throws Error for which {@link isOwned} is true, of one sentence that names the owner; or one that says why the
  *  store can't be opened.
  *  @internal */
-export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }: SqliteStoreOptions): () => void {
+export function lockDirectory(options: OwnerOptions): () => void {
+  const { directory, exclusive, database, busyTimeoutMs = defaultPatienceMs } = options;
   const file = join(directory, 'waystate.lock');
   let lock: DatabaseSync | undefined;
   try {
@@ -56,6 +81,7 @@ export function own({ directory, exclusive, busyTimeoutMs = defaultPatienceMs }:
       host: hostname(),
       since: new Date().toISOString(),
       isBrief: exclusive === 'briefly',
+      ...(database !== undefined && { database }),
     });
   } catch (error) {
     lock?.close();

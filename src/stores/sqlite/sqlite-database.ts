@@ -1,10 +1,11 @@
 /** Opens the file of the SQLite store, makes it when there is none, and says plainly why it can't.
  *  Not here: the tables (schema.ts), the thread that does it (sqlite-worker.ts). @module */
-import { chownSync, closeSync, openSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { closeSync, openSync } from 'node:fs';
+import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { makeDirectory } from '../directory.ts';
+import { giveToOwnerOfParent, makeDirectory } from '../directory.ts';
 import { reach, synchronousFor } from './journal.ts';
+import { isBeingReplaced } from './replacement.ts';
 import { migrate } from './schema.ts';
 
 /** How the embedded store is kept.
@@ -45,6 +46,7 @@ export function openDatabase(options: SqliteStoreOptions): DatabaseSync {
   let database: DatabaseSync | undefined;
   try {
     makeDirectory(directory, 0o700);
+    if (isBeingReplaced(directory)) throw new Error('a restore has not finished; wait for it, or run it again');
     createPrivately(file);
     database = new DatabaseSync(file);
     wait(database, busyTimeoutMs);
@@ -79,8 +81,7 @@ export const failureOf = (directory: string, error: unknown): Error => new Error
 export function createPrivately(file: string): void {
   try {
     closeSync(openSync(file, 'wx', 0o600));
-    const { uid, gid } = statSync(dirname(file));
-    if (process.getuid?.() === 0) chownSync(file, uid, gid);
+    giveToOwnerOfParent(file);
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
   }

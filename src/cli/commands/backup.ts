@@ -1,0 +1,109 @@
+/** `waystate store backup`: copies all that a server has stored into a new directory, while the server runs or not. It
+ *  takes no lock and changes nothing. Not here: what a backup has (../backup/contents.ts). @module */
+import { chmodSync, existsSync, readdirSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { makeDirectory, syncDirectory } from '../../stores/directory.ts';
+import { databaseName } from '../../stores/postgres/url.ts';
+import { ownerOf } from '../../stores/sqlite/owner.ts';
+import { isBeingReplaced } from '../../stores/sqlite/replacement.ts';
+import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
+import { databaseEntry, filesIn, incompleteEntry, writeChecksums } from '../backup/contents.ts';
+import { checkDatabase, snapshotSqlite, snapshotTables } from '../backup/database.ts';
+import { inMemory, sentenceOf, summaryOf } from '../backup/messages.ts';
+import { Progress, sizeText, type ProgressOutput } from '../backup/progress.ts';
+import { transfer, transferChecked } from '../backup/transfer.ts';
+import type { Config } from '../config/config.ts';
+import { done, failed, type Outcome } from '../terminal/outcome.ts';
+
+/** Makes a backup.
+ *  @param target a directory that is missing or empty
+ *  @param output where progress is shown, if anywhere */
+export async function backUp(config: Config, target: string, output?: ProgressOutput): Promise<Outcome> {
+  if (config.memory) return inMemory;
+  const backup = resolve(target);
+  let discard = (): void => {};
+  try {
+    const obstacle = obstacleIn(config) ?? obstacleAt(backup);
+    if (obstacle !== undefined) return failed(obstacle);
+    discard = begin(backup);
+    const summary = await fill(config, backup, new Progress(output));
+    rmSync(join(backup, incompleteEntry));
+    for (const folder of [backup, dirname(backup)]) syncDirectory(folder);
+    const from = `${config.store.url === undefined ? '' : `the ${databaseName(config.store.url)} and `}${config.data}`;
+    return done(`Backed up ${summary} from ${from} to ${backup}, and verified the copy.`, exposureOf(backup));
+  } catch (error) {
+    discard();
+    return failed(`${sentenceOf(error, config)} No backup was made.`);
+  }
+}
+
+function obstacleIn({ data, store: { url } }: Config): string | undefined {
+  const database = ownerOf(data)?.database;
+  // The file that `store copy` has left behind would make a plausible backup of old data.
+  if (url === undefined && database !== undefined)
+    return `The server of ${data} stores its data in the ${database}. Name its configuration with --config.`;
+  if (isBeingReplaced(data))
+    return `A restore of ${data} has not finished. Wait for it, run it again, or start the server first.`;
+  if (!existsSync(url === undefined ? databaseFile(data) : data))
+    return `There is no store in ${data}. Use --data or --config to name the data directory of the server.`;
+  return undefined;
+}
+
+function obstacleAt(backup: string): string | undefined {
+  if (!existsSync(backup) || (statSync(backup).isDirectory() && readdirSync(backup).length === 0)) return undefined;
+  return existsSync(join(backup, incompleteEntry))
+    ? `${backup} has a backup that is not finished. Delete it, or name a new directory.`
+    : `${backup} exists already, and a backup overwrites nothing. Name a new directory.`;
+}
+
+/** Makes the directory, and marks it as incomplete. Of two backups into one directory, the second fails here.
+ *  @returns a function that removes the backup again */
+function begin(backup: string): () => void {
+  const existed = existsSync(backup);
+  makeDirectory(backup, 0o700);
+  if (existed) chmodSync(backup, 0o700);
+  writeFileSync(join(backup, incompleteEntry), '', { mode: 0o600, flag: 'wx' });
+  syncDirectory(backup);
+  return () => {
+    try {
+      const names = readdirSync(backup).filter((name) => name !== incompleteEntry);
+      for (const name of [...names, incompleteEntry]) rmSync(join(backup, name), { recursive: true, force: true });
+      if (!existed) rmdirSync(backup);
+    } catch {
+      // The first error is the one to report, and the mark keeps what is left from being restored.
+    }
+  };
+}
+
+/** The database comes first: a file is uploaded before a message names it, so the backup has every file that its
+ *  messages name. */
+async function fill(config: Config, backup: string, progress: Progress): Promise<string> {
+  const database = databaseFile(backup);
+  await snapshot(config, database, progress);
+  const copying = { title: 'Copying the files', from: config.data, to: (path: string) => join(backup, path) };
+  const { checksums: files } = await transfer({ ...copying, paths: await filesIn(config.data) }, progress);
+  const accounts = await checkDatabase(database, 'The database', progress);
+  const fileBytes = await transferChecked({ title: 'Checking the files', from: backup }, files, progress);
+  const { checksums, bytes } = await transfer(
+    { title: 'Writing the checksums', from: backup, paths: [databaseEntry] },
+    progress,
+  );
+  await writeChecksums(backup, files, checksums.get(databaseEntry) ?? '');
+  return `${summaryOf(accounts, files.keys())} (${sizeText(fileBytes + bytes)})`;
+}
+
+async function snapshot({ data, store }: Config, file: string, progress: Progress): Promise<void> {
+  if (store.url === undefined) return snapshotSqlite(databaseFile(data), file, progress);
+  // Loaded only here: these modules bring the PostgreSQL driver with them.
+  const [{ databaseOptions }, { postgresSnapshot }] = await Promise.all([
+    import('../data/postgres.ts'),
+    import('../../stores/postgres/tables.ts'),
+  ]);
+  const tables = await postgresSnapshot(await databaseOptions(store.url, store));
+  await snapshotTables(tables, file, progress).finally(() => tables.close());
+}
+
+const exposureOf = (backup: string): string | undefined =>
+  process.platform !== 'win32' && (statSync(backup).mode & 0o077) !== 0
+    ? `Warning: the file system of ${backup} has no permissions, so other users can read the messages and keys in it.`
+    : undefined;
