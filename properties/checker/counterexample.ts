@@ -22,7 +22,7 @@ const LIMIT = 2_000_000;
 /** The counterexample of a mutant.
  *  @throws TraceError when there is none in this build
  *  @example
- *  counterexampleOf({ mutant: 'route: open on drain.begun #1: drop closeRoute', check: 'route alone', scope: 'route, whatever happens', statement: 'T2.c drain' }); */
+ *  counterexampleOf({ mutant: 'route: open on drain.begun #1: drop closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' }); */
 export function counterexampleOf({ mutant, check: name, scope, statement }: Refuted): Trace {
   const broken = explore(systemOf({ check: name, scope, mutant }), { until: statement, limit: LIMIT }).broken.get(statement);
   const check = checks.find((each) => each.name === name);

@@ -99,7 +99,7 @@ describe('counterexamples', () => {
   });
 
   test('a machine alone tells what it did, and what it had to do', () => {
-    const { header, steps } = counterexampleOf({ mutant: 'route: open on drain.begun #2: double closeRoute', check: 'route alone', scope: 'route, whatever happens', statement: 'T2.c drain' });
+    const { header, steps } = counterexampleOf({ mutant: 'route: open on drain.begun #2: double closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' });
     expect(header.fault).toBe('A wrong machine: route: open on drain.begun #2: double closeRoute. What must be ordered: closeRoute.');
     expect(steps[1]?.transitions).toEqual([{ machine: 'route', of: 'somebody', event: { type: 'drain.begun' }, from: 'open', to: 'closed', effects: [{ type: 'closeRoute' }, { type: 'closeRoute' }], ignored: false }]);
   });
@@ -123,7 +123,7 @@ describe('counterexamples', () => {
   });
 
   test('a replay with the mutant\'s name taken out is of the right machine, and breaks nothing', () => {
-    const trace = counterexampleOf({ mutant: 'route: open on drain.begun #2: double closeRoute', check: 'route alone', scope: 'route, whatever happens', statement: 'T2.c drain' });
+    const trace = counterexampleOf({ mutant: 'route: open on drain.begun #2: double closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' });
     const { mutant: _mutant, ...replay } = trace.header.replay;
     expect(replayed({ ...trace, header: { ...trace.header, replay } }).flatMap(({ broken }) => broken ?? [])).toEqual([]);
     expect(mutantNamed(entryOf('route'), 'route: open on drain.begun #2: double closeRoute').machine.id).toBe('route');

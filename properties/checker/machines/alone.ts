@@ -108,7 +108,7 @@ export function checkAlone<F extends string, S extends string>(setting: Setting<
   const { machine, about, statements, bounds, pinned } = setting;
   return {
     name: `${machine} alone`, about, statements, machines: [machine],
-    scopes: [{ name: `${machine}, whatever happens`, bounds, pinned, run: 'test', system: (substitutes) => new Alone(setting, substitutes?.[machine] ?? entryOf(machine).step) }],
+    scopes: [{ name: `${machine}, any order of events`, bounds, pinned, run: 'test', system: (substitutes) => new Alone(setting, substitutes?.[machine] ?? entryOf(machine).step) }],
   };
 }
 

@@ -30,7 +30,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
     await details(page).getByText('isLast').waitFor();
     await details(page).getByText('closeRoute').waitFor();
     await details(page).getByText('In order to exit a multi-user chat room').waitFor();
-    await details(page).getByText('DESIGN D5', { exact: true }).click();
+    await details(page).getByText('Design rule: routes drain before closing', { exact: true }).click();
     await details(page).getByText('When a stream ends in order, its route drains').waitFor();
     expect(await page.locator('.diagram .lit').count()).toBe(1);
     // No style of another view has moved a part of the drawing.

@@ -66,7 +66,7 @@ describe.runIf(isInstalled)(
       await taken(page).getByText('draining').waitFor();
       await taken(page).getByText('delay: "drainTimeout"').waitFor();
       await page.locator('.diagram [data-state="draining"].lit').waitFor();
-      await taken(page).getByRole('button', { name: 'DESIGN D5' }).click();
+      await taken(page).getByRole('button', { name: 'Design rule: routes drain before closing' }).click();
       await page.locator('dialog.panel').getByText('When a stream ends in order, its route drains').waitFor();
       await page.keyboard.press('Escape');
       await click(page, 'after drainTimeout');
@@ -124,7 +124,7 @@ describe.runIf(isInstalled)(
 
     test('a user without presence gets a message: the finding, and why it is so (RFC 6121 §8.5.2.1)', async () => {
       const page = await opened('#/play/server');
-      await click(page, 'The finding');
+      await click(page, 'Show delivery without presence');
       const turn = page.locator('.play-turn').first();
       await turn.getByText('It has sent no presence, but that does not matter.').waitFor();
       await page
@@ -213,7 +213,7 @@ describe.runIf(isInstalled)(
       });
       await once(plain.listen(0, '127.0.0.1'), 'listening');
       const page = await open(`http://127.0.0.1:${(plain.address() as AddressInfo).port}/inspector/#/play/server`);
-      await click(page, 'The finding');
+      await click(page, 'Show delivery without presence');
       await page.locator('.play-turn').first().getByText('It has sent no presence').waitFor();
       await go(page, '#/play/session');
       await click(page, 'stream.lost');
@@ -247,7 +247,7 @@ describe.runIf(isInstalled)(
       await page.locator('.play-card.m-stream').getByRole('button', { name: 'stream.ended' }).click();
       await fits('together');
       await go(page, '#/play/server');
-      await click(page, 'The finding');
+      await click(page, 'Show delivery without presence');
       await page.locator('.play-turn').first().getByText('It has sent no presence').waitFor();
       await page.evaluate('scrollTo(0, 0)');
       await fits('server');

@@ -88,14 +88,14 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.getByText('Openfire 4.6.0: the route is removed').click();
     await page.getByText('A room\'s goodbye that arrives for a route is put out.').first().waitFor();
     await page.getByRole('link', { name: 'Go to step 6' }).click();
-    await page.locator('.breach', { hasText: 'T2.c echo fails here, in step 6' }).waitFor();
+    await page.locator('.breach', { hasText: '(T2.c echo) fails here, in step 6' }).waitFor();
     await page.getByText('empty again').waitFor();
     await web.picture(page, 'trace-counterexample');
     await page.keyboard.press('ArrowLeft');
     await page.locator('.queue', { hasText: 'remote server → server' }).getByText('room 1\'s welcome to a1').waitFor();
     await page.goBack();
     await page.goto(`${new URL(inspector.address).origin}/#/traces/example%3Aopenfire-no-route/3`);
-    await page.locator('.breach', { hasText: 'T1.a fails here' }).waitFor();
+    await page.locator('.breach', { hasText: '(T1.a) fails here' }).waitFor();
     expect(web.complaints).toEqual([]);
   });
 
@@ -112,7 +112,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
       location.hash = '#/traces/example:openfire-route-removed/3';
       due();
     })()`);
-    await page.locator('.breach', { hasText: 'T2.a fails here' }).waitFor();
+    await page.locator('.breach', { hasText: '(T2.a) fails here' }).waitFor();
     expect(web.complaints).toEqual([]);
   });
 

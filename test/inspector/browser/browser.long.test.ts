@@ -73,7 +73,7 @@ describe.runIf(isInstalled)(isInstalled ? 'in a browser' : 'in a browser (skippe
     await message.getByText('It has sent no presence, but that does not matter.').waitFor();
     await page.locator('.entry.stanza', { hasText: 'wherefore' }).waitFor();
     const text = (await page.textContent('main')) ?? '';
-    expect(text).toContain('DESIGN D2');
+    expect(text).toContain('Design rule: presence only picks the session');
     expect(text).not.toContain('My life were better ended');
     expect(text).not.toContain(password);
     await pictured('session');

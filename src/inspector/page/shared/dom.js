@@ -1,5 +1,6 @@
 /** Elements of the page. Data becomes text and nothing else: no markup is ever made of it. @module */
 import { citationsOf } from './citation.js';
+import { ruleTitle } from './names.js';
 
 /** @typedef {Node | string | number | false | undefined | null} Child what may stand in an element: strings become text,
  *  what is not there is left out */
@@ -107,7 +108,7 @@ export function cites(spec) {
 function citeButton(citation) {
   const button = h('button.cite', {
     type: 'button', title: 'Read the section', 'aria-haspopup': 'dialog', click: () => button.dispatchEvent(new CustomEvent('cite', { bubbles: true, detail: citation })),
-  }, citation.text);
+  }, citation.document === 'DESIGN' ? ruleTitle(citation.number) : citation.text);
   return button;
 }
 

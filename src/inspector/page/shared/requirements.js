@@ -1,6 +1,7 @@
 /** The requirements, loaded when they are first asked for, and how one of them is shown. @module */
 import { ask } from './answers.js';
 import { cites, h } from './dom.js';
+import { titledInGroup } from './names.js';
 import { addressOf } from './sheets.js';
 
 /** @import { Requirement } from '../../data/requirement.ts' */
@@ -51,7 +52,7 @@ export function requirementItem(requirement, isCited) {
 function nameOf(name) {
   const [file = '', title] = name.split(/: (.*)/s);
   if (file.includes('/')) return title === undefined ? h('code', {}, file) : h('span', {}, h('code', {}, file), ` “${title}”`);
-  if (name.includes(': ')) return h('a', { href: `#/theorems/${encodeURIComponent(name)}` }, name);
+  if (name.includes(': ')) return h('a', { href: `#/theorems/${encodeURIComponent(name)}` }, titledInGroup(name));
   const [machine = '', state = ''] = name.split(':');
   return state === '' ? name : h('a', { href: addressOf(machine, state) }, name);
 }

@@ -2,6 +2,7 @@
  *  that shows one of them: what it says, who of the machines keeps to it, where it is from. @module */
 import { ask } from './answers.js';
 import { cites, h } from './dom.js';
+import { ruleTitle } from './names.js';
 import { addressOf, eventName, machines } from './sheets.js';
 import { fileOf } from './citation.js';
 import { requirementItem, requirements, sectionOf } from './requirements.js';
@@ -51,7 +52,7 @@ export function foldedSection(citation, isOpen) {
 }
 
 /** @param {Place} place */
-const nameOf = ({ document, number }) => (number === '' ? document : document === 'DESIGN' ? `DESIGN ${number}` : `${document} §${number}`);
+const nameOf = ({ document, number }) => (number === '' ? document : document === 'DESIGN' ? ruleTitle(number) : `${document} §${number}`);
 
 /** What a section says, and where it is from.
  *  @param {Place} place */

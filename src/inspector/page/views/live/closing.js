@@ -4,6 +4,14 @@ import { reasonList } from '../../shared/reasons.js';
 
 /** @import { Opened } from '../../../views/view.ts' */
 
+/** @param {string | undefined} route its state
+ *  @param {Opened['closing']} steps */
+function headingOf(route, steps) {
+  if (steps.at(-1)?.step === 'session') return 'Why the session waits for its client';
+  if (route === 'closed') return 'Why the route was closed';
+  return route === 'draining' ? 'Why the route is about to close' : 'Why the stream ended';
+}
+
 /** Makes the part of the panel that answers. */
 export function closingPart() {
   const title = h('h2', {});
@@ -25,7 +33,7 @@ export function closingPart() {
         ask.href = `#/why/${encodeURIComponent(new URLSearchParams({ contact: opened.row.name }).toString())}`;
         setText(ask, 'Who sees this presence, and why?');
       }
-      setText(title, opened?.row.states['route'] === undefined ? 'Why the stream ended' : opened.row.states['route'] === 'closed' ? 'Why the route was closed' : 'Why the route is about to close');
+      setText(title, headingOf(opened?.row.states['route'], closing));
       const text = JSON.stringify(closing);
       if (text === shown) return;
       shown = text;

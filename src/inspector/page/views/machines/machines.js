@@ -1,6 +1,7 @@
 /** The view of the machines: each with its diagram, where what is chosen is explained beside it, its tables, and its
  *  source. The address says which machine, and what of it: `#/machines/route/open`, `#/machines/route/matrix`. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
 import { diagramPage } from './machine-diagram.js';
 import { matrixPage } from './matrix.js';
 import { referencePage } from './reference.js';
@@ -94,7 +95,8 @@ function theoremsAbout(machine) {
       const theorems = await theoremsOf(machine);
       const groups = Map.groupBy(theorems, ({ name }) => name.split(': ', 1)[0] ?? '');
       list.replaceChildren(...[...groups].flatMap(([group, members]) => [
-        h('dt', {}, group), h('dd', {}, ...members.map(({ name, href }) => h('a', { href }, name.slice(group.length + 2) || name))),
+        h('dt', {}, group),
+        h('dd', {}, ...members.map(({ name, href }) => h('a', { href }, titled(name.slice(group.length + 2) || name)))),
       ]));
     },
   }, h('summary', {}, 'Theorems about this machine'), list);

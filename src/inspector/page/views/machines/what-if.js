@@ -1,6 +1,7 @@
 /** What would happen if a transition were missing, or led elsewhere: the theorems that notice it, and the shortest way
  *  to what goes wrong. The mutants of the machine answer. Not here: all mutants of a machine (mutants.js). @module */
 import { h } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
 import { fateOf, opening, othersOf } from '../theorems/mutants.js';
 import { addressOf, mutants, plural, proofs } from '../../shared/proofs.js';
 import { eventName } from '../../shared/sheets.js';
@@ -83,7 +84,7 @@ function mutantItem(mutant, source, theorems) {
           h(
             'span',
             {},
-            h('a', { href: addressOf(killer) }, killer.slice(killer.indexOf(': ') + 2)),
+            h('a', { href: addressOf(killer) }, titled(killer.slice(killer.indexOf(': ') + 2))),
             ' fails: ',
             statementOf(killer, theorems),
           ),

@@ -22,7 +22,7 @@ const beginning = [
 const found =
   "Romeo is connected and has sent no presence. Juliet's message reaches him all the same: "
   + 'presence has no part in whether a message is delivered. The list gives the reasons.';
-/** The article's situation: somebody who has sent no presence gets a message. @type {readonly Act[]} */
+/** Somebody who has sent no presence gets a message. @type {readonly Act[]} */
 const finding = [
   ...beginning,
   {
@@ -57,7 +57,7 @@ export async function wholeServer() {
     h(
       'button.primary',
       { type: 'button', title: 'Somebody without presence gets a message', click: () => replay(finding, found) },
-      'The finding',
+      'Show delivery without presence',
     ),
     back,
     h('button', { type: 'button', click: () => replay(beginning) }, 'Start again'),

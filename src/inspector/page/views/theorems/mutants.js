@@ -1,5 +1,6 @@
 /** Machines and servers that are wrong on purpose, what becomes of each, and the way to its counterexample. @module */
 import { empty, h, hueOf } from '../../shared/dom.js';
+import { titled, titledInGroup } from '../../shared/names.js';
 import { addressOf, counted, found, mutants, plural, traceAddress } from '../../shared/proofs.js';
 
 /** @import { TallySheet, TheoremsSheet } from '../../../data/theorems.ts' */
@@ -21,7 +22,8 @@ export function controlsPage({ controls }) {
     h('p.lead', {}, 'Each server has one mistake, and the checker must find every one. Two of the mistakes are from Openfire.'),
     h('ul.mutants', {}, ...controls.map(({ name, about, refutes, steps, within }) => h('li.mutant', {},
       h('span', {}, h('code', {}, name), h('small', {}, about)),
-      h('span.refuter', {}, h('a', { href: addressOf(`composed system: ${refutes}`) }, refutes), h('small', {}, within === 0 ? ' by exhaustive search only' : ` also by ${counted(within)} random histories or fewer`)),
+      h('span.refuter', {}, h('a', { href: addressOf(`composed system: ${refutes}`) }, titled(refutes)),
+        h('small', {}, within === 0 ? ' by exhaustive search only' : ` also by ${counted(within)} random histories or fewer`)),
       opening(`control:${name}`, steps, name)))));
 }
 
@@ -81,7 +83,8 @@ function mutantRow(mutant, survivors, before, isOfAll) {
     h('span', {}, !isSamePlace && h('code.place', {}, isOfAll ? `${machine}: ${where}` : where), h('span.operator', {}, operator)),
     killer === undefined
       ? h('span.refuter', {}, h('em', {}, fate), h('small', {}, ` ${fateOf(mutant, survivors)}`))
-      : h('span.refuter', {}, h('a', { href: addressOf(killer) }, killer.slice(killer.indexOf(': ') + 2)), h('small', {}, ` ${killer.split(': ', 1)[0]}`), othersOf(others)),
+      : h('span.refuter', {}, h('a', { href: addressOf(killer) }, titled(killer.slice(killer.indexOf(': ') + 2))),
+        h('small', {}, ` ${killer.split(': ', 1)[0]}`), othersOf(others)),
     steps === undefined ? h('span', {}) : opening(`mutant:${name}`, steps, name));
 }
 
@@ -94,7 +97,8 @@ export const fateOf = ({ name, fate }, survivors) => survivors[name] ?? fates[fa
  *  @param {readonly string[]} others */
 export function othersOf(others) {
   if (others.length === 0) return undefined;
-  return h('details.others', {}, h('summary', {}, `and ${plural(others.length, 'other')}`), h('ul', {}, ...others.map((other) => h('li', {}, h('a', { href: addressOf(other) }, other)))));
+  return h('details.others', {}, h('summary', {}, `and ${plural(others.length, 'other')}`), h('ul', {},
+    ...others.map((other) => h('li', {}, h('a', { href: addressOf(other) }, titledInGroup(other))))));
 }
 
 /** The way to a counterexample.

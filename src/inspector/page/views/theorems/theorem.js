@@ -1,5 +1,6 @@
 /** A theorem as a row that unfolds, and the page of those that are checked together. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
 import { addressOf, counted, plural, traceAddress } from '../../shared/proofs.js';
 
 /** @import { GroupSheet, ScopeSheet, TheoremSheet, TheoremsSheet } from '../../../data/theorems.ts' */
@@ -32,7 +33,8 @@ export function groupPage(sheet, group, open) {
 export function theoremRow(sheet, group, theorem, isOpen = false, isAway = false) {
   const part = `${group.name}: ${theorem.name}`;
   const row = h('details.theorem', { 'data-theorem': part, open: isOpen, toggle: () => unfold() },
-    h('summary', {}, h('code', {}, theorem.name), h('span', {}, theorem.statement, isAway && h('small', {}, ` ${group.name}`)), noteOf(theorem)));
+    h('summary', {}, h('b', {}, titled(theorem.name)),
+      h('span', {}, theorem.statement, isAway && h('small', {}, ` ${group.name}`)), noteOf(theorem)));
   const unfold = () => {
     if (!row.open) return;
     if (row.childElementCount === 1) row.append(factsOf(sheet, group, theorem, isAway));

@@ -1,6 +1,7 @@
 /** One step of a trace at length: what happens, what it breaks, what each machine does, what comes out and what waits.
  *  @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
 import { eventName } from '../../shared/sheets.js';
 import { pathOf } from './story.js';
 import { timeText } from './steplist.js';
@@ -46,7 +47,8 @@ function noted(note) {
  *  @param {number} number */
 function breach({ header }, name, number) {
   const theorem = header?.theorem?.name === name ? header.theorem : undefined;
-  return h('p.breach', { role: 'note' }, h('b', {}, `${name} fails here, in step ${number}. `), theorem?.statement);
+  const headline = h('b', {}, `${titled(name)} fails here, in step ${number}. `);
+  return h('p.breach', { role: 'note' }, headline, theorem?.statement);
 }
 
 /** @template T

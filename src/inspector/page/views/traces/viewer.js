@@ -2,6 +2,7 @@
  *  happens and where everybody stands. Not here: each of those parts (moment.js, steplist.js, cast.js). @module */
 import { castOf } from './cast.js';
 import { cites, h, setText } from '../../shared/dom.js';
+import { titled } from '../../shared/names.js';
 import { momentOf } from './moment.js';
 import { canShare, shareButton } from '../../shared/share.js';
 import { stepList } from './steplist.js';
@@ -48,7 +49,8 @@ export function viewerOf(story, { sheets, linkOf, compare }) {
       h('h1', { tabindex: '-1' }, title),
       h('p.take.tools', {}, canShare() && share.button, h('a.button', { href: compare }, 'Compare with another trace'), share.told),
       theorem && h('div.failure', {},
-        h('p', {}, h('b', {}, `${theorem.name} fails`), ' ', failure !== undefined && h('a.jump', { href: linkOf(failure) }, `Go to step ${failure}`)),
+        h('p', {}, h('b', {}, `${titled(theorem.name)} fails`), ' ',
+          failure !== undefined && h('a.jump', { href: linkOf(failure) }, `Go to step ${failure}`)),
         h('p.statement', {}, theorem.statement, ' ', cites(theorem.spec)),
         theorem.formula && h('p', {}, h('code', {}, theorem.formula))),
       fault && h('p', {}, h('b', {}, 'What is wrong: '), fault),
