@@ -33,6 +33,7 @@ import {
 } from './help.ts';
 import { answerFrom } from './commands/keys.ts';
 import type { moveAccounts } from './commands/move.ts';
+import { secretFileWarning } from './data/secret.ts';
 import { LogFile } from './serve/log-file.ts';
 import { createLog } from './serve/log.ts';
 import { addConfigOptions, configArguments } from './config/options.ts';
@@ -77,7 +78,7 @@ addConfigOptions(
   .option('--json', 'Print the status as JSON.')
   .addHelpText('after', statusText)
   .action(({ json = false }: { readonly json?: boolean }, command: Command) =>
-    report(showStatus(loadConfig(configArguments(command)), json)),
+    report(showStatus(loadConfig(configArguments(command), warn), json)),
   );
 
 /** The keys that say which store a command is about. */
@@ -116,7 +117,7 @@ addConfigOptions(
   .option('--dry-run', 'Print what would be moved, and change nothing.')
   .addHelpText('after', moveText)
   .action((from: string, to: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) =>
-    report(moveDomain(loadConfig(configArguments(command)), [from, to], dryRun)),
+    report(moveDomain(loadConfig(configArguments(command), warn), [from, to], dryRun)),
   );
 addConfigOptions(account.command('list').description('List the accounts of the domain, one per line.'), [
   'domain',
@@ -144,7 +145,7 @@ addConfigOptions(
   .addHelpText('after', backupText)
   .action(async (target: string, { quiet }: { readonly quiet?: boolean }, command: Command) => {
     const { backUp } = await import('./commands/backup.ts');
-    return report(backUp(loadConfig(configArguments(command)), target, quiet ? undefined : process.stderr));
+    return report(backUp(loadConfig(configArguments(command), warn), target, quiet ? undefined : process.stderr));
   });
 addConfigOptions(
   store
@@ -160,7 +161,7 @@ addConfigOptions(
     async (source: string, options: { readonly dryRun?: boolean; readonly quiet?: boolean }, command: Command) => {
       const { restore } = await import('./commands/restore.ts');
       const output = options.quiet ? undefined : process.stderr;
-      return report(restore(loadConfig(configArguments(command)), source, options, output));
+      return report(restore(loadConfig(configArguments(command), warn), source, options, output));
     },
   );
 
@@ -310,24 +311,28 @@ function contextOf(command: Command): AccountContext {
   const terminal = { input: process.stdin, output: process.stderr };
   const args = configArguments(command);
   const isByDefault = args.file === undefined && !('data' in args.options);
-  return { config: loadConfig(args), sources: { stdin: process.stdin, env: process.env, terminal }, isByDefault };
+  return { config: loadConfig(args, warn), sources: { stdin: process.stdin, env: process.env, terminal }, isByDefault };
 }
 
 async function runServer(args: ConfigArguments): Promise<Outcome> {
-  const config = loadConfig(args);
+  const warnings: string[] = [];
+  const config = loadConfig(args, (sentence) => warnings.push(sentence));
   const invocation = invocationOf(commandFor(process.argv[1] ?? ''), process.cwd(), args);
   const logFile = new LogFile(2);
+  const log = createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile });
+  const logWarning = (sentence: string): void => log.warn({}, sentence);
+  warnings.forEach(logWarning);
   return serve(config, {
-    startServer: (given, { log }) =>
+    startServer: (given) =>
       startProcesses(given, {
         log,
         logFile,
         showInspector: (address) => print(process.stdout, `  Inspector   ${address}`),
       }),
-    log: createLog({ level: config.logLevel, plain: process.stderr.isTTY, destination: logFile }),
+    log,
     announce: (addresses: Addresses, inspector) =>
       print(process.stdout, banner(config, { ...addresses, inspector }, version, invocation)),
-    ...(args.file !== undefined && { readConfig: () => loadConfig(args) }),
+    ...(args.file !== undefined && { readConfig: () => loadConfig(args, logWarning) }),
     signals: process,
     exit: (code) => process.exit(code),
   });
@@ -344,6 +349,8 @@ async function replayFile(file: string, json: boolean): Promise<Outcome> {
     json,
     print: (text) => print(stdout, text),
     colours: stdout.isTTY && stdout.hasColors(),
+    warn,
+    progress: (sentence) => print(process.stderr, `waystate: ${sentence}`),
     ...(isInteractive && { ask: () => answerFrom(stdin) }),
   });
 }
@@ -354,7 +361,7 @@ async function inspectFile(
 ): Promise<Outcome> {
   // Loaded only here: the other commands need no page.
   const { inspect } = await import('./commands/inspect.ts');
-  return inspect(file, { ...options, print: (text) => print(process.stdout, text), signals: process });
+  return inspect(file, { ...options, warn, print: (text) => print(process.stdout, text), signals: process });
 }
 
 async function checkServer(server: string, options: VerifyOptions): Promise<Outcome> {
@@ -380,6 +387,8 @@ async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Ou
 }
 
 async function copyStore(from: string, to: string, options: CopyOptions): Promise<Outcome> {
+  const warning = options.storePasswordFile && secretFileWarning(options.storePasswordFile);
+  if (warning) warn(warning);
   // Loaded only here: this command brings the PostgreSQL driver with it.
   return (await import('./commands/copy.ts')).copyStore(from, to, options);
 }
@@ -389,6 +398,10 @@ async function report(command: Promise<Outcome>): Promise<void> {
   if (output) print(process.stdout, output);
   if (complaint) print(process.stderr, `waystate: ${complaint}`);
   process.exitCode = exitCode;
+}
+
+function warn(sentence: string): void {
+  print(process.stderr, `waystate: warning: ${sentence}`);
 }
 
 function print(stream: NodeJS.WritableStream, text: string): void {

@@ -110,6 +110,9 @@ async function withPassword(
     throw error;
   }
   const outcome = await within(config, (accounts) => write(accounts, credentials));
+  if (chosen.warning !== undefined) {
+    return { ...outcome, complaint: [outcome.complaint, chosen.warning].filter(Boolean).join('\n') };
+  }
   if (!chosen.generated || outcome.exitCode !== 0) return outcome;
   return { ...outcome, output: `${outcome.output ?? ''}\nPassword (shown only once): ${chosen.password}` };
 }

@@ -20,6 +20,8 @@ export interface InspectContext {
   /** Writes the trace into this file of HTML, and shows nothing. */
   readonly html?: string;
   readonly print: (text: string) => void;
+  /** Takes warnings, which don't belong into the output. */
+  readonly warn?: (sentence: string) => void;
   /** Where signals arrive: `process`, but for tests. */
   readonly signals: EventEmitter;
 }
@@ -31,7 +33,7 @@ export interface InspectContext {
 export async function inspect(file: string | undefined, context: InspectContext): Promise<Outcome> {
   if (context.html !== undefined && file === undefined) return misused('--html needs a trace to write: waystate inspect FILE --html OUT. See docs/reference/cli.md');
   try {
-    const text = file === undefined ? undefined : traceTextOf(file);
+    const text = file === undefined ? undefined : traceTextOf(file, context.warn);
     if (text !== undefined) decodeTrace(text);
     return context.html === undefined || text === undefined ? await show(file, context) : write(text, context.html);
   } catch (error) {

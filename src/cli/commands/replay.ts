@@ -19,9 +19,16 @@ export interface ReplayContext {
   readonly colours: boolean;
   /** JSON lines in place of text: a trace again. */
   readonly json: boolean;
+  /** Takes warnings, which don't belong into the output. */
+  readonly warn?: (sentence: string) => void;
+  /** Takes a line at each tenth of a long trace. */
+  readonly progress?: (sentence: string) => void;
   /** Asks what to do after a step; left out, all is shown at once. */
   readonly ask?: () => Promise<Answer>;
 }
+
+/** The steps from which a replay takes long enough to show its progress. */
+const manySteps = 1_000;
 
 /** Plays the trace of a file again.
  *  @returns 0 when all went as it is recorded, 1 at a difference, 2 when the file is no trace that can be played
@@ -29,7 +36,7 @@ export interface ReplayContext {
  *  const { exitCode } = await replay('traces/a.jsonl', { print: console.log, colours: false, json: true }); */
 export async function replay(file: string, context: ReplayContext): Promise<Outcome> {
   try {
-    return await play(decodeTrace(traceTextOf(file)), context);
+    return await play(decodeTrace(traceTextOf(file, context.warn)), context);
   } catch (error) {
     if (error instanceof TraceError) return misused(`${file}: ${error.message}`);
     throw error;
@@ -43,6 +50,8 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   if (replayer === undefined) throw new TraceError(`this build can't replay a trace of kind ${header.kind}`);
   const isText = !context.json;
   context.print(isText ? headerText(header, steps.length) : encodeLine(header).trimEnd());
+  const progress = steps.length < manySteps ? undefined : context.progress;
+  progress?.(`replaying ${steps.length} steps`);
   let { ask } = context;
   let played = 0;
   let difference: string | undefined;
@@ -54,6 +63,7 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
     difference ??= differenceOf(steps[played], step);
     isBroken ||= step.broken !== undefined && step.broken.length > 0;
     played += 1;
+    if (played % Math.ceil(steps.length / 10) === 0) progress?.(`replayed ${played} of ${steps.length} steps`);
     const answer = played < steps.length ? await ask?.() : 'next';
     if (answer === 'all') ask = undefined;
     if (answer === 'quit') return verdictOf(header, { played, difference, isBroken, hasEnded: false }, isText);

@@ -21,10 +21,12 @@ export function addressesOf(given: string | readonly string[] | undefined, domai
   const hosts = given === undefined ? [domain === 'localhost' ? 'localhost' : 'any'] : [given].flat();
   const numbers = [...new Set(hosts.flatMap(numbersOf))];
   // What stands for every address of a family has the others of it already: listening there twice would fail.
-  return numbers.filter((number) => isEvery(number) || !numbers.some((other) => isEvery(other) && isIPv6(other) === isIPv6(number)));
+  return numbers.filter((number) =>
+    isWildcard(number) || !numbers.some((other) => isWildcard(other) && isIPv6(other) === isIPv6(number)));
 }
 
-const isEvery = (address: string): boolean => /^[0:.]+$/.test(address);
+/** Whether an address stands for all addresses of its family. */
+export const isWildcard = (address: string): boolean => /^[0:.]+$/.test(address);
 
 /** IPv6 counts only where the machine has it: listening would fail. */
 function numbersOf(host: string): readonly string[] {

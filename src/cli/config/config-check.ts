@@ -1,7 +1,7 @@
 /** The checks of a configuration: each source against the schema, then the sources together. What a
  *  check finds becomes one ConfigError, the first in the order of the text. @module */
 import { ConfigError, type Mistake, type Place } from './config-error.ts';
-import { allowedText, configSchema, pathText, schemaAt, type KeyPath } from './config-schema.ts';
+import { allowedText, configSchema, pathText, schemaAt, type KeyPath, type SchemaNode } from './config-schema.ts';
 import type { ConfigSource, JsonObject } from './config-source.ts';
 import { nearestKey } from './nearest-key.ts';
 import { faultsOf, type Fault } from './schema-check.ts';
@@ -9,12 +9,22 @@ import { faultsOf, type Fault } from './schema-check.ts';
 /** Checks one source on its own.
  *  @throws ConfigError `config-unknown-key`, `config-bad-value` or `config-conflict`. */
 export function checkSource(source: ConfigSource): void {
-  const found = faultsOf(source.value, configSchema).map((fault) => mistakeOf(fault, source));
-  const [first] = found.sort(([, one], [, other]) => order(one) - order(other));
-  if (first) throw new ConfigError(...first);
+  checkAgainst(source, configSchema);
   if (source.value['memory'] === true && source.value['data'] !== undefined) {
     conflict(source, ['memory'], `contradicts ${source.place(['data']).subject}`, 'Keep one of them.');
   }
+}
+
+/** Each fault costs a search through the text, so a file with very many has only its first ones compared. */
+const mostFaults = 50;
+
+/** Checks a source against a schema.
+ *  @param root the key of the configuration whose value the source is, if it is not the whole configuration
+ *  @throws ConfigError for the first mistake */
+export function checkAgainst(source: ConfigSource, schema: SchemaNode, root: KeyPath = []): void {
+  const found = faultsOf(source.value, schema).slice(0, mostFaults).map((fault) => mistakeOf(fault, source, root));
+  const [first] = found.sort(([, one], [, other]) => order(one) - order(other));
+  if (first) throw new ConfigError(...first);
 }
 
 /** Reports that a key, right on its own, can't stand beside another. */
@@ -24,11 +34,11 @@ export function conflict(source: ConfigSource, path: KeyPath, problem: string, h
 
 const order = (place: Place): number => (place.line ?? 0) * 1e6 + (place.column ?? 0);
 
-function mistakeOf({ kind, path, missing = '' }: Fault, source: ConfigSource): [Mistake, Place] {
+function mistakeOf({ kind, path, missing = '' }: Fault, source: ConfigSource, root: KeyPath): [Mistake, Place] {
   const key = pathText(path);
   switch (kind) {
-    case 'value': return badValue(path, source);
-    case 'lacks a key': return badValue(path, source, `lacks ${missing}`);
+    case 'value': return repeatedEntry(path, source, root) ?? badValue(path, source, root);
+    case 'lacks a key': return badValue(path, source, root, `lacks ${missing}`);
     case 'unknown key': return unknownKey(path, source);
     case 'name of a key': return [{ code: 'config-bad-value', key, problem: 'has an invalid name', allowed: 'a domain name such as example.org' }, source.place(path, 'key')];
     case 'needs another key': return [{ code: 'config-conflict', key, problem: `needs ${pathText([...path.slice(0, -1), missing])} too` }, source.place(path, 'key')];
@@ -37,13 +47,34 @@ function mistakeOf({ kind, path, missing = '' }: Fault, source: ConfigSource): [
 
 function unknownKey(path: KeyPath, source: ConfigSource): [Mistake, Place] {
   const key = pathText(path);
-  const suggestion = nearestKey(key);
+  const isDotted = String(path.at(-1)).includes('.');
+  const suggestion = nearestKey(isDotted ? path.join('.') : key);
   const mistake: Mistake = { code: 'config-unknown-key', key, problem: 'is not a key', ...(suggestion && { suggestion }) };
-  return [mistake, source.place(path, 'key')];
+  const hint = isDotted && suggestion?.includes('.') === true && `Nest it: ${nestedText(suggestion)}.`;
+  return [{ ...mistake, ...(hint && { hint }) }, source.place(path, 'key')];
 }
 
-function badValue(path: KeyPath, source: ConfigSource, problem = `is ${shownAt(path, source)}`): [Mistake, Place] {
-  const node = schemaAt(path);
+/** `ports.c2s` as `{ "ports": { "c2s": ... } }`. */
+const nestedText = (key: string): string =>
+  key.split('.').reduceRight((inner, name) => `{ "${name}": ${inner} }`, '...');
+
+/** The mistake of a list that has an entry twice, at the second one. */
+function repeatedEntry(path: KeyPath, source: ConfigSource, root: KeyPath): [Mistake, Place] | undefined {
+  const list = valueAt(source.value, path);
+  const node = schemaAt([...root, ...path]);
+  if (!Array.isArray(list) || !(node?.anyOf ?? [node]).some((choice) => choice?.uniqueItems)) return undefined;
+  const seen = new Set<unknown>();
+  const index = list.findIndex((entry) => seen.size === seen.add(entry).size);
+  if (index < 0) return undefined;
+  const at = [...path, index];
+  const problem = `is ${shownAt(at, source, root)}, which the list has already`;
+  return [{ code: 'config-bad-value', key: pathText(at), problem, hint: 'Remove one of the two.' }, source.place(at)];
+}
+
+function badValue(
+  path: KeyPath, source: ConfigSource, root: KeyPath, problem = `is ${shownAt(path, source, root)}`,
+): [Mistake, Place] {
+  const node = schemaAt([...root, ...path]);
   const allowed = node && { allowed: allowedText(node, source.none) };
   return [{ code: 'config-bad-value', key: pathText(path), problem, ...allowed }, source.place(path)];
 }
@@ -52,7 +83,8 @@ const valueAt = (value: unknown, path: KeyPath): unknown =>
   path.reduce<unknown>((inner, step) => (inner as JsonObject | undefined)?.[step], value);
 
 /** A value in a message; what may hold a secret is not shown. */
-function shownAt(path: KeyPath, { value }: ConfigSource): string {
+function shownAt(path: KeyPath, { value }: ConfigSource, root: KeyPath): string {
+  if (root.length > 0) return shown(valueAt(value, path));
   const mayBeSecret = (path[0] === 'components' && path.at(-1) !== 'domain') || (path[0] === 'calls' && !path.includes('host') && !path.includes('ports'));
   const mayBeUrl = path[0] === 'store' && path[1] !== 'synchronous' && path[1] !== 'patienceMs';
   const mayBeEither = path[0] === 'nodes' && !['name', 'shards', 'leaseMs'].includes(String(path[1]));

@@ -54,7 +54,7 @@ export interface FilesSettings {
   readonly domain?: string | false;
   readonly maxBytes: number;
   readonly accountBytes: number;
-  readonly days?: number;
+  readonly days?: number | false;
   readonly url?: string;
 }
 

@@ -2,6 +2,7 @@
  *  default, what it allows, what it is for) is said once, in config.schema.json, and taken from here
  *  by the checks, the help of the command line and the reference page. @module */
 import { urlText } from '../../stores/postgres/url.ts';
+import { printable } from '../terminal/printable.ts';
 import schema from '../config.schema.json' with { type: 'json' };
 
 /** The part of JSON Schema that config.schema.json uses. */
@@ -75,7 +76,8 @@ const itemsOf = (node: SchemaNode): SchemaNode | undefined =>
   node.items ?? node.anyOf?.find((choice) => choice.items)?.items;
 
 function memberOf(node: SchemaNode, name: string): SchemaNode | undefined {
-  return node.properties?.[name] ?? objectIn(node)?.properties?.[name] ?? entryOf(node);
+  const named = [node, objectIn(node)].find((each) => Object.hasOwn(each?.properties ?? {}, name));
+  return named?.properties?.[name] ?? (node.anyOf ?? [node]).map(entryOf).find(Boolean);
 }
 
 function entryOf({ additionalProperties }: SchemaNode): SchemaNode | undefined {
@@ -90,8 +92,9 @@ function objectIn(node: SchemaNode | undefined): SchemaNode | undefined {
 /** A path as it is written in messages and in the reference: `auth.mechanisms[1]`, `s2s.targets["s2.test"]`. */
 export const pathText = (path: KeyPath): string => path.reduce<string>((text, step) => {
   if (typeof step === 'number') return `${text}[${step}]`;
-  if (text !== '' && /[^\w$]/.test(step)) return `${text}[${JSON.stringify(step)}]`;
-  return text ? `${text}.${step}` : step;
+  const name = step.length > 80 ? `${step.slice(0, 77)}...` : step;
+  if (text !== '' && /[^\w$]/.test(step)) return `${text}[${JSON.stringify(name)}]`;
+  return text ? `${text}.${name}` : printable(name);
 }, '');
 
 const formats: Readonly<Record<string, string>> = {

@@ -3,8 +3,10 @@
 import { dirname, resolve } from 'node:path';
 import { findNodeAtLocation, parseTree, printParseErrorCode, type Node, type ParseError } from 'jsonc-parser';
 import { isDamaged } from '../../runtime/saved-text.ts';
+import { readLimitedText } from '../data/limited-file.ts';
 import { ConfigError, type Place } from './config-error.ts';
 import { pathText, type KeyPath } from './config-schema.ts';
+import { configLimits, syntaxFaultOf } from './config-syntax.ts';
 
 /** A JSON object. */
 export interface JsonObject {
@@ -28,6 +30,11 @@ const page = 'docs/reference/config.md';
  *  @throws ConfigError `config-syntax` or `config-duplicate-key`. */
 export function fileSource(text: string, file: string): ConfigSource {
   const clean = text.replace(/^\uFEFF/, '');
+  const fault = syntaxFaultOf(clean);
+  if (fault !== undefined) {
+    const place = placeAt(clean, file, fault.offset, 'the text here');
+    throw new ConfigError({ code: 'config-syntax', key: '', ...fault }, place);
+  }
   const errors: ParseError[] = [];
   const tree = parseTree(clean, errors, { allowTrailingComma: true });
   const [error] = errors;
@@ -48,6 +55,15 @@ export function fileSource(text: string, file: string): ConfigSource {
       return placeAt(clean, file, node?.offset ?? 0, pathText(path));
     },
   };
+}
+
+/** The text of a file with settings.
+ *  @throws ConfigError `config-unreadable` when it is too large; the error of the file system */
+export function settingsText(file: string): string {
+  const text = readLimitedText(file, configLimits.bytes);
+  if (text !== undefined) return text;
+  const problem = `is larger than ${configLimits.bytes / 1_048_576} MiB, the limit for a file with settings`;
+  throw new ConfigError({ code: 'config-unreadable', key: '', problem, hint: 'Check the path.' }, wholeFile(file));
 }
 
 /** Makes a source of settings that were given as options.

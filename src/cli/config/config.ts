@@ -1,22 +1,23 @@
 /** The configuration of a server: defaults, under the file, under the options of the command line.
  *  The keys and their defaults are in config.schema.json, what is wrong with a value is said by
  *  config-check.ts; here they become the one value that the server is started with. @module */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AccountLimits, ContactAddresses, PrivacyLimits } from '../../core/config.ts';
 import type { Groups } from '../../core/groups.ts';
 import { parseBare, prepareDomainpart } from '../../core/stanzas/jid.ts';
 import { isLoopback } from '../../runtime/address.ts';
 import type { Limits } from '../../runtime/limits.ts';
-import { savedText } from '../../runtime/saved-text.ts';
 import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
 import { nodesOf, type NodesSettings, type WrittenNodes } from './config-nodes.ts';
+import { refuseEqualPorts } from './config-ports.ts';
 import { configKeys } from './config-schema.ts';
-import { fileSource, optionSource, wholeFile, type ConfigSource, type JsonObject } from './config-source.ts';
+import { fileSource, optionSource, settingsText, wholeFile } from './config-source.ts';
+import type { ConfigSource, JsonObject } from './config-source.ts';
 import { checkStoreKeys, storeIn } from './config-store.ts';
+import { asMeant, type Warn } from './config-typed.ts';
 
 /** A port to listen on; 0 is any free one, false is none. */
 export type Port = number | false;
@@ -92,7 +93,7 @@ export interface Config extends OtherDomains {
   readonly slowLoginTimeoutMs?: number;
   readonly offline: { readonly limit: number; readonly asideDays: number };
   /** Whose messages are archived, and for how long. */
-  readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number };
+  readonly archive?: { readonly accounts: boolean; readonly rooms: boolean; readonly days: number | false };
   /** Whether telephones are woken. */
   readonly push?: boolean;
   readonly pushText?: readonly string[];
@@ -133,15 +134,16 @@ export interface ConfigArguments {
 }
 
 /** Reads and checks the configuration that a command line asks for.
+ *  @param warn is told of each setting that is valid, but probably not what was meant.
  *  @throws ConfigError for the first mistake.
  *  @example
  *  const config = loadConfig({ file: 'config.json', options: { domain: 'example.org' }, flags: new Map() });
  *  @public */
-export function loadConfig(args: ConfigArguments): Config {
+export function loadConfig(args: ConfigArguments, warn?: (sentence: string) => void): Config {
   // `--data` or `--store` takes the place of a file's `memory`, as `--memory` does that of its `data`.
   const options = 'data' in args.options || 'url' in storeIn(args.options) ? { memory: false, ...args.options } : args.options;
   const file = args.file === undefined ? [] : [fileSource(readText(args.file), args.file)];
-  return combine([...file, optionSource(options, args.flags)]);
+  return combine([...file, optionSource(options, args.flags)], warn);
 }
 
 /** The configuration that the text of a file describes.
@@ -154,10 +156,10 @@ export function loadConfig(args: ConfigArguments): Config {
 export const parseConfig = (text: string, fileName: string): Config => combine([fileSource(text, fileName)]);
 
 /** Lays the sources over the defaults, the last one on top. */
-function combine(sources: readonly ConfigSource[]): Config {
+function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Config {
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
-  const given = sources.map(withAbsolutePaths).reduce(merge);
+  const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
   const { $schema, nodes, httpHost, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
@@ -185,6 +187,7 @@ function combine(sources: readonly ConfigSource[]): Config {
   refuseTwoSecrets(complete, sources);
   refuseNoMechanism(complete, sources);
   refuseRecordOfCluster(complete, sources);
+  refuseEqualPorts(complete, sources);
   return complete;
 }
 
@@ -296,8 +299,9 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
 
 function readText(file: string): string {
   try {
-    return savedText(readFileSync(file));
+    return settingsText(file);
   } catch (error) {
+    if (error instanceof ConfigError) throw error;
     const problem = `cannot be read (${(error as NodeJS.ErrnoException).code ?? 'unknown error'})`;
     throw new ConfigError({ code: 'config-unreadable', key: '', problem, hint: 'Check the path.' }, wholeFile(file));
   }

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { FilesConfig } from '../../core/config.ts';
+import { retentionMs } from '../../core/retention.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { diskFiles } from '../../runtime/files/disk.ts';
 import type { FilesOptions } from '../../runtime/files/handler.ts';
@@ -37,7 +38,7 @@ export class Files {
       domain,
       accountBytes,
       maxBytes: config.memory ? Math.min(maxBytes, memoryBytes) : maxBytes,
-      time: (days ?? config.archive?.days ?? 30) * 86_400_000,
+      time: retentionMs(days ?? config.archive?.days ?? 30),
       url: (isSecure) => this.#addressFor(isSecure),
     };
   }

@@ -1,11 +1,16 @@
 /** Secrets in files: the server's own, made at the first start and kept, and those that the operator shares
  *  with components. None of them is logged or shown. Spec: XEP-0185 §3, XEP-0421 §3. @module */
 import { randomBytes, randomUUID } from 'node:crypto';
+import { statSync } from 'node:fs';
 import { link, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restrict } from '../../runtime/tls/rights.ts';
 import { isDamaged, savedText } from '../../runtime/saved-text.ts';
 import { makeDirectory } from '../../stores/directory.ts';
+import { readLimitedText } from './limited-file.ts';
+
+/** A larger file holds no secret that somebody has typed. */
+const mostBytes = 65_536;
 
 /** Unpredictable characters enough for an HMAC with SHA-256 (RFC 2104 §3). */
 export const makeSecret = (): string => randomBytes(48).toString('base64url');
@@ -35,6 +40,28 @@ export async function readSecret(file: string): Promise<string> {
   const text = savedText(await readFile(file));
   if (isDamaged(text)) throw new Error(`The secret in ${file} is not in UTF-8. Save the file as UTF-8.`);
   return text.replace(/[\r\n]+$/, '');
+}
+
+/** What is suspicious about the text of a secret or a password, as the rest of a sentence; undefined when nothing is.
+ *  White space stays part of it, because it may be in use like that. */
+export function whiteSpaceFault(text: string): string | undefined {
+  const secret = text.replace(/[\r\n]+$/, '');
+  if (secret.trim() === '') return undefined;
+  const kept = 'Remove it unless it is meant.';
+  if (/[\r\n]/.test(secret)) return `has a second line, which counts as part of it. ${kept}`;
+  if (secret !== secret.trim()) return `has white space around it, which counts as part of it. ${kept}`;
+  return /\n\r?\n$/.test(text) ? 'is followed by a blank line, which is ignored.' : undefined;
+}
+
+/** A warning about the white space in a file with a secret. Whoever needs the secret reports an unreadable file. */
+export function secretFileWarning(file: string): string | undefined {
+  try {
+    // A pipe can be read only once.
+    const fault = statSync(file).isFile() ? whiteSpaceFault(readLimitedText(file, mostBytes) ?? '') : undefined;
+    return fault && `The secret in ${file} ${fault}`;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Whether others on this machine can read the server's secret, and so everything beside it: not every file system has permissions. */

@@ -1,15 +1,13 @@
 /** The groups of the configuration, from the server's start to its end: a file with them is read again when it has
  *  changed. Not here: what groups do (src/core/presence/groups.ts). @module */
-import { readFile } from 'node:fs/promises';
 import type { Groups } from '../../core/groups.ts';
 import { parseBare } from '../../core/stanzas/jid.ts';
+import type { Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
-import { savedText } from '../../runtime/saved-text.ts';
-import { ConfigError } from '../config/config-error.ts';
-import { allowedText, pathText, schemaAt, type SchemaNode } from '../config/config-schema.ts';
-import { fileSource } from '../config/config-source.ts';
+import { checkAgainst } from '../config/config-check.ts';
+import { schemaAt, type SchemaNode } from '../config/config-schema.ts';
+import { fileSource, settingsText } from '../config/config-source.ts';
 import type { Config } from '../config/config.ts';
-import { faultsOf } from '../config/schema-check.ts';
 
 /** The interval between two checks of the file. */
 const lookMs = 60_000;
@@ -20,18 +18,26 @@ const shape: SchemaNode = schemaAt(['groups'])?.anyOf?.find(({ type }) => type =
  *  @throws ConfigError for the first mistake */
 export function groupsIn(text: string, file: string): Groups {
   const source = fileSource(text, file);
-  const [fault] = faultsOf(source.value, shape);
-  if (fault !== undefined)
-    throw new ConfigError(
-      {
-        code: 'config-bad-value',
-        key: pathText(fault.path),
-        problem: 'is not allowed',
-        allowed: allowedText(fault.path.length < 2 ? shape : { format: 'member' }),
-      },
-      source.place(fault.path),
-    );
+  checkAgainst(source, shape, ['groups']);
   return source.value as Groups;
+}
+
+/** How many members a warning names. */
+const mostNamed = 20;
+
+/** A sentence about the members that have no account, and are probably misspelt; undefined when all have one.
+ *  @param accounts all accounts of the domain */
+export function unknownMembersText(groups: Groups, domain: string, accounts: readonly string[]): string | undefined {
+  const known = new Set(accounts);
+  const unknown = Object.entries(groups).flatMap(([name, members]) =>
+    members
+      .map((member) => parseBare(member) ?? member)
+      .filter((member) => member.endsWith(`@${domain}`) && !known.has(member))
+      .map((member) => `${member} (${name})`),
+  );
+  if (unknown.length === 0) return undefined;
+  const more = unknown.length > mostNamed ? ` and ${unknown.length - mostNamed} more` : '';
+  return `these members of groups have no account: ${unknown.slice(0, mostNamed).join(', ')}${more}`;
 }
 
 /** The groups of one server. */
@@ -39,12 +45,15 @@ export class GroupsKeeper {
   #config: Pick<Config, 'groups' | 'domain'>;
   readonly #log: Log;
   readonly #set: (groups: Groups) => void;
+  readonly #store: Store | undefined;
   #text: string | undefined;
   /** The last problem that was logged, so that each check does not repeat it. */
   #said: string | undefined;
 
-  /** @param set takes the groups, now and whenever they have changed */
-  constructor(config: Pick<Config, 'groups' | 'domain'>, log: Log, set: (groups: Groups) => void) {
+  /** @param set takes the groups, now and whenever they have changed
+   *  @param store where members without an account are to be logged: the store that has the accounts */
+  constructor(config: Pick<Config, 'groups' | 'domain'>, log: Log, set: (groups: Groups) => void, store?: Store) {
+    this.#store = store;
     this.#config = config;
     this.#log = log;
     this.#set = set;
@@ -63,11 +72,11 @@ export class GroupsKeeper {
     const { groups } = this.#config;
     if (groups === undefined) return;
     if (typeof groups !== 'string') return this.#use(groups);
-    const text = savedText(await readFile(groups));
+    const text = settingsText(groups);
     if (text === this.#text) return;
     this.#said = undefined;
     this.#text = text;
-    this.#use(groupsIn(text, groups));
+    await this.#use(groupsIn(text, groups));
   }
 
   /** Checks the file every minute.
@@ -88,7 +97,7 @@ export class GroupsKeeper {
     }
   }
 
-  #use(written: Groups): void {
+  async #use(written: Groups): Promise<void> {
     const { domain } = this.#config;
     const groups = Object.fromEntries(
       Object.entries(written).map(([name, members]) => [name, members.map((member) => parseBare(member) ?? member)]),
@@ -102,5 +111,16 @@ export class GroupsKeeper {
       this.#log.warn({}, `groups can only have accounts of ${domain}, not ${[...strangers].join(', ')}`);
     this.#set(groups);
     this.#log.info({ groups: Object.keys(groups).length }, 'groups read');
+    if (
+      this.#store === undefined
+      || Object.values(groups)
+        .flat()
+        .every((member) => member === '@all')
+    )
+      return;
+    // The hint is not worth a failed start.
+    const accounts = await this.#store.perform({ op: 'account.list', domain }).catch(() => undefined);
+    const text = accounts && unknownMembersText(groups, domain, accounts);
+    if (text !== undefined) this.#log.warn({}, text);
   }
 }

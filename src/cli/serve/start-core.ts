@@ -12,6 +12,7 @@ import { standardFeatures } from '../../core/features/all.ts';
 import { passwordChange, register } from '../../core/features/register.ts';
 import type { RegistrationLimit } from '../../core/features/register.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
+import { retentionMs } from '../../core/retention.ts';
 import { version } from '../../version.ts';
 import type { ComponentSettings, PubsubSettings, S2sConfig } from '../config/config-federation.ts';
 import type { CallsSettings, Config } from '../config/config.ts';
@@ -55,7 +56,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     offlineLimit: offline.limit,
     asideTime: offline.asideDays * 86_400_000,
     ...(archive !== undefined && {
-      archive: { accounts: archive.accounts, rooms: archive.rooms, time: archive.days * 86_400_000 },
+      archive: { accounts: archive.accounts, rooms: archive.rooms, time: retentionMs(archive.days) },
     }),
     ...(push !== undefined && { push }),
     ...(config.pushText && { pushText: config.pushText }),

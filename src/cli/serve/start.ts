@@ -91,7 +91,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   atStop(() => server.stop());
   files?.listen(server.addresses);
 
-  const groups = new GroupsKeeper(config, log, (members) => server.setGroups(members));
+  const accountsStore = servesOperators ? store : undefined;
+  const groups = new GroupsKeeper(config, log, (members) => server.setGroups(members), accountsStore);
   await groups.read();
   await engine.begin?.();
   atStop(groups.keep());

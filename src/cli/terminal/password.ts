@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import type { Readable } from 'node:stream';
 import { isDamaged, savedText } from '../../runtime/saved-text.ts';
+import { whiteSpaceFault } from '../data/secret.ts';
 import { ask, type Terminal } from './prompt.ts';
 
 /** The options that choose a source; with neither it is the environment, or else the terminal. */
@@ -20,7 +21,9 @@ export interface PasswordSources {
 }
 
 /** A password, or why there is none. */
-export type Password = { readonly password: string; readonly generated: boolean } | { readonly complaint: string };
+export type Password =
+  | { readonly password: string; readonly generated: boolean; readonly warning?: string }
+  | { readonly complaint: string };
 
 const noTerminal = 'Can\'t ask for a password without a terminal: use --password-stdin, --generate or WAYSTATE_PASSWORD.';
 
@@ -41,7 +44,9 @@ export async function choosePassword(options: PasswordOptions, sources: Password
 /** One that was in a file; line breaks at its end are none of it, and nobody could type them. */
 function written(text: string): Password {
   if (isDamaged(text)) return { complaint: 'The password is not in UTF-8, so nobody could log in with it. Save the file as UTF-8.' };
-  return { password: text.replace(/[\r\n]+$/, ''), generated: false };
+  const fault = whiteSpaceFault(text);
+  const warning = fault && { warning: `Warning: the password ${fault}` };
+  return { password: text.replace(/[\r\n]+$/, ''), generated: false, ...warning };
 }
 
 /** 32 letters and digits that can't be taken for one another. */

@@ -2,6 +2,7 @@
  *  XEP-0313 §3.2. @module */
 import type { CoreConfig } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { forever } from '../retention.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { isWaiting } from '../stanzas/time.ts';
 
@@ -23,6 +24,7 @@ export function tidy(kernel: Kernel): void {
   } = kernel;
   if (archive === undefined || isWaiting(at, kernel.tidyAt, PAUSE) || home?.shard === PRE_AUTH) return;
   kernel.tidyAt = at + PAUSE;
+  if (archive.time === forever) return;
   const before = at - retentionOf(kernel.config);
   const bite = (): void =>
     kernel.ask(

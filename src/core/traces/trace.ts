@@ -82,6 +82,11 @@ export interface Trace {
  *  titleOf('{"name":"juliet"}'); // 'line 1: this is not the header of a trace' */
 export class TraceError extends Error {
   override readonly name = 'TraceError';
+
+  /** @param message is shortened, because it may quote a value of any length */
+  constructor(message = '', options?: ErrorOptions) {
+    super(message.length > 1_000 ? `${message.slice(0, 997)}...` : message, options);
+  }
 }
 
 /** Writes one line of a trace, its end included.
@@ -114,14 +119,24 @@ export function encodeTrace({ header, steps }: Trace): string {
  *  header.title; // 'Juliet logs in'
  *  steps; // [] */
 export function decodeTrace(text: string): Trace {
-  const [first = '', ...lines] = (text.endsWith('\n') ? text.slice(0, -1) : text).split('\n');
-  const header = objectIn(first, 1);
+  const lines = linesOf(text);
+  const header = objectIn(lines.next().value ?? '', 1);
   if (header['waystate'] !== 'trace') throw new TraceError('line 1: this is not the header of a trace');
   if (header['version'] !== TRACE_VERSION) {
     throw new TraceError(`line 1: the version is ${JSON.stringify(header['version']) ?? 'missing'}; this build reads version ${TRACE_VERSION}`);
   }
   check(header, headerFields, 1);
-  return { header: header as unknown as TraceHeader, steps: lines.map((line, index) => stepIn(line, index + 1)) };
+  return { header: header as unknown as TraceHeader, steps: Array.from(lines, (line, at) => stepIn(line, at + 1)) };
+}
+
+/** One line at a time, so that a text of very many malformed lines is refused at the first. */
+function* linesOf(text: string): Generator<string, undefined> {
+  for (let start = 0; start < text.length; ) {
+    const found = text.indexOf('\n', start);
+    const end = found < 0 ? text.length : found;
+    yield text.slice(start, end);
+    start = end + 1;
+  }
 }
 
 function stepIn(line: string, number: number): TraceStep {

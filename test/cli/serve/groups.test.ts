@@ -4,10 +4,13 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { GroupsKeeper, groupsIn } from '../../../src/cli/serve/groups.ts';
 import type { RunningServer } from '../../../src/cli/serve/serve.ts';
 import { startServer } from '../../../src/cli/serve/start.ts';
 import type { Groups } from '../../../src/core/groups.ts';
+import { deriveCredentials } from '../../../src/runtime/sasl/credentials.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { KeptLog } from '../../runtime/running.ts';
 import { Connection } from '../../world/connection.ts';
 import { quiet, settingsOf } from '../../world/sockets.ts';
@@ -56,9 +59,12 @@ test('colleagues are pushed when the file has changed, and a new one when it reg
 test("a server does not start with groups that it can't read", async () => {
   await writeFile(file, '{ "Capulets": ["juliet"] }');
   await expect(startServer(settingsOf(['c2sTls'], { memory: true, groups: file }), { log: quiet })).rejects.toThrow(
-    'Capulets[0] is not allowed; it must be an account such as juliet@example.org or @all.',
+    'Capulets[0] is "juliet"; it must be an account such as juliet@example.org or @all.',
   );
-  expect(() => groupsIn('{ "Capulets": "@all" }', 'groups.json')).toThrow('groups.json:1: Capulets is not allowed');
+  expect(() => groupsIn('{ "Capulets": "@all" }', 'groups.json')).toThrow('groups.json:1: Capulets is "@all"; it');
+  expect(() => groupsIn('{ "A": ["@all",\n"@all"] }', 'g.json')).toThrow(
+    'g.json:2: A[1] is "@all", which the list has',
+  );
 });
 
 test('a file that goes bad leaves the groups as they are, and is told of once', async () => {
@@ -77,5 +83,17 @@ test('a file that goes bad leaves the groups as they are, and is told of once', 
     expect.stringContaining('not romeo@mantua.test'),
     expect.stringContaining('is not valid JSON'),
     expect.stringContaining('ENOENT'),
+  ]);
+});
+
+test('a member without an account is named with its group', async () => {
+  const log = new KeptLog();
+  const store = memoryStore();
+  const account = 'juliet@localhost' as BareJid;
+  await store.perform({ op: 'account.create', account, credentials: await deriveCredentials('secret', 4_096) });
+  const groups = { Capulets: ['Juliet@localhost', 'nruse@localhost'], All: ['@all'] };
+  await new GroupsKeeper({ groups, domain: 'localhost' }, log, () => {}, store).read();
+  expect(log.lines.filter(({ level }) => level === 'warn').map(({ sentence }) => sentence)).toEqual([
+    'these members of groups have no account: nruse@localhost (Capulets)',
   ]);
 });

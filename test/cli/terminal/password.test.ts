@@ -58,7 +58,9 @@ describe('password: from a file', () => {
   });
 
   test('a space at its end belongs to it', async () => {
-    expect(await piped('sesame \n')).toEqual({ password: 'sesame ', generated: false });
+    expect(await piped('sesame \n')).toEqual({
+      password: 'sesame ', generated: false, warning: expect.stringContaining('white space') as unknown,
+    });
   });
 
   test('letters that are lost are refused, since nobody could log in', async () => {

@@ -10,6 +10,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { Service } from '../../kernel/service.ts';
 import { answerForService } from '../../routing/service-iq.ts';
+import { forever } from '../../retention.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import { formElement } from '../../stanzas/forms.ts';
 import { infoElement } from '../../stanzas/info.ts';
@@ -158,5 +159,6 @@ const overQuota = (most: number, free: number): StanzaError =>
   new StanzaError(
     'resource-constraint',
     `Your files take up all the space that you have. The maximum is ${most} bytes.`,
-    { name: 'retry', xmlns: NS.upload, attributes: { stamp: stampOf(free) } },
+    // Files that are kept for ever never make room.
+    free >= forever ? undefined : { name: 'retry', xmlns: NS.upload, attributes: { stamp: stampOf(free) } },
   );
