@@ -1,11 +1,14 @@
 /** A store whose work another thread does. The requests of one turn of the event loop travel as one
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
- *  Not here: what the thread does with a batch (sqlite-worker.ts). @module */
+ *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (sqlite-worker.ts). @module */
 import type { Worker } from 'node:worker_threads';
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
+import { FairBatches, ownersOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
-import type { Outcome } from './sqlite-batch.ts';
+import { commitIntervalMs } from '../pace.ts';
+import { packRequest, unpackOutcome } from '../packed.ts';
+import type { PackedOutcome } from '../packed.ts';
 import type { ToThread } from './sqlite-worker.ts';
 
 interface Pending {
@@ -14,16 +17,8 @@ interface Pending {
   readonly reject: (error: unknown) => void;
 }
 
-/** The most requests in one batch: bounds the time of a transaction and the size of a message. */
-const batchLimit = 256;
-
 /** The most replies in one turn of the event loop. Each sets off work, such as a delivery, and no socket is read meanwhile. */
 export const repliesPerTurn = 32;
-
-/** The least time from the beginning of a batch that writes to the next batch. A lone write never
- *  waits; a stream of them, each in its own turn, shares its commits, which cost more processor time
- *  than all else: at 3000 writes a second this halves it. */
-const pauseMs = 2;
 
 /** The near side of a store thread.
  *  @internal */
@@ -40,14 +35,14 @@ export class BatchedStore implements FullStore {
   readonly #opening = Promise.withResolvers<void>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #failed = Promise.withResolvers<Error>();
-  #waiting: Pending[] = [];
+  readonly #waiting = new FairBatches<Pending>(({ request }) => ownersOf(request));
   /** What is not answered yet of the last batch. */
   #underway: Pending[] = [];
   /** What became of these, once the thread has said so. */
-  #outcomes: Outcome[] = [];
+  #outcomes: PackedOutcome[] = [];
   #isFlushDue = false;
-  /** When the last batch that writes was sent. */
-  #wroteAt = -Infinity;
+  /** The earliest time for the next batch. */
+  #dueAt = -Infinity;
   /** Why no request is taken any more. */
   #refusal: Error | undefined;
   #isClosing = false;
@@ -59,14 +54,14 @@ export class BatchedStore implements FullStore {
     let cause: unknown;
     worker.on('error', (error) => (cause = error));
     worker.on('exit', (code) => this.#end(code, cause));
-    worker.on('message', (outcomes: Outcome[] | null) => this.#settle(outcomes));
+    worker.on('message', (outcomes: PackedOutcome[] | null) => this.#settle(outcomes));
   }
 
   perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     return new Promise<Reply<O>>((resolve, reject) => {
       // The reply that comes back is that of this request's operation.
-      this.#waiting.push({ request: request as unknown as AnyRequest, resolve: resolve as Pending['resolve'], reject });
+      this.#waiting.add({ request: request as unknown as AnyRequest, resolve: resolve as Pending['resolve'], reject });
       this.#flushSoon();
     });
   }
@@ -84,38 +79,40 @@ export class BatchedStore implements FullStore {
   #flushSoon(): void {
     if (this.#isFlushDue || this.#underway.length > 0) return;
     this.#isFlushDue = true;
-    const restMs = this.#wroteAt + pauseMs - performance.now();
+    const restMs = this.#dueAt - performance.now();
     if (restMs > 0) setTimeout(() => this.#flush(), restMs);
     else setImmediate(() => this.#flush());
   }
 
   #flush(): void {
     this.#isFlushDue = false;
-    if (this.#waiting.length === 0) {
+    if (this.#waiting.size === 0) {
       if (this.#isClosing) this.#worker.postMessage(null satisfies ToThread);
       return;
     }
-    const batch = this.#waiting.splice(0, batchLimit);
+    this.#send(this.#waiting.take());
+  }
+
+  #send(batch: Pending[]): void {
     try {
-      this.#worker.postMessage(batch.map(({ request }) => request) satisfies ToThread);
+      this.#worker.postMessage(batch.map(({ request }) => packRequest(request)) satisfies ToThread);
       this.#underway = batch;
-      if (batch.some(({ request }) => isWrite[request.op])) this.#wroteAt = performance.now();
+      this.#dueAt = performance.now() + commitIntervalMs(batch.filter(({ request }) => isWrite[request.op]).length);
     } catch (error) {
       this.#sortOut(batch, error);
     }
   }
 
-  /** Rejects what can't be sent (only what isn't plain data, which the types exclude), and puts the
-   *  rest back in its place. */
+  /** Rejects what can't be sent (only what isn't plain data, which the types exclude), and sends the rest. */
   #sortOut(batch: readonly Pending[], error: unknown): void {
     const plain = batch.filter(({ request }) => isPlainData(request));
     const kept = plain.length < batch.length ? plain : [];
     for (const each of batch) if (!kept.includes(each)) each.reject(error);
-    this.#waiting.unshift(...kept);
-    this.#flushSoon();
+    if (kept.length > 0) this.#send(kept);
+    else this.#flushSoon();
   }
 
-  #settle(outcomes: Outcome[] | null): void {
+  #settle(outcomes: PackedOutcome[] | null): void {
     if (outcomes === null) return this.#opening.resolve();
     this.#outcomes = outcomes;
     this.#replyInTurns();
@@ -124,13 +121,13 @@ export class BatchedStore implements FullStore {
   #replyInTurns(): void {
     this.#reply(repliesPerTurn);
     if (this.#outcomes.length > 0) setImmediate(() => this.#replyInTurns());
-    else if (this.#waiting.length > 0 || this.#isClosing) this.#flushSoon();
+    else if (this.#waiting.size > 0 || this.#isClosing) this.#flushSoon();
   }
 
   #reply(most: number): void {
     const outcomes = this.#outcomes.splice(0, most);
     this.#underway.splice(0, outcomes.length).forEach(({ resolve, reject }, index) => {
-      const outcome = outcomes[index] as Outcome;
+      const outcome = unpackOutcome(outcomes[index] as PackedOutcome);
       if ('reply' in outcome) resolve(outcome.reply);
       else reject(outcome.error);
     });
@@ -139,14 +136,14 @@ export class BatchedStore implements FullStore {
   /** The thread is gone: because it was told to, or with the cause that its last error gave. */
   #end(code: number, cause: unknown): void {
     this.#reply(Infinity);
-    const pending = [...this.#underway, ...this.#waiting];
+    const pending = [...this.#underway, ...this.#waiting.take(Infinity)];
     if (this.#isClosing && pending.length === 0 && code === 0) return this.#ended.resolve();
     const failure = new Error('the thread of the store has stopped unexpectedly', { cause: cause ?? `exit code ${code}` });
     this.#refusal = failure;
     this.#opening.reject(cause ?? failure);
     this.#failed.resolve(failure);
     for (const { reject } of pending) reject(failure);
-    this.#underway = this.#waiting = [];
+    this.#underway = [];
     if (this.#isClosing) this.#ended.reject(failure);
     else this.#ended.resolve();
   }

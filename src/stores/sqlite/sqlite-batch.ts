@@ -3,13 +3,9 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { AnyRequest } from '../../core/store/operations.ts';
 import { carryOut, isWrite } from '../operations.ts';
-import type { Reply } from '../operations.ts';
+import type { Outcome } from '../packed.ts';
 import type { SqliteOperations } from './sqlite-operations.ts';
 import { undo } from './transaction.ts';
-
-/** What became of one request.
- *  @internal */
-export type Outcome = { readonly reply: Reply } | { readonly error: unknown };
 
 /** Carries out a batch; the outcomes are in the order of the requests, and durable.
  *  @internal */

@@ -2,6 +2,8 @@
  *  Started by sqlite.ts only; the other end of its port is batched-store.ts. @module */
 import { parentPort, workerData } from 'node:worker_threads';
 import type { AnyRequest } from '../../core/store/operations.ts';
+import { packOutcome, unpackRequest } from '../packed.ts';
+import type { PackedRequest } from '../packed.ts';
 import { batchRunner } from './sqlite-batch.ts';
 import { own } from './owner.ts';
 import { removalBatchSize } from './sqlite-archive.ts';
@@ -11,7 +13,7 @@ import { sqliteOperations } from './sqlite-operations.ts';
 
 /** What the thread is told: a batch, which it answers with the outcomes, or null, to close.
  *  @internal */
-export type ToThread = readonly AnyRequest[] | null;
+export type ToThread = readonly PackedRequest[] | null;
 
 if (parentPort === null) throw new Error('sqlite-worker must run in a worker thread');
 const port = parentPort;
@@ -25,8 +27,9 @@ const run = batchRunner(database, sqliteOperations(database));
 let clearing: NodeJS.Timeout | undefined;
 port.on('message', (message: ToThread) => {
   if (message === null) return close();
-  port.postMessage(run(message));
-  if (message.some(({ op }) => op === 'account.remove' || op === 'room.remove')) clearSoon();
+  const batch = message.map(unpackRequest);
+  port.postMessage(run(batch).map((outcome, index) => packOutcome(batch[index] as AnyRequest, outcome)));
+  if (batch.some(({ op }) => op === 'account.remove' || op === 'room.remove')) clearSoon();
 });
 if (database.prepare("SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''").get() !== undefined) clearSoon();
 port.postMessage(null);

@@ -51,6 +51,18 @@ test('batches: a crowd travels in several batches, in order', async () => {
   await store.close();
 });
 
+test('batches: a quiet account waits for the batch that is under way and its own, behind any crowd', async () => {
+  const store = await storeOf(`
+    if (message === null) return port.close();
+    gate[0] += 1;
+    port.postMessage(message.map(() => ({ reply: gate[0] })));`);
+  const crowd = reads(store, Array.from({ length: 3_000 }, () => 'a'));
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(await store.perform({ op: 'document.read', account: romeo, space: '', key: '' })).toBe(2);
+  expect((await crowd).at(-1)).toBe(12);
+  await store.close();
+});
+
 test('batches: the event loop turns between the replies to a crowd', async () => {
   const store = await storeOf(telling);
   let replied = 0;

@@ -1,0 +1,54 @@
+/** Requests and their outcomes as they cross to another thread or process. The usual ones, which archive a message,
+ *  travel as flat lists that have the text once: to clone those takes a quarter of the time. @module */
+import type { BareJid } from '../../machines/vocabulary.ts';
+import type { ArchiveEntry, ArchiveOutcome } from '../core/store/archive-operations.ts';
+import type { AnyRequest } from '../core/store/operations.ts';
+import type { Reply } from './operations.ts';
+
+/** What became of one request.
+ *  @internal */
+export type Outcome<Failure = unknown> = { readonly reply: Reply } | { readonly error: Failure };
+
+/** A request; or the time and the text of a message, and then the owner and the peer of each of its entries.
+ *  @internal */
+export type PackedRequest = AnyRequest | [at: number, xml: string, ...addresses: string[]];
+
+/** An outcome; or the numbers of entries that were archived and do not wait.
+ *  @internal */
+export type PackedOutcome<Failure = unknown> = Outcome<Failure> | number[];
+
+/** @internal */
+export function packRequest(request: AnyRequest): PackedRequest {
+  const first = request.op === 'archive.append' ? request.entries[0] : undefined;
+  if (request.op !== 'archive.append' || first === undefined) return request;
+  const packed: PackedRequest = [first.at, first.xml];
+  for (const entry of request.entries) {
+    if (entry.at !== first.at || entry.xml !== first.xml || Object.keys(entry).length > 4) return request;
+    packed.push(entry.owner, entry.peer);
+  }
+  return packed;
+}
+
+/** @internal */
+export function unpackRequest(packed: PackedRequest): AnyRequest {
+  if (!Array.isArray(packed)) return packed;
+  const [at, xml] = packed;
+  const entries: ArchiveEntry[] = [];
+  for (let index = 2; index < packed.length; index += 2)
+    entries.push({ owner: packed[index] as BareJid, peer: packed[index + 1] as string, at, xml });
+  return { op: 'archive.append', entries };
+}
+
+const isArchived = (outcome: ArchiveOutcome): outcome is { readonly id: number } =>
+  typeof outcome === 'object' && !('waits' in outcome);
+
+/** @internal */
+export function packOutcome<Failure>({ op }: AnyRequest, outcome: Outcome<Failure>): PackedOutcome<Failure> {
+  if (op !== 'archive.append' || !('reply' in outcome)) return outcome;
+  const reply = outcome.reply as Reply<'archive.append'>;
+  return reply.every(isArchived) ? reply.map(({ id }) => id) : outcome;
+}
+
+/** @internal */
+export const unpackOutcome = <Failure>(packed: PackedOutcome<Failure>): Outcome<Failure> =>
+  Array.isArray(packed) ? { reply: packed.map((id) => ({ id })) } : packed;

@@ -1,0 +1,78 @@
+/** Which requests share a store's next transaction. @module */
+import { expect, test } from 'vitest';
+import { Random } from '../../properties/world/random.ts';
+import type { AnyRequest } from '../../src/core/store/operations.ts';
+import { batchSize, FairBatches, ownersOf } from '../../src/stores/fair-batches.ts';
+import { jid } from './fixtures.ts';
+
+const entry = (owner: string, peer: string) => ({ owner: jid(`${owner}@d`), peer: `${peer}@d`, at: 1, xml: '' });
+const chat = (from: string, to: string): AnyRequest => ({
+  op: 'archive.append',
+  entries: [entry(from, to), entry(to, from)],
+});
+const received = (from: string, to: string): AnyRequest => ({ op: 'archive.append', entries: [entry(to, from)] });
+
+/** A hundred users have 64 messages each waiting. */
+function flooded(message = chat): FairBatches<AnyRequest> {
+  const batches = new FairBatches(ownersOf);
+  for (let n = 0; n < 6_400; n++) batches.add(message(`loud${n >> 6}`, `reader${n >> 6}`));
+  return batches;
+}
+
+test.each([
+  ['to a quiet user', chat, 'friend', batchSize],
+  ['to a user who is flooded', chat, 'reader7', batchSize + 64],
+  ['to a user who floods', chat, 'loud7', batchSize + 64],
+  ['from another server to a user who is flooded from there', received, 'reader7', batchSize + 64],
+])('fair batches: a message of a quiet user %s is in the next batch, which stays small', (_, message, to, most) => {
+  const batches = flooded(message);
+  batches.take();
+  const quiet = message('quiet', to);
+  batches.add(quiet);
+  const batch = batches.take();
+  expect(batch).toContain(quiet);
+  expect(batch.length).toBeLessThanOrEqual(most);
+});
+
+test('fair batches: who writes to many users has one turn', () => {
+  const batches = new FairBatches(ownersOf);
+  for (let n = 0; n < 1_000; n++) batches.add(chat('loud', `reader${n}`));
+  expect(batches.take()).toHaveLength(batchSize);
+});
+
+test('fair batches: more accounts than fill a batch all have their turn, up to a limit, and the others next', () => {
+  const batches = new FairBatches<string>((account) => [account]);
+  for (let n = 0; n < 10_000; n++) batches.add(`user${n >> 1}`);
+  expect(new Set(batches.take()).size).toBe(4_096);
+  expect(batches.take()).toContain('user4999');
+});
+
+test("fair batches: nothing overtakes the removal of an account, which changes others' data", () => {
+  const batches = flooded();
+  const last: AnyRequest[] = [{ op: 'account.remove', account: jid('gone@d') }, chat('quiet', 'friend')];
+  for (const request of last) batches.add(request);
+  expect(batches.take().slice(6_400)).toEqual(last);
+});
+
+test('fair batches: each request comes once, and behind all earlier ones that may be about the same data', () => {
+  const random = new Random(5222);
+  let overtaken = 0;
+  for (let run = 0; run < 100; run++) {
+    const owners = Array.from({ length: 150 }, () =>
+      random.chance(0.02) ? undefined : Array.from({ length: random.between(1, 2) }, () => `${random.below(20)}`),
+    );
+    const batches = new FairBatches<number>((n) => owners[n]);
+    const order: number[] = [];
+    for (const n of owners.keys()) {
+      batches.add(n);
+      if (random.chance(0.03)) order.push(...batches.take(4));
+    }
+    while (batches.size > 0) order.push(...batches.take(4));
+    expect(order.toSorted((a, b) => a - b)).toEqual([...owners.keys()]);
+    const swaps = order.flatMap((n, at) => order.slice(at).flatMap((later) => (later < n ? [[n, later]] : [])));
+    const isApart = ([a = 0, b = 0]: number[]) => owners[a]?.every((owner) => owners[b]?.includes(owner) === false);
+    expect(swaps.filter((swap) => isApart(swap) !== true)).toEqual([]);
+    overtaken += swaps.length;
+  }
+  expect(overtaken).toBeGreaterThan(1_000);
+});
