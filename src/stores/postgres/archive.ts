@@ -8,7 +8,9 @@ import { lockKeys } from './ownership.ts';
 import { define, found, pagingBy, texts } from './procedure.ts';
 import type { ProceduresOf, Use } from './procedure.ts';
 
-const lastNumber = 'greatest(archive_id, (SELECT max(id) FROM archive))';
+/** The last number that was given, in a query of `retired`.
+ *  @internal */
+export const lastNumber = 'greatest(archive_id, (SELECT max(id) FROM archive))';
 
 const unusedPeers =
   'FROM peer WHERE id = ANY (_peers) AND (SELECT 1 FROM archive WHERE archive.peer = peer.id LIMIT 1) IS NULL';
@@ -37,21 +39,24 @@ function reading(condition: string, ...order: readonly string[]): string {
 /** SQL that is needed only where other nodes write to the database too. */
 const ifShared = (use: Use, sql: string): string => (use === 'shared' ? sql : '');
 
-/** Keeps others from removing a row that this transaction is about to refer to. */
-const held = (use: Use): string => ifShared(use, 'FOR KEY SHARE');
+/** Keeps others from removing a row that this transaction is about to refer to.
+ *  @internal */
+export const held = (use: Use): string => ifShared(use, 'FOR KEY SHARE');
 
 /** Has the sequence of a cluster go on where the archive ends. Nodes ask nothing else: to look for the last number
  *  would mean to pass all that others are writing.
  *  @internal */
 export const startNumbers = `SELECT setval('archive_number', greatest(${lastNumber}, 1)) FROM retired`;
 
-/** Raises `_id` above all numbers so far, also those that are not committed. A sequence can't jump and count in one
- *  step, so that takes a lock; the block is undone to let go of it at once, which leaves the sequence and the variable
- *  as they are. */
-const drawNumber = `
+/** Draws so many numbers: sets `_last` to the highest one so far, committed or not, and raises `_id` to the last of
+ *  the new ones. A sequence can't jump and count in one step, so that takes a lock; the block is undone to let go of it
+ *  at once, which leaves the sequence and the variables as they are.
+ *  @internal */
+export const drawNumbers = (count: string): string => `
   BEGIN
     PERFORM pg_advisory_xact_lock(${lockKeys.number});
-    _id := setval('archive_number', greatest(_id, (SELECT last_value + 1 FROM archive_number)));
+    _last := (SELECT last_value FROM archive_number);
+    _id := setval('archive_number', greatest(_id, _last + ${count}));
     RAISE SQLSTATE 'WS002';
   EXCEPTION WHEN SQLSTATE 'WS002' THEN NULL;
   END;`;
@@ -107,7 +112,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
   define(
     'append_entry(r jsonb) RETURNS jsonb',
     `
-    DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _queued text;
+    DECLARE _jid text := r->>'owner'; _owner bigint; _peer bigint; _id bigint; _last bigint; _queued text;
     BEGIN
       SELECT (SELECT id FROM owner WHERE jid = _jid ${held(use)}), (SELECT id FROM peer WHERE jid = r->'peer'->>0 ${held(use)}),
         greatest(${use === 'alone' ? lastNumber : 0} + 1, (r->'least')::bigint)
@@ -117,7 +122,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
         ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _owner;
         IF NOT FOUND THEN RETURN '"no-owner"'; END IF;
       END IF;
-      ${ifShared(use, drawNumber)}
+      ${ifShared(use, drawNumbers('1'))}
       IF r ? 'offline' THEN _queued := enqueue(_jid, (r->'at')::bigint, '', _id, r->'offline'); END IF;
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
       IF _queued = 'full' AND (r->'offline'->'required')::boolean THEN RETURN '{"id": 0, "waits": false}'; END IF;

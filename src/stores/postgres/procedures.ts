@@ -2,6 +2,8 @@
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { accountProcedures } from './accounts.ts';
+import { appendFunction, rowsOf } from './appends.ts';
+import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
@@ -38,10 +40,12 @@ export type AdminQuery = keyof typeof adminQueries;
  *  @param more operations beside those of every store
  *  @internal */
 export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
-  const blocks = Object.entries({ ...more, ...procedures, ...adminQueries });
+  const rows = { sql: "BEGIN RETURN append_rows(r->'rows'); END" };
+  const blocks = Object.entries({ 'archive.rows': rows, ...more, ...procedures, ...adminQueries });
   return [
     ...offlineFunctions,
     ...archiveFunctions(use),
+    appendFunction(use),
     ...nodeFunctions,
     ...blocks.map(([op, { sql }]) => define(`"${op}"(r jsonb) RETURNS jsonb`, sql)),
     define(
@@ -55,9 +59,12 @@ type Request<O extends Operation> = { readonly op: O } & KnownOperations[O]['req
 
 /** A request as the database is sent it.
  *  @internal */
-export function textOf<O extends Operation>(request: Request<O>): string {
+export function sendableOf<O extends Operation>(request: Request<O>): Sendable {
+  const rows = request.op === 'archive.append' ? rowsOf((request as Request<'archive.append'>).entries) : undefined;
+  if (rows !== undefined) return rows;
   const { send }: Procedure<O> = procedures[request.op];
-  return JSON.stringify({ ...request, ...send?.(request) }, representable);
+  const text = JSON.stringify({ ...request, ...send?.(request) }, representable);
+  return { text, isApart: request.op.startsWith('note.') };
 }
 
 /** A JSON replacer that clamps numbers and repairs strings: JSON has no Infinity, and UTF-8 no lone surrogate.

@@ -1,10 +1,12 @@
-/** The requests that have no answer yet, oldest first; bounded in size. Not here: who carries them out (store.ts).
+/** The requests that have no answer yet; bounded in size. Not here: who carries them out (store.ts).
  *  @module */
+import { FairBatches } from '../fair-batches.ts';
+import type { Sendable } from './appends.ts';
 
 /** @internal */
-export interface Pending {
-  /** The request as it is sent to the database. */
-  readonly text: string;
+export interface Pending extends Sendable {
+  /** Whose data the request is about (../fair-batches.ts); without them it keeps its place among all requests. */
+  readonly owners?: readonly string[] | undefined;
   readonly writes: boolean;
   /** When the request was made, by `performance.now()`. */
   readonly at: number;
@@ -12,8 +14,7 @@ export interface Pending {
   readonly reject: (error: Error) => void;
 }
 
-/** The most requests and characters of one group: they bound the time of a transaction. */
-const groupLimit = 256;
+/** The most characters of one group: they bound the time of a transaction. */
 const groupLength = 4 * 2 ** 20;
 /** The most characters that wait. */
 const queueLength = 64 * 2 ** 20;
@@ -23,45 +24,51 @@ const lengthOf = ({ text }: Pending): number => text.length + 512;
 
 /** @internal */
 export class Queue {
-  readonly #waiting: Pending[] = [];
+  /** The requests that are carried out next, in their order. */
+  #batch: Pending[] = [];
+  readonly #later = new FairBatches<Pending>(({ owners }) => owners);
   #length = 0;
 
   get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+    return this.#batch.length + this.#later.size === 0;
   }
 
   add(pending: Pending): void {
     if (this.#length + lengthOf(pending) > queueLength)
       return pending.reject(new Error('too many requests wait for the database'));
     this.#length += lengthOf(pending);
-    this.#waiting.push(pending);
+    this.#later.add(pending);
   }
 
-  /** The oldest requests. They stay until they are answered or refused. */
+  /** The requests whose turn it is. They stay until they are answered or refused. */
   group(): readonly Pending[] {
+    if (this.#batch.length === 0) this.#batch = this.#later.take();
     let length = 0;
-    return this.#waiting
-      .slice(0, groupLimit)
-      .filter((pending, index) => (length += lengthOf(pending)) <= groupLength || index === 0);
+    return this.#batch.filter((pending, index) => (length += lengthOf(pending)) <= groupLength || index === 0);
   }
 
-  /** Answers the oldest requests. */
+  /** Answers the first requests of the group. */
   answer(answers: readonly unknown[]): void {
     this.#take(answers.length).forEach(({ resolve }, index) => resolve(answers[index]));
   }
 
-  /** Refuses the oldest requests, or all. */
+  /** Refuses the first requests of the group, or all requests. */
   refuse(reason: Error, count = Infinity): void {
+    if (count === Infinity) return this.expire(reason, Infinity);
     for (const { reject } of this.#take(count)) reject(reason);
   }
 
   /** Refuses the requests that were made up to a time. */
   expire(reason: Error, upTo: number): void {
-    this.refuse(reason, this.#waiting.findLastIndex(({ at }) => at <= upTo) + 1);
+    this.#batch = this.#batch.concat(this.#later.take(Infinity));
+    for (const pending of this.#take(Infinity)) {
+      if (pending.at <= upTo) pending.reject(reason);
+      else this.add(pending);
+    }
   }
 
   #take(count: number): readonly Pending[] {
-    const taken = this.#waiting.splice(0, count);
+    const taken = this.#batch.splice(0, count);
     for (const pending of taken) this.#length -= lengthOf(pending);
     return taken;
   }

@@ -2,17 +2,20 @@
  *  load. Reconnects after a lost connection. Not here: the transaction of a group (fence.ts), what a request does
  *  (procedures.ts). @module */
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { KeptDomain } from '../sqlite/domains.ts';
+import { ownersOf } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { removalBatchSize } from '../sqlite/sqlite-archive.ts';
+import { joined } from './appends.ts';
+import type { Sendable } from './appends.ts';
 import { Claim } from './claim.ts';
 import { warnOfRisks } from './diagnostics.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
 import type { Fence } from './fence.ts';
 import { defaultPatienceMs, type PostgresStoreOptions } from './options.ts';
-import { replyOf, textOf } from './procedures.ts';
+import { replyOf, sendableOf } from './procedures.ts';
 import type { AdminQuery } from './procedures.ts';
 import { Queue } from './queue.ts';
 import type { Pending } from './queue.ts';
@@ -64,7 +67,7 @@ export class GroupedStore implements FullStore {
   }
 
   async perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
-    const answer = await this.ask(textOf<O>(request), isWrite[request.op]);
+    const answer = await this.#add(sendableOf<O>(request), isWrite[request.op], ownersOf(request as AnyRequest));
     if (request.op === 'account.remove' || request.op === 'room.remove') this.#clearSoon();
     return replyOf<O>(request, answer);
   }
@@ -98,9 +101,15 @@ export class GroupedStore implements FullStore {
 
   /** Asks for any function that the fence knows, in one order with all other requests. */
   ask(text: string, writes: boolean): Promise<unknown> {
+    return this.#add({ text }, writes);
+  }
+
+  #add(sendable: Sendable, writes: boolean, owners?: Pending['owners']): Promise<unknown> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     this.#wake();
-    return new Promise((resolve, reject) => this.#queue.add({ text, writes, at: performance.now(), resolve, reject }));
+    return new Promise((resolve, reject) =>
+      this.#queue.add({ writes, owners, at: performance.now(), resolve, reject, ...sendable }),
+    );
   }
 
   get #isOver(): boolean {
@@ -138,15 +147,13 @@ export class GroupedStore implements FullStore {
   async #runGroup(group: readonly Pending[]): Promise<Outage | undefined> {
     // After a fault the heartbeat writes, since a server that is not ready may get no request that would.
     const writes = group.length === 0 ? this.#problem !== undefined : group.some((request) => request.writes);
-    const attempt = await this.#fence.attempt(
-      group.map(({ text }) => text),
-      writes,
-    );
+    const { texts, split } = joined(group);
+    const attempt = await this.#fence.attempt(texts, writes);
     if (attempt.type === 'lost' || attempt.type === 'faulted') this.#problem = attempt.failure;
     else if (attempt.type === 'done' && writes) this.#problem = undefined;
     if (attempt.type === 'lost')
-      return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers };
-    if (attempt.type === 'done') return void this.#queue.answer(attempt.answers);
+      return { since: performance.now(), failure: attempt.failure, doubted: attempt.answers && split(attempt.answers) };
+    if (attempt.type === 'done') return void this.#queue.answer(split(attempt.answers));
     if (attempt.type === 'contended' && group.length === 1 && group.every(({ at }) => at > this.#overdue))
       return this.#runGroup(group);
     if (group.length <= 1) return void this.#queue.refuse(attempt.failure, group.length);

@@ -2,15 +2,18 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { shardOf } from '../../../src/core/shards.ts';
+import { joined } from '../../../src/stores/postgres/appends.ts';
 import { fencedFunction } from '../../../src/stores/postgres/cluster/functions.ts';
 import { Connection } from '../../../src/stores/postgres/connection.ts';
-import { textOf } from '../../../src/stores/postgres/procedures.ts';
+import { sendableOf } from '../../../src/stores/postgres/procedures.ts';
 import { migrations } from '../../../src/stores/postgres/schema.ts';
 import { archiveContract, retentionContract, waitingContract } from '../../stores/contract-archive.ts';
 import { create, jid, juliet, record, romeo } from '../../stores/fixtures.ts';
 import { Line } from '../../stores/postgres/line.ts';
 import type { FakeMember } from './member.ts';
 import { eventually, sharesOf, withNodes } from './suite.ts';
+
+const textOf = (request: Parameters<typeof sendableOf>[0]): string => joined([sendableOf(request)]).texts.join();
 
 const appending = (owner: BareJid, peer: string, at = 1) =>
   ({ op: 'archive.append', entries: [{ owner, peer, at, xml: '<a/>' }] }) as const;

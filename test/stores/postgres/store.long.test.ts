@@ -39,6 +39,40 @@ withPostgres('postgres', (cluster, open) => {
     expect(await cluster.sql('SELECT commits::integer FROM shard')).toEqual([{ commits: 1 }]);
   });
 
+  test('the messages of one turn share one statement, and each gets its own outcome', async () => {
+    const store = await open();
+    await create((request) => store.perform(request));
+    const append = (owner: typeof juliet, xml: string) =>
+      store.perform({ op: 'archive.append', entries: [{ owner, peer: `${romeo}/orchard`, at: 1, xml }] });
+    const replies = [append(juliet, 'a'), append(jid('nobody@d.example'), 'b'), append(juliet, '\ud800')];
+    const noted = store.perform({ op: 'note.write', shard: 0, owner: juliet, key: 'k', text: '' } as never);
+    replies.push(append(juliet, 'c'));
+    expect(await Promise.all(replies)).toEqual([[{ id: 1024 }], ['no-owner'], [{ id: 1025 }], [{ id: 1026 }]]);
+    await noted;
+    expect(await cluster.sql('SELECT DISTINCT cmin::text FROM archive')).toHaveLength(1);
+    const results = await Promise.allSettled(['d', '\0', 'e'].map((xml) => append(juliet, xml)));
+    expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+    const { messages } = (await store.perform({
+      op: 'archive.read',
+      owner: juliet,
+      isLast: false,
+      limit: 9,
+      maxLength: 99,
+    }))!;
+    expect(messages.map(({ xml }) => xml)).toEqual(['a', '\ufffd', 'c', 'd', 'e']);
+  });
+
+  test('a quiet account is answered with the first group, behind any crowd', async () => {
+    const store = await open();
+    let answered = 0;
+    const crowd = Array.from({ length: 2_000 }, () =>
+      store.perform({ op: 'account.read', account: juliet }).then(() => (answered += 1)),
+    );
+    await store.perform({ op: 'account.read', account: romeo });
+    expect(answered).toBeLessThan(256);
+    await Promise.all(crowd);
+  });
+
   test('a request that PostgreSQL itself refuses fails alone', async () => {
     const store = await open();
     await create((request) => store.perform(request));
