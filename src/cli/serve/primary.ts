@@ -147,7 +147,7 @@ function startWorker(
 ): Worker & { readonly call: Call<WorkerCalls> } {
   const { config, secret, log, logFile, ownCertificate } = shared;
   const { pid, port, ended, admit, kill } = forkWorker(shared.env);
-  const store = shared.store.serve();
+  const store = shared.store.serve((name, ...args) => channel.tell(name, ...args));
   const call: Call<WorkerCalls> = (name, ...args) => channel.call(name, ...args);
   const channel = new Channel<PrimaryCalls, WorkerCalls>(port, {
     ...calls,

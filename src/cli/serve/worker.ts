@@ -9,7 +9,7 @@ import { version } from '../../version.ts';
 import { Channel, type Call, type Port } from '../../cluster/workers/channel.ts';
 import { Membership, type MemberCalls, type WorkerSlot } from '../../cluster/workers/membership.ts';
 import { remoteFiles, type FileCalls, type UploadCalls } from '../../cluster/workers/shared-files.ts';
-import { RemoteStore, type StoreCalls } from '../../cluster/workers/shared-store.ts';
+import { RemoteStore, type OutcomeCalls, type StoreCalls } from '../../cluster/workers/shared-store.ts';
 import type { Config } from '../config/config.ts';
 import { createLog, type LeveledLog } from './log.ts';
 import type { RunningServer } from './serve.ts';
@@ -27,7 +27,7 @@ interface Assignment {
 export type WorkerAddresses = Pick<RunningServer, 'addresses' | 'inspector'>;
 
 /** What the primary asks of a worker. */
-export interface WorkerCalls extends UploadCalls {
+export interface WorkerCalls extends UploadCalls, OutcomeCalls {
   /** @throws (rejects) the sentence for the operator */
   start(assignment: Assignment): Promise<WorkerAddresses>;
   setMembers(names: readonly string[]): void;
@@ -60,7 +60,6 @@ export function runWorker(): void {
         throw new Error(`The server runs version ${running}, and version ${version} is installed. Restart the server.`);
       // A primary that was killed has left the sockets' directory behind.
       process.prependOnceListener('disconnect', () => rmSync(slot.directory, { recursive: true, force: true }));
-      const store = new RemoteStore(call);
       const log = (ownLog = logOf(config, slot, call));
       cluster = new Membership(slot, secret, call);
       const surroundings = {
@@ -81,6 +80,7 @@ export function runWorker(): void {
       );
     },
     setMembers: (names) => cluster?.setMembers(names),
+    settle: (numbers, outcomes) => store.settle(numbers, outcomes),
     ping: () => {},
     nextPiece: (upload) => fileStorage.nextPiece(upload),
     async reconfigure(config) {
@@ -93,6 +93,7 @@ export function runWorker(): void {
     exit: () => process.exit(0),
   });
   const { call } = channel;
+  const store: RemoteStore = new RemoteStore(call, channel.tell);
   const fileStorage = remoteFiles(call);
 }
 

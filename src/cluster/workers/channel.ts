@@ -10,6 +10,9 @@ export type Call<T extends Handlers<T>> = <Name extends keyof T>(
   ...args: Parameters<T[Name]>
 ) => Promise<Awaited<ReturnType<T[Name]>>>;
 
+/** Calls the other side, which sends no answer. */
+export type Tell<T extends Handlers<T>> = <Name extends keyof T>(name: Name, ...args: Parameters<T[Name]>) => void;
+
 /** An error as it crosses to another process. A cloned error would have no `code`. */
 export interface Failure {
   readonly message: string;
@@ -21,6 +24,9 @@ export const failureOf = (error: unknown): Failure =>
     ? { message: error.message, code: (error as NodeJS.ErrnoException).code }
     : { message: String(error), code: undefined };
 export const errorOf = ({ message, code }: Failure): Error => Object.assign(new Error(message), { code });
+
+/** The `id` of a call that wants no answer. */
+const unanswered = 0;
 
 type Message = { readonly id: number } & (
   | { readonly name: PropertyKey; readonly args: unknown[] }
@@ -60,6 +66,10 @@ export class Channel<Ours extends Handlers<Ours>, Theirs extends Handlers<Theirs
     return pending.promise;
   }) as Call<Theirs>;
 
+  readonly tell: Tell<Theirs> = (name, ...args) => {
+    if (this.#end === undefined) this.#send({ id: unanswered, name, args });
+  };
+
   /** Closes the channel when the other side is gone: its calls are ignored, and ours fail with the reason. */
   close(reason: Error): void {
     this.#end ??= reason;
@@ -78,8 +88,11 @@ export class Channel<Ours extends Handlers<Ours>, Theirs extends Handlers<Theirs
 
   async #answer(id: number, name: keyof Ours, args: never[]): Promise<void> {
     try {
-      this.#send({ id, result: await this.#ours[name](...args) });
+      const result = await this.#ours[name](...args);
+      if (id !== unanswered) this.#send({ id, result });
     } catch (error) {
+      // Nobody else would hear of it.
+      if (id === unanswered) throw error;
       this.#send({ id, failure: failureOf(error) });
     }
   }

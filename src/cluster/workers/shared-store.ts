@@ -1,26 +1,28 @@
 /** The one store of all workers: the primary has it, and the requests that a worker makes in one turn of its event loop
  *  travel as one batch. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { FullStore } from '../../core/store/operations.ts';
+import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
 import type { Store } from '../../core/store/store.ts';
 import { AccountQueue, type AccountLocks } from '../../runtime/account-queue.ts';
+import { packOutcome, packRequest, unpackOutcome, unpackRequest } from '../../stores/packed.ts';
+import type { PackedOutcome, PackedRequest } from '../../stores/packed.ts';
 import type { KeptDomain } from '../../stores/sqlite/domains.ts';
-import { errorOf, failureOf, type Call, type Failure } from './channel.ts';
-
-interface Request {
-  readonly op: string;
-}
+import { errorOf, failureOf, type Call, type Failure, type Tell } from './channel.ts';
 
 /** What a worker asks of the primary's store. */
 export interface StoreCalls {
-  /** Carries out a batch of requests. Batches are answered in order; `failures` is keyed by the index in the batch. */
-  perform(
-    batch: readonly Request[],
-  ): Promise<{ readonly replies: readonly unknown[]; readonly failures: ReadonlyMap<number, Failure> }>;
+  /** Begins a batch of requests, which have the numbers from `first` on. Their outcomes come by `settle`. */
+  perform(first: number, batch: readonly PackedRequest[]): void;
   domains(): Promise<readonly KeptDomain[]>;
   /** Settles when no other worker has the account locked. */
   lock(account: BareJid): Promise<void>;
   unlock(account: BareJid): void;
+}
+
+/** What the primary tells a worker's store. */
+export interface OutcomeCalls {
+  /** The outcomes of requests, in the order in which the store has answered: none waits for the rest of its batch. */
+  settle(numbers: readonly number[], outcomes: readonly PackedOutcome<Failure>[]): void;
 }
 
 /** The store in the primary. */
@@ -36,17 +38,12 @@ export class SharedStore {
 
   /** Serves one worker. `release` is called after the worker has ended, and settles when all its requests are carried
    *  out. */
-  serve(): { readonly calls: StoreCalls; release(): Promise<void> } {
+  serve(tell: Tell<OutcomeCalls>): { readonly calls: StoreCalls; release(): Promise<void> } {
     const held = new Map<BareJid, () => void>();
-    let last: Promise<unknown> = Promise.resolve();
+    const requests = new WorkerRequests(this.#store, tell);
     let isGone = false;
     const calls: StoreCalls = {
-      perform: (batch) => {
-        const outcome = this.#performAll(batch);
-        const answer = last.then(() => outcome);
-        last = answer;
-        return answer;
-      },
+      perform: (first, batch) => batch.forEach((packed, at) => requests.begin(first + at, unpackRequest(packed))),
       domains: this.#domains,
       lock: (account) =>
         new Promise(
@@ -63,25 +60,69 @@ export class SharedStore {
     };
     const release = async (): Promise<void> => {
       isGone = true;
-      await last;
+      await requests.finished();
       for (const unlock of held.values()) unlock();
     };
     return { calls, release };
   }
+}
 
-  async #performAll(batch: readonly Request[]): ReturnType<StoreCalls['perform']> {
-    const failures = new Map<number, Failure>();
-    const replies = await Promise.all(
-      batch.map((request, at) =>
-        this.#store.perform(request as never).catch((error: unknown) => void failures.set(at, failureOf(error))),
-      ),
+/** Counts the requests that have no outcome yet. */
+class Unsettled {
+  #count = 0;
+  #none: PromiseWithResolvers<void> | undefined;
+
+  add(change: number): void {
+    if ((this.#count += change) > 0) return;
+    this.#none?.resolve();
+    this.#none = undefined;
+  }
+
+  /** Settles when there is none. */
+  async none(): Promise<void> {
+    if (this.#count > 0) await (this.#none ??= Promise.withResolvers()).promise;
+  }
+}
+
+/** The requests of one worker in the primary. The outcomes of one turn of the event loop travel together. */
+class WorkerRequests {
+  readonly #store: Store;
+  readonly #tell: Tell<OutcomeCalls>;
+  readonly #unsettled = new Unsettled();
+  #numbers: number[] = [];
+  #outcomes: PackedOutcome<Failure>[] = [];
+
+  constructor(store: Store, tell: Tell<OutcomeCalls>) {
+    this.#store = store;
+    this.#tell = tell;
+  }
+
+  begin(number: number, request: AnyRequest): void {
+    this.#unsettled.add(1);
+    this.#store.perform(request as never).then(
+      (reply) => this.#settle(number, packOutcome(request, { reply })),
+      (error: unknown) => this.#settle(number, { error: failureOf(error) }),
     );
-    return { replies, failures };
+  }
+
+  finished(): Promise<void> {
+    return this.#unsettled.none();
+  }
+
+  #settle(number: number, outcome: PackedOutcome<Failure>): void {
+    this.#outcomes.push(outcome);
+    if (this.#numbers.push(number) === 1) setImmediate(() => this.#flush());
+  }
+
+  #flush(): void {
+    const [numbers, outcomes] = [this.#numbers, this.#outcomes];
+    [this.#numbers, this.#outcomes] = [[], []];
+    this.#tell('settle', numbers, outcomes);
+    this.#unsettled.add(-numbers.length);
   }
 }
 
 interface Pending {
-  readonly request: Request;
   readonly resolve: (reply: never) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -96,36 +137,52 @@ export class RemoteStore implements FullStore, AccountLocks {
   readonly surveysKeys = true;
   readonly keepsRecoveryNotes = true;
   readonly #call: Call<StoreCalls>;
-  #waiting: Pending[] = [];
-  #last = Promise.resolve();
+  readonly #tell: Tell<StoreCalls>;
+  readonly #pending = new Map<number, Pending>();
+  readonly #unsettled = new Unsettled();
+  #waiting: PackedRequest[] = [];
+  /** How many requests there have been. */
+  #numbers = 0;
 
-  constructor(call: Call<StoreCalls>) {
+  constructor(call: Call<StoreCalls>, tell: Tell<StoreCalls>) {
     this.#call = call;
+    this.#tell = tell;
   }
 
-  readonly perform: FullStore['perform'] = (request: Request) =>
+  readonly perform: FullStore['perform'] = (request) =>
     new Promise<never>((resolve, reject) => {
-      const length = this.#waiting.push({ request, resolve, reject });
+      const length = this.#waiting.push(packRequest(request as unknown as AnyRequest));
+      this.#pending.set(this.#numbers++, { resolve, reject });
+      this.#unsettled.add(1);
       if (length === 1) setImmediate(() => this.#flush());
       else if (length === batchLimit) this.#flush();
     });
+
+  readonly settle: OutcomeCalls['settle'] = (numbers, outcomes) => {
+    numbers.forEach((number, at) => {
+      const pending = this.#pending.get(number);
+      const outcome = unpackOutcome(outcomes[at] as PackedOutcome<Failure>);
+      this.#pending.delete(number);
+      if ('reply' in outcome) pending?.resolve(outcome.reply as never);
+      else pending?.reject(errorOf(outcome.error));
+    });
+    this.#unsettled.add(-numbers.length);
+  };
 
   #flush(): void {
     const batch = this.#waiting;
     if (batch.length === 0) return;
     this.#waiting = [];
-    this.#last = this.#call(
-      'perform',
-      batch.map(({ request }) => request),
-    ).then(
-      ({ replies, failures }) =>
-        batch.forEach(({ resolve, reject }, at) => {
-          const failure = failures.get(at);
-          if (failure === undefined) resolve(replies[at] as never);
-          else reject(errorOf(failure));
-        }),
-      (error: unknown) => batch.forEach(({ reject }) => reject(error)),
-    );
+    const first = this.#numbers - batch.length;
+    try {
+      this.#tell('perform', first, batch);
+    } catch (error) {
+      // Only what is not plain data can't be sent, which the types exclude.
+      this.settle(
+        batch.map((_, at) => first + at),
+        batch.map(() => ({ error: failureOf(error) })),
+      );
+    }
   }
 
   domains(): Promise<readonly KeptDomain[]> {
@@ -140,6 +197,6 @@ export class RemoteStore implements FullStore, AccountLocks {
   /** Sends the last batch. The store itself stays open, for the other workers. */
   close(): Promise<void> {
     this.#flush();
-    return this.#last;
+    return this.#unsettled.none();
   }
 }

@@ -13,7 +13,12 @@ import {
   type FileCalls,
   type UploadCalls,
 } from '../../../src/cluster/workers/shared-files.ts';
-import { RemoteStore, SharedStore, type StoreCalls } from '../../../src/cluster/workers/shared-store.ts';
+import {
+  RemoteStore,
+  SharedStore,
+  type OutcomeCalls,
+  type StoreCalls,
+} from '../../../src/cluster/workers/shared-store.ts';
 
 const account = parseBare('juliet@localhost')!;
 
@@ -28,17 +33,20 @@ function ports(): readonly [Port, Port] {
 
 function workerOf(shared: SharedStore) {
   const [near, far] = ports();
-  const served = shared.serve();
-  new Channel(far, served.calls);
-  return { store: new RemoteStore(new Channel<object, StoreCalls>(near, {}).call), release: () => served.release() };
+  const served = shared.serve((name, ...args) => primary.tell(name, ...args));
+  const primary: Channel<StoreCalls, OutcomeCalls> = new Channel(far, served.calls);
+  const worker: Channel<OutcomeCalls, StoreCalls> = new Channel(near, { settle: (...args) => store.settle(...args) });
+  const store: RemoteStore = new RemoteStore(worker.call, worker.tell);
+  return { store, release: () => served.release() };
 }
 
 test('a note is answered behind what was asked before it, even if that fails, and outlives its worker', async () => {
   const slow = Promise.withResolvers<never>();
-  const inner = memoryStore();
+  const memory = memoryStore();
+  // Like every store, this one keeps the order of an account's requests.
   const perform: Store['perform'] = (request) =>
-    request.op === 'account.read' ? slow.promise : inner.perform(request);
-  const shared = new SharedStore({ ...inner, perform }, async () => []);
+    request.op === 'account.read' ? slow.promise : slow.promise.catch(() => memory.perform(request));
+  const shared = new SharedStore({ perform, close: async () => {} }, async () => []);
   const { store, release } = workerOf(shared);
   const note = { owner: account, key: 'k', text: '{}' };
   const heard: string[] = [];
@@ -54,6 +62,15 @@ test('a note is answered behind what was asked before it, even if that fails, an
   await noted;
   expect(await workerOf(shared).store.perform({ op: 'note.list', shard: 1 } as never)).toEqual([note]);
   expect([heard, released.mock.calls.length]).toEqual([['full', 'noted'], 1]);
+});
+
+test("a worker gets an outcome without waiting for those of other accounts' earlier requests", async () => {
+  const inner = memoryStore();
+  const perform: Store['perform'] = (request) =>
+    request.op === 'account.read' ? new Promise(() => {}) : inner.perform(request);
+  const { store } = workerOf(new SharedStore({ perform, close: async () => {} }, async () => []));
+  void store.perform({ op: 'account.read', account });
+  expect(await store.perform({ op: 'credentials.read', account: parseBare('romeo@localhost')! })).toBeNull();
 });
 
 test('a worker has an account to itself until it is done, or dead', async () => {
