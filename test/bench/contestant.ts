@@ -27,6 +27,11 @@ export class Contestant {
     this.#terms = terms;
   }
 
+  /** Whether the server can take part in a scenario. */
+  knows(scenario: string): boolean {
+    return this.#recipe.scenarios?.includes(scenario) ?? true;
+  }
+
   /** Starts the server unless it runs. */
   async start(): Promise<Running<number | readonly number[]>> {
     const where = [this.#directory, this.#pin, this.#terms] as const;

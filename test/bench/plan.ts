@@ -1,6 +1,8 @@
-/** What is measured: the scenarios, the accounts that they need, and the marks that the project set
+/** What is measured: the scenarios, the accounts that they need, and the goals that the project set
  *  itself. How each is carried out is in load/. @module */
-import { CONTACTS, CROWD, FLOODERS, loginCount, NEIGHBOURS, OCCUPANTS, offlineAccounts, PAIRS } from './load/job.ts';
+import {
+  CONTACTS, CROWD, DEVICES, FLOODERS, loginCount, NEIGHBOURS, OCCUPANTS, offlineAccounts, PAIRS, PEOPLE,
+} from './load/job.ts';
 import type { Accounts } from './load/job.ts';
 
 /** What sizes a run. */
@@ -11,11 +13,12 @@ export interface Sizes {
   readonly size?: number;
 }
 
-/** One line of the result: a measure of the generator, and the highest value that meets our mark. */
+/** One line of the result: a measure of the generator. */
 export interface Row {
   readonly measure: string;
   readonly unit: string;
-  readonly mark?: number;
+  /** The highest ratio that meets the goal in the default configuration: to Prosody, or to the best peer. */
+  readonly goal?: { readonly ratio: number; readonly to: 'Prosody' | 'best' };
 }
 
 /** One scenario of the generator. */
@@ -32,33 +35,81 @@ export interface Scenario {
   readonly tls?: boolean;
 }
 
+const ofProsody = (ratio: number): Pick<Row, 'goal'> => ({ goal: { ratio, to: 'Prosody' } });
 const pairs = (): Accounts => ({ user: 2 * PAIRS });
 const loggingIn = (sizes: Sizes): Accounts => ({ user: loginCount(sizes.seconds) });
 
 /** All scenarios, in the order in which they run. */
 export const scenarios: readonly Scenario[] = [
-  { name: 'chat', about: '50 pairs, 20 messages of each under way', accounts: pairs, rows: [{ measure: 'chat', unit: 'µs per message', mark: 7 }] },
-  { name: 'chat-w1', about: '50 pairs, one message of each under way', accounts: pairs, rows: [{ measure: 'chat-w1', unit: 'µs per message', mark: 22 }] },
+  {
+    name: 'realistic',
+    about: `people with ${DEVICES} devices each who chat, talk in rooms and reconnect`,
+    accounts: ({ size = PEOPLE }) => ({ user: size }),
+    rows: [
+      { measure: 'realistic', unit: '% of a core', goal: { ratio: 0.25, to: 'best' } },
+      { measure: 'realistic, memory', unit: 'KiB per session', goal: { ratio: 0.7, to: 'best' } },
+      { measure: 'realistic, latency', unit: 'ms, 99 % of deliveries' },
+    ],
+    fresh: true,
+  },
+  {
+    name: 'chat',
+    about: '50 pairs, 20 messages of each under way',
+    accounts: pairs,
+    rows: [{ measure: 'chat', unit: 'µs per message', ...ofProsody(0.12) }],
+  },
+  {
+    name: 'chat-w1',
+    about: '50 pairs, one message of each under way',
+    accounts: pairs,
+    rows: [{ measure: 'chat-w1', unit: 'µs per message', ...ofProsody(0.22) }],
+  },
   { name: 'chat-bare', about: 'as chat, to bare JIDs', accounts: pairs, rows: [{ measure: 'chat-bare', unit: 'µs per message' }] },
-  { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message', mark: 10 }] },
-  { name: 'flood', about: `${FLOODERS} users write 10,000 messages each at once, and another one waits for answers`, accounts: () => ({ user: 2 * FLOODERS + 1 }), rows: [{ measure: 'flood', unit: 'ms, slowest ping', mark: 50 }] },
+  { name: 'chat-acks', about: 'as chat, every tenth message acknowledged', accounts: pairs, rows: [{ measure: 'chat-acks', unit: 'µs per message' }] },
+  {
+    name: 'flood',
+    about: `${FLOODERS} users write thousands of messages each at once, while another one pings and a third chats`,
+    accounts: () => ({ user: 2 * FLOODERS + 3 }),
+    rows: [
+      { measure: 'flood', unit: 'ms, slowest ping' },
+      { measure: 'flood, chat', unit: 'ms, slowest message' },
+    ],
+  },
   {
     name: 'overload',
     about: '50 pairs with 2,000 messages of each under way, many times what the server can carry in a turn, and another user waits for answers',
     accounts: () => ({ user: 2 * PAIRS + 1 }),
     rows: [
-      { measure: 'overload', unit: 'ms, 99 % of pings', mark: 100 },
-      { measure: 'overload, memory', unit: 'MiB more', mark: 150 },
-      { measure: 'overload, afterwards', unit: 'ms until all has arrived', mark: 1_000 },
+      { measure: 'overload', unit: 'ms, 99 % of pings' },
+      { measure: 'overload, memory', unit: 'MiB more' },
+      { measure: 'overload, afterwards', unit: 'ms until all has arrived' },
     ],
     fresh: true,
   },
-  { name: 'vanish', about: `${CROWD} occupants of a room lose the network at once, and another user waits for answers`, accounts: () => ({ user: CROWD + 1 }), rows: [{ measure: 'vanish', unit: 'ms, slowest ping', mark: 100 }] },
-  { name: 'latency', about: '2,000 messages a second in all', accounts: pairs, rows: [{ measure: 'latency', unit: 'µs per message', mark: 40 }] },
-  { name: 'presence', about: `changes of one user told to ${CONTACTS} contacts`, accounts: () => ({ ros: CONTACTS + 1 }), rows: [{ measure: 'presence', unit: 'µs per delivery', mark: 10 }] },
-  { name: 'publish', about: `items of one user told to ${CONTACTS} contacts that ask for them`, accounts: () => ({ ros: CONTACTS + 1, user: 1 }), rows: [{ measure: 'publish', unit: 'µs per delivery', mark: 8 }] },
-  { name: 'room', about: `messages of one occupant told to ${OCCUPANTS}`, accounts: () => ({ user: OCCUPANTS }), rows: [{ measure: 'room', unit: 'µs per delivery', mark: 12 }] },
-  { name: 'login-scram', about: 'log-in with SCRAM-SHA-1, 50 at a time, and its end', accounts: loggingIn, rows: [{ measure: 'login-scram', unit: 'ms per log-in', mark: 0.6 }, { measure: 'logout', unit: 'ms per log-out' }] },
+  { name: 'vanish', about: `${CROWD} occupants of a room lose the network at once, and another user waits for answers`, accounts: () => ({ user: CROWD + 1 }), rows: [{ measure: 'vanish', unit: 'ms, slowest ping' }] },
+  {
+    name: 'latency',
+    about: '2,000 messages a second in all',
+    accounts: pairs,
+    rows: [{ measure: 'latency', unit: 'µs per message', ...ofProsody(0.3) }],
+  },
+  { name: 'presence', about: `changes of one user told to ${CONTACTS} contacts`, accounts: () => ({ ros: CONTACTS + 1 }), rows: [{ measure: 'presence', unit: 'µs per delivery' }] },
+  { name: 'publish', about: `items of one user told to ${CONTACTS} contacts that ask for them`, accounts: () => ({ ros: CONTACTS + 1, user: 1 }), rows: [{ measure: 'publish', unit: 'µs per delivery' }] },
+  {
+    name: 'room',
+    about: `messages of one occupant told to ${OCCUPANTS}`,
+    accounts: () => ({ user: OCCUPANTS }),
+    rows: [{ measure: 'room', unit: 'µs per delivery', ...ofProsody(0.06) }],
+  },
+  {
+    name: 'login-scram',
+    about: 'log-in with SCRAM-SHA-1, 50 at a time, and its end',
+    accounts: loggingIn,
+    rows: [
+      { measure: 'login-scram', unit: 'ms per log-in', ...ofProsody(0.6) },
+      { measure: 'logout', unit: 'ms per log-out' },
+    ],
+  },
   { name: 'login-plain', about: 'log-in with PLAIN, 50 at a time', accounts: loggingIn, rows: [{ measure: 'login-plain', unit: 'ms per log-in' }] },
   {
     name: 'login-nodes',
@@ -80,7 +131,7 @@ export const scenarios: readonly Scenario[] = [
     about: 'messages to accounts that are away, then their return',
     accounts: (sizes) => ({ user: 1, off: offlineAccounts(sizes.seconds) }),
     rows: [
-      { measure: 'offline store', unit: 'µs per message', mark: 40 },
+      { measure: 'offline store', unit: 'µs per message' },
       { measure: 'offline replay', unit: 'µs per message' },
     ],
   },
@@ -89,8 +140,8 @@ export const scenarios: readonly Scenario[] = [
     about: 'everybody loses the network at once, and comes back',
     accounts: (sizes) => ({ user: Math.max(...sizes.idleSteps) }),
     rows: [
-      { measure: 'away', unit: 'KiB per session', mark: 40 },
-      { measure: 'back', unit: 'ms per return', mark: 3 },
+      { measure: 'away', unit: 'KiB per session' },
+      { measure: 'back', unit: 'ms per return' },
     ],
     fresh: true,
   },
@@ -99,13 +150,13 @@ export const scenarios: readonly Scenario[] = [
     about: 'memory of available sessions that do nothing',
     accounts: (sizes) => ({ user: Math.max(...sizes.idleSteps) }),
     rows: [
-      { measure: 'idle', unit: 'KiB per session', mark: 30 },
+      { measure: 'idle', unit: 'KiB per session' },
       { measure: 'idle, each further', unit: 'KiB per session' },
-      { measure: 'empty server', unit: 'MiB', mark: 90 },
+      { measure: 'empty server', unit: 'MiB' },
     ],
     fresh: true,
   },
-  { name: 'restart', about: 'from the command until a connection is accepted, after SIGKILL', accounts: pairs, rows: [{ measure: 'restart', unit: 'ms', mark: 500 }] },
+  { name: 'restart', about: 'from the command until a connection is accepted, after SIGKILL', accounts: pairs, rows: [{ measure: 'restart', unit: 'ms' }] },
 ];
 
 /** The accounts that all these scenarios need together. */
@@ -123,7 +174,7 @@ export function chosenScenarios(only: string | undefined, tls: boolean): readonl
   return only.split(',').map((name) => {
     const scenario = scenarios.find((candidate) => candidate.name === name.trim());
     if (scenario === undefined) throw new Error(`no such scenario: ${name}; there are ${scenarios.map((each) => each.name).join(', ')}`);
-    if (scenario.tls === true && !tls) throw new Error(`${name} needs --tls`);
+    if (scenario.tls === true && !tls) throw new Error(`${name} needs TLS`);
     return scenario;
   });
 }

@@ -19,16 +19,27 @@ describe('bench: report', () => {
     expect(median(results('Waystate', ...values), 'Waystate', 'chat', 'value')).toBe(expected);
   });
 
-  test('bench: a mark that was met is told beside the ratio to the peer', () => {
-    const all = [...results('Waystate', 7), ...results('Prosody', 14)];
-    expect(line(all, ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '7', '14', '0.50', '≤ 7', 'yes']);
+  test.each([
+    ['met', 12, '0.12', 'yes'],
+    ['missed', 13, '0.13', 'NO'],
+  ])('bench: a goal that was %s is told beside the ratio to the peer', (_, ours, ratio, met) => {
+    const all = [...results('Waystate', ours), ...results('Prosody', 100)];
+    expect(line(all, ['Waystate', 'Prosody']).slice(2)).toEqual([`${ours}`, '100', ratio, '≤ 0.12 of Prosody', met]);
   });
 
-  test('bench: a mark that was missed is told', () => {
-    expect(line(results('Waystate', 7.1), ['Waystate'])).toEqual(['chat', 'µs per message', '7.1', '≤ 7', 'NO']);
+  test.each([
+    ['the better one counts', { Waystate: 20, Prosody: 100, ejabberd: 50 }, 'NO'],
+    ['both are beaten', { Waystate: 10, Prosody: 100, ejabberd: 50 }, 'yes'],
+    ['one is missing', { Waystate: 10, Prosody: 100 }, ''],
+  ])('bench: a goal against the best peer, where %s', (_, values, met) => {
+    const all = Object.entries(values)
+      .map(([server, value]) => ({ server, run: 1, measure: 'realistic', figures: { value } }));
+    const realistic = scenarios.filter(({ name }) => name === 'realistic');
+    expect(comparison(realistic, Object.keys(values), all).split('\n')[2]?.split('|').at(-2)?.trim()).toBe(met);
   });
 
   test('bench: a scenario that failed leaves its cells empty', () => {
-    expect(line(results('Prosody', 40), ['Waystate', 'Prosody'])).toEqual(['chat', 'µs per message', '', '40', '', '≤ 7', '']);
+    const cells = line(results('Prosody', 40), ['Waystate', 'Prosody']);
+    expect(cells).toEqual(['chat', 'µs per message', '', '40', '', '≤ 0.12 of Prosody', '']);
   });
 });

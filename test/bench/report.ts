@@ -1,6 +1,6 @@
 /** Turns the measures of all runs into Markdown tables of medians. @module */
 import type { Measure } from './load/job.ts';
-import type { Scenario } from './plan.ts';
+import type { Row, Scenario } from './plan.ts';
 
 /** One measure of one server in one run. */
 export interface Result {
@@ -11,21 +11,22 @@ export interface Result {
 }
 
 const OURS = 'Waystate';
+const PEERS = ['Prosody', 'ejabberd'];
 
-/** The first table: value of each server, our ratio to each peer, and whether our mark was met.
- *  @param hasMarks they are for plain connections */
-export function comparison(chosen: readonly Scenario[], servers: readonly string[], results: readonly Result[], hasMarks = true): string {
-  const peers = servers.filter((server) => server !== OURS && servers.includes(OURS));
+/** The first table: value of each server, our ratio to each other one, and whether the goal was met.
+ *  @param hasGoals they are for the default configuration */
+export function comparison(
+  chosen: readonly Scenario[], servers: readonly string[], results: readonly Result[], hasGoals = true,
+): string {
+  const others = servers.filter((server) => server !== OURS && servers.includes(OURS));
   const rows = chosen.flatMap((scenario) => scenario.rows).map((row) => {
-    const mark = hasMarks ? row.mark : undefined;
     const value = (server: string): number | undefined => median(results, server, row.measure, 'value');
-    const ours = value(OURS);
     return [
       row.measure, row.unit, ...servers.map((server) => show(value(server))),
-      ...peers.map((peer) => ratio(ours, value(peer))), mark === undefined ? '' : `≤ ${mark}`, verdict(mark, ours),
+      ...others.map((other) => ratio(value(OURS), value(other))), ...verdict(hasGoals ? row.goal : undefined, value),
     ];
   });
-  return table(['measure', 'unit', ...servers, ...peers.map((peer) => `ratio to ${peer}`), 'mark', 'met'], rows);
+  return table(['measure', 'unit', ...servers, ...others.map((other) => `ratio to ${other}`), 'goal', 'met'], rows);
 }
 
 /** The second table: rates, latencies and who was busy, which depend on the machine and its other work. */
@@ -53,9 +54,12 @@ function ratio(ours: number | undefined, theirs: number | undefined): string {
   return ours === undefined || theirs === undefined || theirs === 0 ? '' : `${(ours / theirs).toFixed(2)}`;
 }
 
-function verdict(mark: number | undefined, ours: number | undefined): string {
-  if (mark === undefined || ours === undefined) return '';
-  return ours <= mark ? 'yes' : 'NO';
+/** The cells `goal` and `met`. There is no verdict without a figure of each server that the goal speaks of. */
+function verdict(goal: Row['goal'], value: (server: string) => number | undefined): readonly [string, string] {
+  if (goal === undefined) return ['', ''];
+  const peers = goal.to === 'best' ? PEERS : [goal.to];
+  const measured = (value(OURS) ?? NaN) / Math.min(...peers.map((peer) => value(peer) ?? NaN));
+  return [`≤ ${goal.ratio} of ${goal.to}`, Number.isNaN(measured) ? '' : measured <= goal.ratio ? 'yes' : 'NO'];
 }
 
 /** Three significant digits. */

@@ -22,14 +22,17 @@ import { least } from './servers/least.ts';
 import { nodes } from './servers/nodes.ts';
 import { prosody } from './servers/prosody.ts';
 import { waystate } from './servers/waystate.ts';
+import { slowDisk } from './slow-disk.ts';
 import { runSolo, soloRunOf, soloUsage } from './solo.ts';
 
 const USAGE = `npm run bench -- [options]
   --only LIST       scenarios, of: ${scenarios.map((scenario) => scenario.name).join(', ')}
   --runs N          repeat and show medians (default 1)
   --seconds S       how long a scenario measures (default 3); counts of log-ins and stored messages follow
-  --tls             connect over TLS, with one certificate for all servers
-  --archive         every server archives messages (XEP-0313); none does otherwise
+  --no-tls          connect over plain TCP; the default, --tls, is TLS with one certificate for all servers
+  --no-archive      no server archives messages (XEP-0313); with the default, --archive, all do
+  --size N          people of the realistic scenario (default 5,000); sessions, contacts or occupants of others
+  --slow-disk MS    each fsync of a server takes so many milliseconds longer (needs cc)
   --full            idle sessions up to 5,000 instead of 3,000
   --memory          Waystate keeps accounts in memory instead of SQLite
   --servers LIST    of waystate, prosody, ejabberd, least (default waystate,prosody)
@@ -49,7 +52,9 @@ const settings = {
   only: { type: 'string' }, runs: { type: 'string', default: '1' }, seconds: { type: 'string', default: '3' },
   full: { type: 'boolean', default: false }, memory: { type: 'boolean', default: false },
   servers: { type: 'string', default: 'waystate,prosody' }, ejabberd: { type: 'boolean', default: false },
-  tls: { type: 'boolean', default: false }, archive: { type: 'boolean', default: false }, before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false },
+  tls: { type: 'boolean', default: true }, archive: { type: 'boolean', default: true },
+  size: { type: 'string' }, 'slow-disk': { type: 'string' },
+  before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false },
   workers: { type: 'string' }, nodes: { type: 'string' }, perf: { type: 'boolean', default: false },
 } as const;
 
@@ -134,18 +139,21 @@ async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], fo
   const { chosen, sizes, accounts, runs, folder, pin, terms } = bench;
   const contestants = recipes.map((recipe) => new Contestant(recipe, folder, pin, terms));
   for (const contestant of contestants) {
-    say(`${contestant.name}: creating ${Object.values(accounts).reduce((sum, count) => sum + count, 0)} accounts`);
-    await contestant.register(accounts, sizes);
+    const needed = accountsFor(chosen.filter(({ name }) => contestant.knows(name)), sizes);
+    say(`${contestant.name}: creating ${Object.values(needed).reduce((sum, count) => sum + count, 0)} accounts`);
+    await contestant.register(needed, sizes);
   }
   const results: Result[] = [];
   for (let run = 1; run <= runs; run++) {
     for (const scenario of chosen) {
       say(`run ${run}: ${scenario.name} (${scenario.about})`);
-      for (const contestant of contestants) {
+      for (const contestant of contestants.filter((each) => each.knows(scenario.name))) {
         if (run === 1 && scenario.before !== undefined) await prepare(contestant, scenario.before, sizes);
         if (scenario.fresh === true) await contestant.stop();
         if (scenario.fresh === true && forgetful.includes(contestant.name)) await contestant.register(accounts, sizes);
         results.push(...await measure(contestant, scenario, run, sizes));
+        // Its sessions are not closed: to end them in order would take longer than to measure them.
+        if (scenario.name === 'realistic') await contestant.stop('SIGKILL');
       }
     }
   }
@@ -194,23 +202,35 @@ async function main(): Promise<void> {
   if (process.argv.includes('--help')) return void process.stdout.write(USAGE);
   const solo = soloRunOf(process.argv.slice(2));
   if (solo !== undefined) return runSolo(solo);
-  const { values: options } = parseArgs({ options: settings });
+  const { values: options } = parseArgs({ options: settings, allowNegative: true });
   const chosen = chosenScenarios(options.only, options.tls);
-  const sizes: Sizes = { seconds: atLeast(0.5, 'seconds', options.seconds), idleSteps: options.full ? [2000, 5000] : [1000, 3000] };
+  const sizes: Sizes = {
+    seconds: atLeast(0.5, 'seconds', options.seconds),
+    idleSteps: options.full ? [2000, 5000] : [1000, 3000],
+    ...(options.size !== undefined && { size: atLeast(2, 'size', options.size) }),
+  };
   const runs = atLeast(1, 'runs', options.runs);
   const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
   const folder = temporaryFolder();
-  // Of the kind that Waystate makes for itself: ECDSA on P-256.
-  const terms: Terms = { archive: options.archive, ...(options.tls && { certificate: await selfSignedCertificate({ directory: join(folder, 'certificate'), domain: 'localhost' }) }) };
+  const delayMs = options['slow-disk'];
+  const terms: Terms = {
+    archive: options.archive,
+    // Of the kind that Waystate makes for itself: ECDSA on P-256.
+    ...(options.tls && {
+      certificate: await selfSignedCertificate({ directory: join(folder, 'certificate'), domain: 'localhost' }),
+    }),
+    ...(delayMs !== undefined && { env: slowDisk(folder, atLeast(1, 'slow-disk', delayMs)) }),
+  };
   const bench: Bench = { chosen, sizes, accounts: accountsFor(chosen, sizes), runs, folder, pin, terms };
   if (options.profile) return profile(bench);
   if (options.perf) return divide(bench, atLeast(1, 'workers', options.workers ?? '1'));
   const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);
-  process.stdout.write(`\n${comparison(chosen, servers, results, !options.tls)}\n\n${indications(chosen, servers, results)}\n`);
+  const hasGoals = options.tls && options.archive && delayMs === undefined;
+  process.stdout.write(`\n${comparison(chosen, servers, results, hasGoals)}\n\n${indications(chosen, servers, results)}\n`);
   if (options.json !== undefined) writeFileSync(options.json, `${JSON.stringify({ node: process.version, sizes, results }, null, 2)}\n`);
 }
 

@@ -17,6 +17,8 @@ export interface Recipe {
   readonly name: string;
   /** How many cores it can use; one unless given. */
   readonly cores?: number;
+  /** The scenarios that it can take part in; all unless given. */
+  readonly scenarios?: readonly string[];
   /** Why it cannot run here; undefined when it can. */
   missing(): string | undefined;
   /** Writes its configuration into an own folder and tells the command that serves `localhost` on a
@@ -25,7 +27,7 @@ export interface Recipe {
 }
 
 /** A server of several commands, which starts them itself. */
-export interface Ensemble extends Pick<Recipe, 'name' | 'missing'> {
+export interface Ensemble extends Pick<Recipe, 'name' | 'missing' | 'scenarios'> {
   start(directory: string, pin: Pin, terms: Terms): Promise<Running<readonly number[]>>;
   /** Ends what outlasts a restart. */
   dispose(): Promise<void>;
@@ -37,6 +39,8 @@ export interface Terms {
   readonly certificate?: KeyAndCertificate;
   /** Whether messages are archived (XEP-0313). */
   readonly archive?: boolean;
+  /** Variables for the environment of each server. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** A command to run as a child. */
@@ -122,7 +126,9 @@ export async function start(recipe: Recipe, directory: string, pin: Pin, terms: 
   const output = join(directory, 'output.txt');
   const file = openSync(output, 'a');
   const began = performance.now();
-  const child = spawnChild([...pin('server', recipe.cores), ...argv], { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
+  const child = spawnChild([...pin('server', recipe.cores), ...argv], {
+    stdio: ['ignore', file, file], env: { ...process.env, ...terms.env, ...env },
+  });
   closeSync(file);
   let failure: string | undefined;
   child.once('error', (error) => { failure = error.message; });

@@ -103,9 +103,10 @@ export class Client {
 
   /** Connects, authenticates and binds a resource; with the session of RFC 3921 §3 when the server
    *  offers it, as older clients do. */
-  async login(localpart: string, mechanism: Mechanism): Promise<this> {
+  async login(localpart: string, mechanism: Mechanism, resource = 'bench'): Promise<this> {
     const features = await this.#authenticate(localpart, mechanism);
-    const bound = await this.iq('set', "<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>bench</resource></bind>");
+    const binding = `<bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><resource>${resource}</resource></bind>`;
+    const bound = await this.iq('set', binding);
     this.jid = /<jid>([^<]*)<\/jid>/.exec(bound)?.[1] ?? '';
     if (this.jid === '') throw new Error(`resource binding refused: ${bound}`);
     if (/<session[ >]/.test(features)) {
@@ -129,8 +130,8 @@ export class Client {
   }
 
   /** Comes back to the session of a client that was cut, which knows what it had got (XEP-0198 §5). */
-  async resume(former: Client): Promise<this> {
-    await this.#authenticate(former.bareJid.slice(0, former.bareJid.indexOf('@')), 'PLAIN');
+  async resume(former: Client, mechanism: Mechanism = 'PLAIN'): Promise<this> {
+    await this.#authenticate(former.bareJid.slice(0, former.bareJid.indexOf('@')), mechanism);
     this.#session = former.#session;
     this.#handled = former.#handled;
     const answer = this.wait((xml) => xml.startsWith('<resumed') || xml.startsWith('<failed'), 'session');

@@ -1,14 +1,17 @@
-/** Ordinary users write much at once; somebody else asks the server for an answer meanwhile (XEP-0199). @module */
+/** Ordinary users write much at once; meanwhile somebody else pings the server (XEP-0199), and a third one
+ *  chats. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from './client.ts';
 import { FLOODERS, localparts } from './job.ts';
-import type { Job, Outcome } from './job.ts';
+import type { Job, Measure, Outcome } from './job.ts';
+import { Latencies } from './measurement.ts';
 import { slowestPing } from './ping.ts';
 import { closeAll, online, quiet } from './sessions.ts';
 
-/** What each writes at once. */
-const MESSAGES = 10_000;
-const LIMIT_MS = 60_000;
+/** What each writes at once, for each of the job's seconds. */
+const MESSAGES_PER_SECOND = 2_000;
+const LIMIT_MS = 180_000;
+const PAUSE_MS = 20;
 const end = Buffer.from('</message>');
 
 /** Settled when so many messages have come. */
@@ -29,24 +32,47 @@ function arrival(client: Client, count: number): Promise<void> {
   });
 }
 
-/** The slowest answer to a ping while it lasts. */
+/** Sends one message after the other until the end.
+ *  @returns how long they took to arrive */
+async function chatUntil(from: Client, to: Client, end: Promise<unknown>): Promise<Measure> {
+  let isOver = false;
+  const over = end.finally(() => (isOver = true));
+  const latencies = new Latencies();
+  let slowest = 0;
+  while (!isOver) {
+    const arrived = to.wait((xml) => xml.startsWith('<message'), 'message of the quiet user');
+    const sent = performance.now();
+    from.send(`<message to='${to.jid}' type='chat'><body>Are you there?</body></message>`);
+    await arrived;
+    latencies.add(performance.now() - sent);
+    slowest = Math.max(slowest, performance.now() - sent);
+    await sleep(PAUSE_MS);
+  }
+  await over;
+  return { value: slowest, p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) };
+}
+
+/** The slowest answer to a ping, and the slowest message of a quiet user, while it lasts. */
 export async function flood(job: Job): Promise<Outcome> {
-  const clients = await online(job, localparts('user', 0, 2 * FLOODERS + 1));
+  const clients = await online(job, localparts('user', 0, 2 * FLOODERS + 3));
   await quiet(clients);
-  const asking = clients.pop();
-  if (asking === undefined) throw new Error('nobody is there to ask');
+  const [asking, writing, reading] = clients.splice(2 * FLOODERS) as [Client, Client, Client];
+  const messages = Math.round(MESSAGES_PER_SECOND * job.seconds);
+  const began = performance.now();
   const arrived: Promise<void>[] = [];
   for (let i = 0; i < clients.length; i += 2) {
     const [from, to] = clients.slice(i, i + 2);
     if (from === undefined || to === undefined) continue;
-    arrived.push(arrival(to, MESSAGES));
-    from.send(`<message to='${to.jid}' type='chat'><body>${'x '.repeat(40)}</body></message>`.repeat(MESSAGES));
+    arrived.push(arrival(to, messages));
+    from.send(`<message to='${to.jid}' type='chat'><body>${'x '.repeat(40)}</body></message>`.repeat(messages));
   }
   const late = sleep(LIMIT_MS, undefined, { ref: false }).then(() =>
     Promise.reject(new Error(`not all has arrived after ${LIMIT_MS / 1000} s`)),
   );
-  const slowest = await slowestPing(asking, Promise.race([Promise.all(arrived), late]));
+  const over = Promise.race([Promise.all(arrived), late]);
+  const [slowest, chat] = await Promise.all([slowestPing(asking, over), chatUntil(writing, reading, over)]);
+  const perSecond = (FLOODERS * messages * 1000) / (performance.now() - began);
   for (const client of clients) client.onBytes = undefined;
-  await closeAll([...clients, asking]);
-  return { flood: { value: slowest } };
+  await closeAll([...clients, asking, writing, reading]);
+  return { flood: { value: slowest }, 'flood, chat': { ...chat, perSecond } };
 }

@@ -60,6 +60,10 @@ export type Outcome = Readonly<Record<string, Measure>>;
 /** The password of every account. */
 export const PASSWORD = 'pass';
 
+/** Users of the realistic scenario, and the devices of each. */
+export const PEOPLE = 5_000;
+export const DEVICES = 2;
+
 /** Conversations of the chat scenarios; each has two accounts. */
 export const PAIRS = 50;
 

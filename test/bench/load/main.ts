@@ -12,6 +12,7 @@ import { backlog, offline } from './offline.ts';
 import { overload } from './overload.ts';
 import { presence } from './presence.ts';
 import { publish, returns, settle } from './publish.ts';
+import { realistic } from './realistic.ts';
 import { room, vanish } from './room.ts';
 import { register } from './sessions.ts';
 
@@ -35,6 +36,7 @@ const scenarios: Readonly<Record<string, (job: Job) => Promise<Outcome>>> = {
   },
   'login-plain': async (job) => ({ 'login-plain': (await logins(job, 'PLAIN')).login }),
   'login-again': loginsAgain,
+  realistic,
   offline,
   backlog,
   flood,

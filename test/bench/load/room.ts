@@ -14,10 +14,17 @@ import { closeAll, online, quiet } from './sessions.ts';
 const VANISH_MS = 10_000;
 
 /** The room's service, under this name on every server. */
-const roomsOf = (domain: string): string => `rooms.${domain}`;
+export const roomsOf = (domain: string): string => `rooms.${domain}`;
 
 /** Only a persistent room has an archive. */
 const persistent = "<field var='FORM_TYPE'><value>http://jabber.org/protocol/muc#roomconfig</value></field><field var='muc#roomconfig_persistentroom'><value>1</value></field>";
+
+/** Accepts the configuration of a room that a client has just made (XEP-0045 §10.1.3). */
+export async function unlock(job: Job, owner: Client, jid: string): Promise<void> {
+  const form = `<x xmlns='jabber:x:data' type='submit'>${job.archive === true ? persistent : ''}</x>`;
+  const answer = await owner.iq('set', `<query xmlns='http://jabber.org/protocol/muc#owner'>${form}</query>`, jid);
+  if (!/\stype=['"]result['"]/.test(answer)) throw new Error(`the room stays locked: ${answer}`);
+}
 
 /** Everybody enters a new room, the one who made it first.
  *  @returns its address */
@@ -29,8 +36,7 @@ async function fill(job: Job, clients: readonly Client[]): Promise<string> {
   owner.onStanza = () => {};
   enter(owner, jid, 0);
   await quiet([owner]);
-  const answer = await owner.iq('set', `<query xmlns='http://jabber.org/protocol/muc#owner'><x xmlns='jabber:x:data' type='submit'>${job.archive === true ? persistent : ''}</x></query>`, jid);
-  if (!/\stype=['"]result['"]/.test(answer)) throw new Error(`the room stays locked: ${answer}`);
+  await unlock(job, owner, jid);
   for (const [index, client] of clients.entries()) {
     client.onStanza = () => {};
     if (index > 0) enter(client, jid, index);
@@ -77,6 +83,7 @@ export async function vanish(job: Job): Promise<Outcome> {
   return { vanish: { value: slowest } };
 }
 
-function enter(client: Client, jid: string, index: number): void {
+/** Sends the presence with which a client enters a room. */
+export function enter(client: Client, jid: string, index: number): void {
   client.send(`<presence to='${jid}/n${index}'><x xmlns='http://jabber.org/protocol/muc'/></presence>`);
 }

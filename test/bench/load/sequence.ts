@@ -13,6 +13,12 @@ export function numbered(n: number): string {
   return MARK + String(n).padStart(DIGITS, '0');
 }
 
+/** The number that a stanza carries, if any. */
+export function numberIn(xml: string): number | undefined {
+  const at = xml.indexOf(MARK);
+  return at < 0 ? undefined : Number(xml.slice(at + MARK.length, at + MARK.length + DIGITS));
+}
+
 /** Where the digits begin in the text of `numbered`. */
 export const DIGITS_AT = MARK.length;
 

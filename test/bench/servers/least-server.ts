@@ -1,12 +1,18 @@
-/** See least.ts: `node least-server.ts PORT DIRECTORY`. @module */
+/** See least.ts: `node least-server.ts PORT DIRECTORY`, with the terms of the run in DIRECTORY/terms.json.
+ *  @module */
 import { createHash, createHmac, pbkdf2Sync, randomBytes, timingSafeEqual } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { createServer as createTlsServer } from 'node:tls';
 import { PASSWORD } from '../load/job.ts';
+import type { Terms } from '../server.ts';
+import { LeastArchive } from './least-archive.ts';
 
 const [port = '', directory = '.'] = process.argv.slice(2);
+const terms = JSON.parse(readFileSync(join(directory, 'terms.json'), 'utf8')) as Terms;
 const SALT = 'c2FsdA==';
 const HEADER =
   "<?xml version='1.0'?><stream:stream xmlns='jabber:client' "
@@ -31,8 +37,12 @@ const insert = database.prepare('INSERT INTO offline (account, at, xml) VALUES (
 const select = database.prepare('SELECT xml FROM offline WHERE account = ? ORDER BY id');
 const forget = database.prepare('DELETE FROM offline WHERE account = ?');
 
-/** By full JID. */
+const archive = terms.archive === true ? new LeastArchive(database) : undefined;
+
+/** By full and by bare JID. */
 const connected = new Map<string, Peer>();
+/** Of the one room. */
+const occupants = new Set<Peer>();
 const attributeOf = (xml: string, name: string): string => {
   const start = xml.indexOf(` ${name}='`) + name.length + 3;
   return xml.slice(start, xml.indexOf("'", start));
@@ -46,6 +56,7 @@ class Peer {
   #scram = '';
   #isIn = false;
   #rest = '';
+  #output = '';
   /** What is to be stored before the next answer. */
   #stored: [account: string, xml: string][] = [];
 
@@ -54,16 +65,29 @@ class Peer {
     socket.setNoDelay(true);
     socket.on('data', (bytes) => this.#take(bytes.toString('latin1')));
     socket.on('error', () => socket.destroy());
-    socket.on('close', () => connected.delete(`${this.#user}@localhost/bench`));
+    socket.on('close', () => {
+      occupants.delete(this);
+      for (const jid of this.#addresses) if (connected.get(jid) === this) connected.delete(jid);
+    });
   }
 
+  get #addresses(): readonly [full: string, bare: string] {
+    return [`${this.#user}@localhost/bench`, `${this.#user}@localhost`];
+  }
+
+  /** All that one callback of the event loop writes is one write. */
   write(text: string): void {
-    this.#socket.write(text, 'latin1');
+    if (this.#output === '') process.nextTick(() => this.#flush());
+    this.#output += text;
+  }
+
+  #flush(): void {
+    if (this.#socket.writable) this.#socket.write(this.#output, 'latin1');
+    this.#output = '';
   }
 
   #take(text: string): void {
     let rest = this.#rest + text;
-    this.#socket.cork();
     for (;;) {
       const end = endOf(rest);
       if (end === 0) break;
@@ -71,12 +95,12 @@ class Peer {
       rest = rest.slice(end);
     }
     this.#rest = rest;
-    process.nextTick(() => this.#socket.uncork());
   }
 
   #element(xml: string): void {
     if (xml.startsWith('<message')) return this.#message(xml);
     if (xml.startsWith('<iq')) return this.#request(xml);
+    if (xml.startsWith('<presence to=')) return void occupants.add(this);
     if (xml.startsWith('<presence')) return this.#replay();
     if (xml.startsWith('<?xml')) return this.write(this.#isIn ? BINDING : OFFERED);
     if (xml.startsWith('</stream')) return void this.#socket.end('</stream:stream>');
@@ -113,9 +137,11 @@ class Peer {
   #request(xml: string): void {
     if (this.#stored.length > 0) this.#store();
     const id = attributeOf(xml, 'id');
+    if (xml.includes('urn:xmpp:mam') && archive?.has(attributeOf(xml, 'to')) === true)
+      return this.write(`<iq type='result' id='${id}'><last/></iq>`);
     if (!xml.includes('xmpp-bind')) return this.write(`<iq type='result' id='${id}'/>`);
-    const jid = `${this.#user}@localhost/bench`;
-    connected.set(jid, this);
+    const [jid, bare] = this.#addresses;
+    connected.set(jid, this).set(bare, this);
     this.write(
       `<iq type='result' id='${id}'><bind xmlns='urn:ietf:params:xml:ns:xmpp-bind'><jid>${jid}</jid></bind></iq>`,
     );
@@ -123,9 +149,13 @@ class Peer {
 
   #message(xml: string): void {
     const to = attributeOf(xml, 'to');
+    const isForRoom = to.includes('@rooms.');
     const recipient = connected.get(to);
-    if (recipient === undefined) this.#stored.push([to, xml]);
-    else recipient.write(`<message from='${this.#user}@localhost/bench'${xml.slice('<message'.length)}`);
+    if (recipient === undefined && !isForRoom) return void this.#stored.push([to, xml]);
+    const text = `<message from='${this.#user}@localhost/bench'${xml.slice('<message'.length)}`;
+    const deliver = (): void => (isForRoom ? occupants.forEach((peer) => peer.write(text)) : recipient?.write(text));
+    if (archive === undefined) deliver();
+    else archive.append(isForRoom ? [to] : [this.#user, to], text, deliver);
   }
 
   #replay(): void {
@@ -156,7 +186,9 @@ function endOf(text: string): number {
   return end === -1 ? 0 : end + name.length + 3;
 }
 
-const server = createServer((socket) => void new Peer(socket)).listen(Number(port), '127.0.0.1', 1_024);
+const accept = (socket: Socket): void => void new Peer(socket);
+const server = terms.certificate === undefined ? createServer(accept) : createTlsServer(terms.certificate, accept);
+server.listen(Number(port), '127.0.0.1', 1_024);
 process.once('SIGTERM', () => {
   server.close();
   process.exit();
