@@ -1,6 +1,7 @@
 /** Chooses the requests of a store's next transaction, so that who has asked for much waits behind itself, and not in
- *  front of others. Each batch has the oldest request of every account that waits: so a quiet user's message is in the
- *  commit after the one that is under way. The requests of one account or room keep their order (core/store/store.ts).
+ *  front of others. Each batch has all requests of every account that has few waiting: so a quiet user's message is in
+ *  the commit after the one that is under way. The other accounts take turns in what room is left. The requests of one
+ *  account or room keep their order (core/store/store.ts).
  *  Not here: who carries a batch out (sqlite/batched-store.ts, postgres/store.ts). @module */
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { AnyRequest } from '../core/store/operations.ts';
@@ -34,13 +35,18 @@ function ownersOfEntries(entries: readonly ArchiveEntry[]): readonly string[] {
   return isSingle ? [`${first.owner} ${first.peer}`, first.owner] : entries.map(({ owner }) => owner);
 }
 
-/** A batch is filled up to so many requests, which bounds the time of a transaction. It has more only where more
- *  accounts wait, or where the oldest request of one has to follow others.
+/** A batch is filled up to so many requests, which bounds the time of a transaction. It has more only where quiet
+ *  accounts have more, or have to follow more.
  *  @internal */
 export const batchSize = 256;
 
-/** The most accounts that have their turn in one batch. */
-const turnLimit = 4_096;
+/** An account with up to so many waiting requests is quiet. */
+const quietLength = 8;
+/** From so many requests on, quiet accounts have to wait for the next batch too. */
+const quietLimit = 4_096;
+/** The most requests of a busy account in one turn. Neighbours in an archive share the pages of its indexes, and their
+ *  recipient gets them in one write, so short turns would make each message dearer. */
+const turnLength = 64;
 
 interface Entry<Item> {
   readonly item: Item;
@@ -48,6 +54,7 @@ interface Entry<Item> {
   readonly owners: readonly string[];
   /** The entries that this one must not overtake; undefined once it is in a batch. */
   behind: Entry<Item>[] | undefined;
+  readonly line: Line<Item>;
   /** The next entry that takes a turn of the same account. */
   next: Entry<Item> | undefined;
 }
@@ -55,7 +62,9 @@ interface Entry<Item> {
 /** The entries that take the turns of one account, as a list. */
 interface Line<Item> {
   first: Entry<Item> | undefined;
-  last: Entry<Item>;
+  last: Entry<Item> | undefined;
+  /** How many of them are in no batch yet. */
+  length: number;
 }
 
 /** The requests that wait for a store.
@@ -93,14 +102,20 @@ export class FairBatches<Item> {
     if (this.#entries === 0 && added.length <= size) return added;
     for (const item of added) this.#enter(item);
     const batch: Entry<Item>[] = [];
-    let turns = Math.min(this.#lines.size, turnLimit);
-    // A line that is set again comes again in this loop, after all others.
     for (const [account, line] of this.#lines) {
-      if (turns-- <= 0 && batch.length >= size) break;
+      if (batch.length >= quietLimit) break;
+      if (line.length > quietLength) continue;
+      this.#serve(line, Infinity, batch);
       this.#lines.delete(account);
-      const oldest = waitingIn(line);
-      if (oldest !== undefined) this.#move(oldest, batch);
-      if (waitingIn(line) !== undefined) this.#lines.set(account, line);
+    }
+    // However many quiet accounts there are, one busy account has its turn. A line that is set again comes again in
+    // this loop, after all others.
+    const room = Math.max(size, batch.length + 1);
+    for (const [account, line] of this.#lines) {
+      if (batch.length >= room) break;
+      this.#serve(line, Math.min(room, batch.length + turnLength), batch);
+      this.#lines.delete(account);
+      if (line.length > 0) this.#lines.set(account, line);
     }
     this.#entries -= batch.length;
     if (this.#entries === 0) this.#lines.clear();
@@ -110,7 +125,9 @@ export class FairBatches<Item> {
   #enter(item: Item): void {
     const owners = this.#ownersOf(item) ?? [];
     const behind = owners.length === 0 ? [...this.#newest.values()] : [];
-    const entry: Entry<Item> = { item, number: this.#numbers++, owners, behind, next: undefined };
+    const [account = ''] = owners;
+    const line = this.#lines.get(account) ?? { first: undefined, last: undefined, length: 0 };
+    const entry: Entry<Item> = { item, number: this.#numbers++, owners, behind, line, next: undefined };
     if (this.#barrier !== undefined) behind.push(this.#barrier);
     for (const owner of owners) {
       const before = this.#newest.get(owner);
@@ -121,11 +138,18 @@ export class FairBatches<Item> {
       this.#newest.clear();
       this.#barrier = entry;
     }
-    const [account = ''] = owners;
-    const line = this.#lines.get(account);
-    if (line === undefined) this.#lines.set(account, { first: entry, last: entry });
-    else line.last = line.last.next = entry;
+    if (line.last === undefined) this.#lines.set(account, line);
+    else line.last.next = entry;
+    line.first ??= entry;
+    line.last = entry;
+    line.length += 1;
     this.#entries += 1;
+  }
+
+  /** Moves the entries of a line into a batch, until that has so many. */
+  #serve(line: Line<Item>, until: number, batch: Entry<Item>[]): void {
+    for (; line.first !== undefined && batch.length < until; line.first = line.first.next)
+      this.#move(line.first, batch);
   }
 
   /** Moves an entry into a batch, and with it all that it must not overtake. */
@@ -135,15 +159,10 @@ export class FairBatches<Item> {
       if (entry.behind === undefined) continue;
       for (const before of entry.behind) due.push(before);
       entry.behind = undefined;
+      entry.line.length -= 1;
       batch.push(entry);
       for (const owner of entry.owners) if (this.#newest.get(owner) === entry) this.#newest.delete(owner);
       if (this.#barrier === entry) this.#barrier = undefined;
     }
   }
-}
-
-/** The oldest entry of a line that is in no batch yet. */
-function waitingIn<Item>(line: Line<Item>): Entry<Item> | undefined {
-  while (line.first !== undefined && line.first.behind === undefined) line.first = line.first.next;
-  return line.first;
 }

@@ -40,10 +40,21 @@ test('fair batches: who writes to many users has one turn', () => {
   expect(batches.take()).toHaveLength(batchSize);
 });
 
-test('fair batches: more accounts than fill a batch all have their turn, up to a limit, and the others next', () => {
+test('fair batches: busy accounts take turns, also while quiet ones fill each batch', () => {
   const batches = new FairBatches<string>((account) => [account]);
-  for (let n = 0; n < 10_000; n++) batches.add(`user${n >> 1}`);
-  expect(new Set(batches.take()).size).toBe(4_096);
+  for (const account of ['first', 'second', 'third']) for (let n = 0; n < 1_000; n++) batches.add(account);
+  const served = [1, 2, 3].map(() => {
+    for (let n = 0; n < batchSize; n++) batches.add(`quiet${n}`);
+    return batches.take().filter((account) => !account.startsWith('quiet'));
+  });
+  expect(served).toEqual([['first'], ['second'], ['third']]);
+  expect(new Set(batches.take()).size).toBe(3);
+});
+
+test('fair batches: more quiet accounts than fill a batch are all in it, up to a limit, and the others next', () => {
+  const batches = new FairBatches<string>((account) => [account]);
+  for (let n = 0; n < 5_000; n++) batches.add(`user${n}`);
+  expect(batches.take()).toHaveLength(4_097);
   expect(batches.take()).toContain('user4999');
 });
 
@@ -59,7 +70,9 @@ test('fair batches: each request comes once, and behind all earlier ones that ma
   let overtaken = 0;
   for (let run = 0; run < 100; run++) {
     const owners = Array.from({ length: 150 }, () =>
-      random.chance(0.02) ? undefined : Array.from({ length: random.between(1, 2) }, () => `${random.below(20)}`),
+      random.chance(0.01)
+        ? undefined
+        : Array.from({ length: random.chance(0.9) ? 1 : 2 }, () => `${random.below(random.chance(0.7) ? 2 : 40)}`),
     );
     const batches = new FairBatches<number>((n) => owners[n]);
     const order: number[] = [];
