@@ -323,9 +323,10 @@ async function runServer(args: ConfigArguments): Promise<Outcome> {
   const logWarning = (sentence: string): void => log.warn({}, sentence);
   warnings.forEach(logWarning);
   return serve(config, {
-    startServer: (given) =>
+    startServer: (given, { signal }) =>
       startProcesses(given, {
         log,
+        signal,
         logFile,
         showInspector: (address) => print(process.stdout, `  Inspector   ${address}`),
       }),

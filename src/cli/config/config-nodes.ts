@@ -17,6 +17,10 @@ export interface NodesSettings {
   readonly leaseMs: number;
   /** An absolute path. */
   readonly caFile?: string;
+  /** The client certificate for NATS; an absolute path. */
+  readonly certFile?: string;
+  /** The key of that certificate; an absolute path. */
+  readonly keyFile?: string;
 }
 
 /** The settings as a file has them, merged with the defaults. */

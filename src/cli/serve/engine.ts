@@ -6,6 +6,7 @@ import type { Log } from '../../runtime/log.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
 import type { Accounts } from '../control/accounts.ts';
+import type { OpenedStore } from '../data/store.ts';
 import type { Config } from '../config/config.ts';
 
 export type Phase = Exclude<NodeState, 'without lease'>;
@@ -26,6 +27,8 @@ export interface Engine {
   /** The inspector's address, with the token. */
   readonly inspector: string | undefined;
   state(): NodeState;
+  /** Why a process that is serving is not ready all the same. */
+  problem?(): Promise<string | undefined>;
   /** The status of the whole server. */
   status(): Promise<Status>;
   metrics(): Promise<readonly Metric[]>;
@@ -33,6 +36,19 @@ export interface Engine {
   accounts?(inner: Accounts): Accounts;
   /** Called once the ports are open. */
   begin?(): Promise<void>;
+}
+
+/** Makes a store that can't write a problem of the engine, for `/ready` and `waystate status`. */
+export function watchingStore(engine: Engine, store: OpenedStore): Engine {
+  const problem = async (): Promise<string | undefined> => store.problem?.();
+  return {
+    ...engine,
+    problem,
+    async status() {
+      const [status, ofStore] = await Promise.all([engine.status(), problem()]);
+      return ofStore === undefined ? status : { ...status, problems: [ofStore, ...status.problems] };
+    },
+  };
 }
 
 export const isMonitored = ({ monitors, inspector }: Config): boolean => monitors ?? inspector.port !== false;

@@ -18,7 +18,7 @@ export interface Health {
 export async function openHealth(
   host: string,
   port: number,
-  engine: Pick<Engine, 'state' | 'metrics'>,
+  engine: Pick<Engine, 'state' | 'metrics' | 'problem'>,
 ): Promise<Health> {
   /** The collection in progress, which concurrent requests share. */
   let collecting: Promise<string> | undefined;
@@ -32,7 +32,11 @@ export async function openHealth(
         case '/health':
           return say(response, 200, 'alive');
         case '/ready':
-          return say(response, state === 'serving' ? 200 : 503, state);
+          if (state !== 'serving') return say(response, 503, state);
+          return void Promise.resolve(engine.problem?.()).then(
+            (problem) => say(response, problem === undefined ? 200 : 503, problem ?? state),
+            () => say(response, 503, 'The store does not answer.'),
+          );
         case '/metrics':
           if (state === 'starting') return say(response, 503, state);
           collecting ??= engine

@@ -10,6 +10,7 @@ import { databaseName } from '../../stores/postgres/url.ts';
 import { own } from '../../stores/sqlite/owner.ts';
 import type { NodesSettings } from '../config/config-nodes.ts';
 import type { Config } from '../config/config.ts';
+import { awaitDatabase } from '../data/await-database.ts';
 import { folderIn } from '../data/files.ts';
 import { databaseOptions } from '../data/postgres.ts';
 import { keptSecret, leastCharacters, readSecret } from '../data/secret.ts';
@@ -19,10 +20,13 @@ import { startServer } from './start.ts';
 /** Starts a node. Each node has a data directory of its own: that is where commands find it.
  *  @throws (rejects) Error of one sentence when the cluster refuses it, and as `startServer` does; then nothing is left
  *  open */
-export async function startNode(config: Config, { log }: { readonly log: Log }): Promise<RunningServer> {
+export async function startNode(
+  config: Config,
+  { log, signal }: { readonly log: Log; readonly signal?: AbortSignal },
+): Promise<RunningServer> {
   const letGo = own({ directory: config.data, exclusive: true, database: databaseName(config.store.url ?? '') });
   const cluster = await optionsOf(config, log)
-    .then((options) => Membership.open(options))
+    .then((options) => awaitDatabase(options.database, signal, (database) => Membership.open({ ...options, database })))
     .catch((error: unknown) => {
       letGo();
       throw error;
@@ -36,7 +40,10 @@ async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {
   const { nodes, store, domain, data } = config;
   if (nodes === undefined || store.url === undefined)
     throw new Error('A node needs the key nodes and a PostgreSQL store.');
-  if (nodes.caFile !== undefined) await readFile(nodes.caFile).catch(unreadable(nodes.caFile, 'nodes.caFile'));
+  for (const key of ['caFile', 'certFile', 'keyFile'] as const) {
+    const path = nodes[key];
+    if (path !== undefined) await readFile(path).catch(unreadable(path, `nodes.${key}`));
+  }
   const secret = await secretOf(nodes);
   const file = join(data, 'secret');
   if ((await readSecret(file).catch(() => secret)) !== secret) {
@@ -51,7 +58,7 @@ async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {
     secret,
     domain,
     log,
-    database: { ...(await databaseOptions(store.url, store)), log },
+    database: await databaseOptions(store.url, store, log),
     ...(await filesOf(config)),
   };
 }

@@ -32,6 +32,8 @@ export interface PrimaryOptions {
   /** The environment variables by which a process knows that it is a worker. */
   readonly env: Readonly<Record<string, string>>;
   readonly log: Log;
+  /** Ends a wait for the store. */
+  readonly signal?: AbortSignal;
   /** The destination of the log's lines. */
   readonly logFile: { write(line: string): void };
   /** Shows the address of the inspector: each worker that serves it has a token of its own. */
@@ -57,7 +59,7 @@ const stopGraceMs = 60_000;
 /** Starts the workers.
  *  @throws (rejects) as `startServer` does; then no worker is left */
 export async function startPrimary(config: Config, options: PrimaryOptions): Promise<RunningServer> {
-  const store = await openStore(config, options.log);
+  const store = await openStore(config, options.log, true, options.signal);
   try {
     const server = await supervise(config, store, options);
     return {

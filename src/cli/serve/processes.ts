@@ -21,12 +21,12 @@ export async function startProcesses(
   config: Config,
   options: Omit<PrimaryOptions, 'workers' | 'env'>,
 ): Promise<RunningServer> {
-  const { log } = options;
-  if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, { log });
+  const { log, signal } = options;
+  if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, options);
   const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : (config.workers ?? 1);
   if (workers > 1)
     return (await import('./primary.ts')).startPrimary(config, { ...options, workers, env: { [mark]: '1' } });
-  const store = openStore(config, log);
+  const store = openStore(config, log, true, signal);
   // `startServer` reports a failure to open the store.
   store.catch(() => {});
   return (await import('./start.ts')).startServer(config, { log, store });

@@ -38,8 +38,8 @@ export interface RunningServer {
   readGroups?(): Promise<void>;
 }
 
-/** Starts a server; rejects when it can't listen or can't open its store. */
-export type StartServer = (config: Config, deps: { readonly log: Log }) => Promise<RunningServer>;
+/** Starts a server; rejects when it can't listen or can't open its store. `signal` ends a wait for the store. */
+export type StartServer = (config: Config, deps: { readonly log: Log; signal: AbortSignal }) => Promise<RunningServer>;
 
 /** What a serving process is made of. */
 export interface ServeContext {
@@ -67,13 +67,19 @@ export async function serve(config: Config, context: ServeContext): Promise<Outc
   const { startServer, log, announce, signals, exit } = context;
   const ending = firstSignal(signals, exit);
   const renewals = renewing(config, context);
+  const stopping = new AbortController();
+  void ending.signal.then(() => stopping.abort());
   try {
-    const server = await startServer(config, { log });
+    const server = await startServer(config, { log, signal: stopping.signal });
     announce(server.addresses, server.inspector);
     log.info({ domain: config.domain, ...server.addresses }, 'serving');
     renewals.begin(server);
     return await untilTheEnd(server, { ending: ending.signal, log, config });
   } catch (error) {
+    if (stopping.signal.aborted && error === stopping.signal.reason) {
+      log.info({}, 'stopped');
+      return done();
+    }
     log.debug({ err: error }, 'stopped by an error');
     return failed(explainError(error, config));
   } finally {

@@ -11,7 +11,7 @@ import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
 import { cleanUp } from './cleanup.ts';
-import type { Engine, EngineParts, Phase } from './engine.ts';
+import { watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
 import { Files } from '../data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
@@ -71,7 +71,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const files = Files.of(config, log);
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
-  const engine = await startEngine(config, cluster, { coreConfig, log, servesOperators, phase, atStop });
+  const parts = { coreConfig, log, servesOperators, phase, atStop };
+  const engine = watchingStore(await startEngine(config, cluster, parts), store);
   const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());
   if (observer !== undefined) engine.driven.core.observe?.(observer);

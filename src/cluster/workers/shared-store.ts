@@ -14,6 +14,8 @@ export interface StoreCalls {
   /** Begins a batch of requests, which have the numbers from `first` on. Their outcomes come by `settle`. */
   perform(first: number, batch: readonly PackedRequest[]): void;
   domains(): Promise<readonly KeptDomain[]>;
+  /** Why the store can't write at the moment; undefined while it can. */
+  problem(): Promise<string | undefined>;
   /** Settles when no other worker has the account locked. */
   lock(account: BareJid): Promise<void>;
   unlock(account: BareJid): void;
@@ -27,7 +29,7 @@ export interface OutcomeCalls {
 
 /** The store in the primary. */
 export class SharedStore {
-  readonly #store: Store;
+  readonly #store: Store & Partial<Pick<StoreCalls, 'problem'>>;
   readonly #domains: StoreCalls['domains'];
   readonly #locks = new AccountQueue();
 
@@ -45,6 +47,7 @@ export class SharedStore {
     const calls: StoreCalls = {
       perform: (first, batch) => batch.forEach((packed, at) => requests.begin(first + at, unpackRequest(packed))),
       domains: this.#domains,
+      problem: async () => this.#store.problem?.(),
       lock: (account) =>
         new Promise(
           (granted) =>
@@ -187,6 +190,10 @@ export class RemoteStore implements FullStore, AccountLocks {
 
   domains(): Promise<readonly KeptDomain[]> {
     return this.#call('domains');
+  }
+
+  problem(): Promise<string | undefined> {
+    return this.#call('problem');
   }
 
   async withLock<T>(account: BareJid, change: () => Promise<T>): Promise<T> {

@@ -9,7 +9,7 @@ import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { commitIntervalMs } from '../pace.ts';
 import { packRequest, unpackOutcome } from '../packed.ts';
 import type { PackedOutcome } from '../packed.ts';
-import type { ToThread } from './sqlite-worker.ts';
+import type { ToThread, WriteReport } from './sqlite-worker.ts';
 
 interface Pending {
   readonly request: AnyRequest;
@@ -46,6 +46,7 @@ export class BatchedStore implements FullStore {
   /** Why no request is taken any more. */
   #refusal: Error | undefined;
   #isClosing = false;
+  #problem: string | undefined;
 
   constructor(worker: Worker) {
     this.#worker = worker;
@@ -54,7 +55,10 @@ export class BatchedStore implements FullStore {
     let cause: unknown;
     worker.on('error', (error) => (cause = error));
     worker.on('exit', (code) => this.#end(code, cause));
-    worker.on('message', (outcomes: PackedOutcome[] | null) => this.#settle(outcomes));
+    worker.on('message', (message: PackedOutcome[] | WriteReport | null) => {
+      if (message !== null && 'problem' in message) this.#problem = message.problem;
+      else this.#settle(message);
+    });
   }
 
   perform<O extends Operation>(request: { readonly op: O } & KnownOperations[O]['request']): Promise<Reply<O>> {
@@ -64,6 +68,11 @@ export class BatchedStore implements FullStore {
       this.#waiting.add({ request: request as unknown as AnyRequest, resolve: resolve as Pending['resolve'], reject });
       this.#flushSoon();
     });
+  }
+
+  /** Why the store can't write at the moment, in one sentence; undefined while it can. */
+  async problem(): Promise<string | undefined> {
+    return this.#problem;
   }
 
   close(): Promise<void> {

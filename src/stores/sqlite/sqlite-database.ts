@@ -122,7 +122,9 @@ const reasons: ReadonlyMap<number, string> = new Map([
   [26, 'it is not an SQLite database'],
 ]);
 
-function reasonOf(error: unknown): string {
+/** An error of SQLite in an operator's words.
+ *  @internal */
+export function reasonOf(error: unknown): string {
   return reasons.get(codeOf(error)) ?? (error instanceof Error ? error.message : String(error));
 }
 

@@ -10,10 +10,17 @@ import { removalBatchSize } from './sqlite-archive.ts';
 import { openDatabase } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 import { sqliteOperations } from './sqlite-operations.ts';
+import { WriteWatch } from './write-watch.ts';
 
 /** What the thread is told: a batch, which it answers with the outcomes, or null, to close.
  *  @internal */
 export type ToThread = readonly PackedRequest[] | null;
+
+/** What the thread says by itself: why it can't write, or that it can again.
+ *  @internal */
+export interface WriteReport {
+  readonly problem: string | undefined;
+}
 
 if (parentPort === null) throw new Error('sqlite-worker must run in a worker thread');
 const port = parentPort;
@@ -24,11 +31,13 @@ const options = workerData as SqliteStoreOptions;
 const letGo = options.exclusive ? own(options) : () => {};
 const database = openDatabase(options);
 const run = batchRunner(database, sqliteOperations(database));
+const watch = new WriteWatch(options.directory, (problem) => port.postMessage({ problem } satisfies WriteReport));
 let clearing: NodeJS.Timeout | undefined;
 port.on('message', (message: ToThread) => {
   if (message === null) return close();
   const batch = message.map(unpackRequest);
-  port.postMessage(run(batch).map((outcome, index) => packOutcome(batch[index] as AnyRequest, outcome)));
+  const outcomes = watch.note(run(batch));
+  port.postMessage(outcomes.map((outcome, index) => packOutcome(batch[index] as AnyRequest, outcome)));
   if (batch.some(({ op }) => op === 'account.remove' || op === 'room.remove')) clearSoon();
 });
 if (database.prepare("SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''").get() !== undefined) clearSoon();
@@ -47,6 +56,7 @@ function clearSoon(): void {
  *  writes back what it can. */
 function close(): void {
   clearTimeout(clearing);
+  watch.stop();
   database.exec('PRAGMA wal_checkpoint');
   database.close();
   letGo();
