@@ -8,7 +8,7 @@ import type { NatsConnection, NodeConnectionOptions, Subscription } from '@nats-
 import type { NodeOptions } from './options.ts';
 import { rateLimitedWarning } from './rate-limited-log.ts';
 
-type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'name' | 'leaseMs' | 'log'>;
+type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'certFile' | 'keyFile' | 'name' | 'leaseMs' | 'log'>;
 
 /** The longest frame in UTF-8, with its header and authentication tag. */
 const payloadBytes = 301_000;
@@ -16,6 +16,8 @@ const payloadBytes = 301_000;
 const windowBytes = 32 * 2 ** 20;
 const confirmBytes = 2 ** 20;
 const pauseMs = 100;
+/** How long after a refusal the subscription is tried again. */
+const resubscribeMs = 1_000;
 const firstTimeoutMs = 10_000;
 
 const subjectOf = (incarnation: string): string => `waystate.${incarnation}`;
@@ -39,6 +41,7 @@ export class NatsTransport {
   /** The index of the next server to try, which is not the one that has just failed. */
   #turn = 0;
   #isClosed = false;
+  #resubscription: NodeJS.Timeout | undefined;
 
   private constructor(options: Options) {
     this.#options = options;
@@ -55,9 +58,10 @@ export class NatsTransport {
   /** @throws (rejects) Error of one sentence, without a password, when none of the servers can be used */
   static async open(options: Options): Promise<NatsTransport> {
     const transport = new NatsTransport(options);
-    const problem = await transport.#connect(firstTimeoutMs);
-    if (problem !== undefined) throw new Error(`${problem}: check that server and the key nodes.nats.`);
-    return transport;
+    const { isConnected, problems } = await transport.#connect(firstTimeoutMs);
+    if (isConnected) return transport;
+    const servers = problems.length === 1 ? 'that server' : 'these servers';
+    throw new Error(`${sentenceOf(problems)}: check ${servers} and the key nodes.nats.`);
   }
 
   /** Subscribes to an incarnation's subject, replacing the earlier subscription. */
@@ -96,24 +100,39 @@ export class NatsTransport {
   #subscribe(): void {
     const [session, listener] = [this.#session, this.#listener];
     if (session === undefined || listener === undefined || session.connection.isClosed()) return;
+    clearTimeout(this.#resubscription);
     session.subscription?.unsubscribe();
     session.subscription = session.connection.subscribe(subjectOf(listener.incarnation), {
-      callback: (error, message) => (error === null ? listener.receive(message.data) : this.#warnOfSubject()),
+      callback: (error, message) => (error === null ? listener.receive(message.data) : this.#resubscribeLater()),
     });
   }
 
-  /** Tries each server once.
-   *  @returns what is wrong with the last server, where none can be used */
-  async #connect(timeoutMs: number): Promise<string | undefined> {
-    const { nats } = this.#options;
-    let problem: string | undefined;
+  /** NATS drops a subscription whose permission is revoked, and says nothing when the permission is back. */
+  #resubscribeLater(): void {
+    this.#warnOfSubject();
+    clearTimeout(this.#resubscription);
+    this.#resubscription = setTimeout(() => this.#subscribe(), resubscribeMs).unref();
+  }
+
+  /** Tries each server once, until one can be used.
+   *  @returns what is wrong with each server that was tried in vain, in the order of the configuration */
+  async #connect(timeoutMs: number): Promise<{ readonly isConnected: boolean; readonly problems: readonly string[] }> {
+    const { nats, log } = this.#options;
+    const found = nats.map((): string[] => []);
     for (let left = nats.length; left > 0 && !this.#isClosed; left -= 1) {
-      const url = new URL(nats[this.#turn++ % nats.length] ?? '');
+      const index = this.#turn++ % nats.length;
+      const url = new URL(nats[index] ?? '');
       const outcome = await dial(url, this.#options, timeoutMs);
-      if (typeof outcome !== 'string') return void (this.#isClosed ? outcome.close() : this.#keep(outcome));
-      problem = `The NATS server at ${url.host} ${outcome}`;
+      if (typeof outcome === 'string') {
+        found[index] = [`${url.host} ${outcome}`];
+        continue;
+      }
+      void (this.#isClosed ? outcome.close() : this.#keep(outcome));
+      const problems = found.flat();
+      if (problems.length > 0) log.warn({ reason: sentenceOf(problems) }, `using the NATS server at ${url.host}`);
+      return { isConnected: true, problems };
     }
-    return problem;
+    return { isConnected: false, problems: found.flat() };
   }
 
   async #keep(connection: NatsConnection): Promise<void> {
@@ -126,17 +145,23 @@ export class NatsTransport {
     log.warn({}, 'the connection to NATS is lost; frames for other nodes wait');
     for (let told: string | undefined; ;) {
       await sleep(pauseMs);
-      const reason = await this.#connect(Math.max(1_000, Math.min(leaseMs / 5, firstTimeoutMs)));
+      const { isConnected, problems } = await this.#connect(Math.max(1_000, Math.min(leaseMs / 5, firstTimeoutMs)));
       if (this.#isClosed) return;
-      if (reason === undefined) return log.info({}, 'the connection to NATS is back');
+      if (isConnected) return log.info({}, 'the connection to NATS is back');
+      const reason = sentenceOf(problems);
       if (reason !== told) log.warn({ reason }, 'NATS is still away');
       told = reason;
     }
   }
 }
 
+const sentenceOf = (problems: readonly string[]): string => `The NATS server at ${problems.join('; the one at ')}`;
+
 /** @returns the connection, or the end of an error sentence about the server */
-async function dial(url: URL, { name, caFile, leaseMs }: Options, timeout: number): Promise<NatsConnection | string> {
+async function dial(url: URL, options: Options, timeout: number): Promise<NatsConnection | string> {
+  const { name, caFile, certFile, keyFile, leaseMs } = options;
+  // The client reads the files for each connection, so that renewed ones need no restart.
+  const files = { ...(caFile && { caFile }), ...(certFile && keyFile && { certFile, keyFile }) };
   try {
     const connection = await connect({
       servers: url.host,
@@ -147,13 +172,13 @@ async function dial(url: URL, { name, caFile, leaseMs }: Options, timeout: numbe
       pingInterval: Math.max(500, leaseMs / 8),
       maxPingOut: 3,
       ...credentialsIn(url),
-      ...((url.protocol === 'tls:' || caFile !== undefined) && { tls: caFile === undefined ? {} : { caFile } }),
+      ...((url.protocol === 'tls:' || Object.keys(files).length > 0) && { tls: files }),
     });
     if ((connection.info?.max_payload ?? 0) >= payloadBytes) return connection;
     await connection.close();
     return `needs a max_payload of at least ${payloadBytes}`;
   } catch (error) {
-    return problemOf(error as NodeJS.ErrnoException);
+    return problemOf(error as NodeJS.ErrnoException, certFile !== undefined);
   }
 }
 
@@ -162,10 +187,18 @@ function credentialsIn({ username, password }: URL): NodeConnectionOptions {
   return username === '' ? {} : { token: unescape(username) };
 }
 
-function problemOf({ name, message, code = '', cause }: NodeJS.ErrnoException): string {
-  if (cause instanceof Error) return problemOf(cause);
+function problemOf({ name, message, code = '', cause }: NodeJS.ErrnoException, hasCertificate: boolean): string {
+  if (cause instanceof Error) return problemOf(cause, hasCertificate);
   if (name === 'AuthorizationError') return 'refuses the user, the password or the token';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'has a certificate for another name';
+  // An alert is the server's verdict on this node's certificate; the other codes are this node's on the server's.
+  if (/ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) {
+    return hasCertificate
+      ? `refuses the client certificate in nodes.certFile (${code})`
+      : 'wants a client certificate (nodes.certFile and nodes.keyFile)';
+  }
+  if (code.startsWith('ERR_OSSL'))
+    return `can't be used, since nodes.certFile and nodes.keyFile are not a certificate and its key in PEM (${code})`;
   if (/CERT|SIGNATURE/.test(code))
     return `has a certificate that no trusted authority (nodes.caFile) vouches for (${code})`;
   return message.includes("'tls'") ? 'offers no TLS' : `can't be reached (${code || name})`;

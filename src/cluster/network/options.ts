@@ -13,6 +13,9 @@ export interface NodeOptions {
   /** The URLs of the NATS servers, which may have a user and a password, or a token. */
   readonly nats: readonly string[];
   readonly caFile?: string;
+  /** The client certificate for NATS, and its key. */
+  readonly certFile?: string;
+  readonly keyFile?: string;
   /** Where clients fetch files from this node, and a mark of the directory that has them. */
   readonly files?: { readonly address: string; readonly directory: string };
   readonly log: Log;

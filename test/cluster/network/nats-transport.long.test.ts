@@ -7,6 +7,7 @@ import { startNode } from '../../../src/cli/serve/nodes.ts';
 import { NatsTransport } from '../../../src/cluster/network/nats-transport.ts';
 import { FrameCipher } from '../../../src/cluster/network/frame-cipher.ts';
 import { signCertificate } from '../../../src/runtime/tls/self-signed.ts';
+import { createAuthority } from '../../peers/authority.ts';
 import { Nats } from './nats.ts';
 import { eventually, logInto, secret, withNodes } from './suite.ts';
 
@@ -19,7 +20,7 @@ async function natsWith(...options: readonly string[]): Promise<number> {
 
 async function carrierTo(
   nats: readonly string[],
-  { logged = [], ...more }: { logged?: string[]; caFile?: string } = {},
+  { logged = [], ...more }: { logged?: string[]; caFile?: string; certFile?: string; keyFile?: string } = {},
 ): Promise<NatsTransport> {
   const transport = await NatsTransport.open({ nats, name: 'test', leaseMs: 120_000, log: logInto(logged), ...more });
   onTestFinished(() => transport.close());
@@ -65,6 +66,68 @@ withNodes('NATS transport', (nodes) => {
     await carrierTo([url], { caFile });
     await expect(carrierTo([url])).rejects.toThrow('no trusted authority (nodes.caFile)');
     await expect(carrierTo([nodes.nats.url.replace('nats:', 'tls:')])).rejects.toThrow('offers no TLS');
+  });
+
+  test('the cause is named for each server, also when another one can be used', async () => {
+    const [host, away] = [`127.0.0.1:${await natsWith('--user', 'nurse', '--pass', 'right')}`, `${nodes.nats.host}:1`];
+    await expect(carrierTo([`nats://nurse:wrong@${host}`, `nats://${away}`])).rejects.toThrow(
+      `The NATS server at ${host} refuses the user, the password or the token; `
+        + `the one at ${away} can't be reached (ECONNREFUSED): check these servers`,
+    );
+    const logged: string[] = [];
+    await carrierTo([`nats://nurse:wrong@${host}`, nodes.nats.url], { logged });
+    expect(logged).toEqual([expect.stringContaining(`${host} refuses the user`)]);
+  });
+
+  test('a server that verifies its clients gets nodes.certFile, or says that it wants one', async () => {
+    const [authority, stranger] = [await createAuthority(), await createAuthority()];
+    const filesOf = (name: string, { cert, key }: { cert: string; key: string }) => ({
+      certFile: database.file(`${name}.crt`, cert),
+      keyFile: database.file(`${name}.key`, key),
+    });
+    const caFile = database.file('ca.pem', authority.cert);
+    const own = filesOf('own', await authority.issue(['localhost']));
+    const foreign = filesOf('foreign', await stranger.issue(['localhost']));
+    const port = await natsWith(
+      '--tlsverify',
+      '--tlscacert',
+      caFile,
+      '--tlscert',
+      own.certFile,
+      '--tlskey',
+      own.keyFile,
+    );
+    const url = `tls://localhost:${port}`;
+    await expect(carrierTo([url], { caFile })).rejects.toThrow('wants a client certificate (nodes.certFile');
+    await expect(carrierTo([url], { caFile, ...foreign })).rejects.toThrow('refuses the client certificate');
+    await expect(carrierTo([url], { caFile, ...own, keyFile: foreign.keyFile })).rejects.toThrow('and its key');
+    await (await start('e', { secret, nats: url, caFile, certFile: 'own.crt', keyFile: 'own.key' })).stop();
+  });
+
+  test('after its permission was revoked and restored, a node subscribes again', async () => {
+    const nats = new Nats();
+    onTestFinished(() => nats.stop());
+    const allow = (subject: string) =>
+      database.file(
+        'rights.conf',
+        `authorization { users: [{ user: a, password: b, permissions: { subscribe: "${subject}" } }] }`,
+      );
+    await nats.start('--config', allow('waystate.*'));
+    const logged: string[] = [];
+    const transport = await carrierTo([nats.url.replace('//', '//a:b@')], { logged });
+    let heard = '';
+    transport.listen('self', (data) => (heard = Buffer.from(data).toString()));
+    const echo = (word: string) => eventually(() => (transport.send('self', Buffer.from(word)), heard)).toBe(word);
+    await echo('before');
+    allow('other');
+    nats.reload();
+    await eventually(() => logged.join()).toContain('NATS refuses the subscription');
+    // Long enough for a second refusal.
+    await new Promise((resolve) => setTimeout(resolve, 1_500));
+    allow('waystate.*');
+    nats.reload();
+    await echo('after');
+    expect(logged.join()).not.toContain('is lost');
   });
 
   test("a server that can't carry the longest frame is refused", async () => {

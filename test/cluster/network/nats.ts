@@ -44,6 +44,11 @@ export class Nats {
     this.port = Number(/client connections on \S+:(\d+)/.exec(log)?.[1]);
   }
 
+  /** Makes the server read its configuration file again. */
+  reload(): void {
+    this.#process?.kill('SIGHUP');
+  }
+
   async stop(): Promise<void> {
     const child = this.#process;
     this.#process = undefined;
