@@ -52,8 +52,11 @@ export function systemResolver(servers?: readonly string[]): Resolver {
       if (known.length > 0) return known;
       const asked = dns();
       const [six, four] = await Promise.allSettled([answered(asked.resolve6(name)), answered(asked.resolve4(name))]);
-      if (six.status === 'rejected' && four.status === 'rejected') throw six.reason;
-      return inTurn(six.status === 'fulfilled' ? six.value : [], four.status === 'fulfilled' ? four.value : []);
+      const found = inTurn(six.status === 'fulfilled' ? six.value : [], four.status === 'fulfilled' ? four.value : []);
+      // That a name has no address is known only when both families have answered.
+      const failed = [six, four].find((answer) => answer.status === 'rejected');
+      if (found.length === 0 && failed !== undefined) throw failed.reason;
+      return found;
     },
     written,
     async local(name) {

@@ -1,5 +1,6 @@
 /** Files on a disk: a folder for each day, in it each file as it was sent, and a list of whose they are. A file is
  *  written beside, and gets its name when it is whole. Not here: when files are removed (handler.ts). @module */
+import type { StatsFs } from 'node:fs';
 import { appendFile, mkdir, open, opendir, readdir, readFile, rename, rm, rmdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -108,8 +109,10 @@ class DiskFiles implements FileStorage {
 
   async room(): Promise<number> {
     await this.#prepare();
-    const { bavail, blocks, bsize } = await statfs(this.#directory);
-    return bavail * bsize - (this.#reserveBytes ?? Math.min(mostReserved, (blocks * bsize) / 20));
+    const { bavail, blocks, bsize, frsize }: StatsFs & { readonly frsize?: number } = await statfs(this.#directory);
+    // Blocks are counted in `frsize`, which older versions of Node lack. On virtiofs `bsize` is far larger.
+    const blockBytes = frsize || bsize;
+    return bavail * blockBytes - (this.#reserveBytes ?? Math.min(mostReserved, (blocks * blockBytes) / 20));
   }
 
   /** Makes the folders, and removes the unfinished uploads of a killed process. */

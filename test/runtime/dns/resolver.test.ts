@@ -22,6 +22,8 @@ const zone: Readonly<Record<string, readonly Buffer[] | typeof refused>> = {
   'AAAA both.example': [Buffer.from('00000000000000000000000000000001', 'hex')],
   'A four.example': [Buffer.of(127, 0, 0, 1)],
   'AAAA four.example': refused,
+  'A half.example': refused,
+  'AAAA half.example': [],
   'A broken.example': refused,
   'AAAA broken.example': refused,
 };
@@ -91,6 +93,7 @@ describe('resolver', () => {
   it('resolver: a refusal is no answer', async () => {
     await expect(resolver.srv('_xmpp-server._tcp.broken.example')).rejects.toThrow();
     await expect(resolver.addresses('broken.example')).rejects.toThrow();
+    await expect(resolver.addresses('half.example')).rejects.toThrow();
   });
 
   it('resolver: the families take turns, IPv6 first (RFC 8305 §4)', async () => {
