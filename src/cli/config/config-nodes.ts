@@ -18,9 +18,9 @@ export interface NodesSettings {
   /** An absolute path. */
   readonly caFile?: string;
   /** The client certificate for NATS; an absolute path. */
-  readonly certFile?: string;
+  readonly clientCertFile?: string;
   /** The key of that certificate; an absolute path. */
-  readonly keyFile?: string;
+  readonly clientKeyFile?: string;
 }
 
 /** The settings as a file has them, merged with the defaults. */

@@ -290,7 +290,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     store: absolute(storeIn(value), 'passwordFile'),
     ...(isObject(tls) && { tls: absolute(tls, 'keyFile', 'certFile') }),
     ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
-    ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile', 'certFile', 'keyFile') }),
+    ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile', 'clientCertFile', 'clientKeyFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
     ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
     ...(isObject(record) && { record: absolute(record, 'directory') }),

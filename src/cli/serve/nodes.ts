@@ -40,7 +40,7 @@ async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {
   const { nodes, store, domain, data } = config;
   if (nodes === undefined || store.url === undefined)
     throw new Error('A node needs the key nodes and a PostgreSQL store.');
-  for (const key of ['caFile', 'certFile', 'keyFile'] as const) {
+  for (const key of ['caFile', 'clientCertFile', 'clientKeyFile'] as const) {
     const path = nodes[key];
     if (path !== undefined) await readFile(path).catch(unreadable(path, `nodes.${key}`));
   }

@@ -8,7 +8,7 @@ import type { NatsConnection, NodeConnectionOptions, Subscription } from '@nats-
 import type { NodeOptions } from './options.ts';
 import { rateLimitedWarning } from './rate-limited-log.ts';
 
-type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'certFile' | 'keyFile' | 'name' | 'leaseMs' | 'log'>;
+type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'clientCertFile' | 'clientKeyFile' | 'name' | 'leaseMs' | 'log'>;
 
 /** The longest frame in UTF-8, with its header and authentication tag. */
 const payloadBytes = 301_000;
@@ -159,7 +159,7 @@ const sentenceOf = (problems: readonly string[]): string => `The NATS server at 
 
 /** @returns the connection, or the end of an error sentence about the server */
 async function dial(url: URL, options: Options, timeout: number): Promise<NatsConnection | string> {
-  const { name, caFile, certFile, keyFile, leaseMs } = options;
+  const { name, caFile, clientCertFile: certFile, clientKeyFile: keyFile, leaseMs } = options;
   // The client reads the files for each connection, so that renewed ones need no restart.
   const files = { ...(caFile && { caFile }), ...(certFile && keyFile && { certFile, keyFile }) };
   try {
@@ -194,11 +194,11 @@ function problemOf({ name, message, code = '', cause }: NodeJS.ErrnoException, h
   // An alert is the server's verdict on this node's certificate; the other codes are this node's on the server's.
   if (/ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) {
     return hasCertificate
-      ? `refuses the client certificate in nodes.certFile (${code})`
-      : 'wants a client certificate (nodes.certFile and nodes.keyFile)';
+      ? `refuses the client certificate in nodes.clientCertFile (${code})`
+      : 'wants a client certificate (nodes.clientCertFile and nodes.clientKeyFile)';
   }
   if (code.startsWith('ERR_OSSL'))
-    return `can't be used, since nodes.certFile and nodes.keyFile are not a certificate and its key in PEM (${code})`;
+    return `can't be used, since nodes.clientCertFile and clientKeyFile are not a certificate and its key (${code})`;
   if (/CERT|SIGNATURE/.test(code))
     return `has a certificate that no trusted authority (nodes.caFile) vouches for (${code})`;
   return message.includes("'tls'") ? 'offers no TLS' : `can't be reached (${code || name})`;

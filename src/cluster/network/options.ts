@@ -14,8 +14,8 @@ export interface NodeOptions {
   readonly nats: readonly string[];
   readonly caFile?: string;
   /** The client certificate for NATS, and its key. */
-  readonly certFile?: string;
-  readonly keyFile?: string;
+  readonly clientCertFile?: string;
+  readonly clientKeyFile?: string;
   /** Where clients fetch files from this node, and a mark of the directory that has them. */
   readonly files?: { readonly address: string; readonly directory: string };
   readonly log: Log;

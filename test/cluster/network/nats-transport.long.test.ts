@@ -20,7 +20,10 @@ async function natsWith(...options: readonly string[]): Promise<number> {
 
 async function carrierTo(
   nats: readonly string[],
-  { logged = [], ...more }: { logged?: string[]; caFile?: string; certFile?: string; keyFile?: string } = {},
+  {
+    logged = [],
+    ...more
+  }: { logged?: string[]; caFile?: string; clientCertFile?: string; clientKeyFile?: string } = {},
 ): Promise<NatsTransport> {
   const transport = await NatsTransport.open({ nats, name: 'test', leaseMs: 120_000, log: logInto(logged), ...more });
   onTestFinished(() => transport.close());
@@ -79,11 +82,11 @@ withNodes('NATS transport', (nodes) => {
     expect(logged).toEqual([expect.stringContaining(`${host} refuses the user`)]);
   });
 
-  test('a server that verifies its clients gets nodes.certFile, or says that it wants one', async () => {
+  test('a server that verifies its clients gets nodes.clientCertFile, or says that it wants one', async () => {
     const [authority, stranger] = [await createAuthority(), await createAuthority()];
     const filesOf = (name: string, { cert, key }: { cert: string; key: string }) => ({
-      certFile: database.file(`${name}.crt`, cert),
-      keyFile: database.file(`${name}.key`, key),
+      clientCertFile: database.file(`${name}.crt`, cert),
+      clientKeyFile: database.file(`${name}.key`, key),
     });
     const caFile = database.file('ca.pem', authority.cert);
     const own = filesOf('own', await authority.issue(['localhost']));
@@ -93,15 +96,17 @@ withNodes('NATS transport', (nodes) => {
       '--tlscacert',
       caFile,
       '--tlscert',
-      own.certFile,
+      own.clientCertFile,
       '--tlskey',
-      own.keyFile,
+      own.clientKeyFile,
     );
     const url = `tls://localhost:${port}`;
-    await expect(carrierTo([url], { caFile })).rejects.toThrow('wants a client certificate (nodes.certFile');
+    await expect(carrierTo([url], { caFile })).rejects.toThrow('wants a client certificate (nodes.clientCertFile');
     await expect(carrierTo([url], { caFile, ...foreign })).rejects.toThrow('refuses the client certificate');
-    await expect(carrierTo([url], { caFile, ...own, keyFile: foreign.keyFile })).rejects.toThrow('and its key');
-    await (await start('e', { secret, nats: url, caFile, certFile: 'own.crt', keyFile: 'own.key' })).stop();
+    await expect(carrierTo([url], { caFile, ...own, clientKeyFile: foreign.clientKeyFile })).rejects.toThrow(
+      'and its key',
+    );
+    await (await start('e', { secret, nats: url, caFile, clientCertFile: 'own.crt', clientKeyFile: 'own.key' })).stop();
   });
 
   test('after its permission was revoked and restored, a node subscribes again', async () => {
