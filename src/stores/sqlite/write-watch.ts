@@ -2,7 +2,7 @@
  *  server that is not ready may get no request that would show the recovery. @module */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
-import type { Outcome } from './sqlite-batch.ts';
+import type { Outcome } from '../packed.ts';
 import { busy, codeOf, databaseFile, reasonOf } from './sqlite-database.ts';
 
 const probeMs = 1_000;
