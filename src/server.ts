@@ -36,6 +36,7 @@ export { passwordAuthenticator } from './runtime/sasl/password-authenticator.ts'
 export type { PasswordCheck, PasswordOptions, WhoAsks } from './runtime/sasl/password-authenticator.ts';
 export { deriveCredentials } from './runtime/sasl/credentials.ts';
 export type { Authenticator, InTurn, SaslChannel, SaslExchange, SaslOutcome } from './runtime/authenticator.ts';
+export type { UpgradeTask } from './runtime/authenticator.ts';
 export { Metrics } from './runtime/driver/metrics.ts';
 export type { Judged, Metric, Sample } from './runtime/driver/metrics.ts';
 export type { Log, LogLine } from './runtime/log.ts';

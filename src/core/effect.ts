@@ -45,7 +45,15 @@ export type Effect =
   /** Expect a new stream header (RFC 6120 §6.4.6). */
   | { readonly type: 'restart'; readonly stream: StreamId }
   /** Begin a SASL exchange; `data` is the text of `<auth/>`, undefined when it is empty. `agent`: only where `Channel.tokenMechanisms` is given. */
-  | { readonly type: 'authenticate'; readonly stream: StreamId; readonly mechanism: string; readonly data?: string; readonly agent?: UserAgent }
+  | {
+      readonly type: 'authenticate';
+      readonly stream: StreamId;
+      readonly mechanism: string;
+      readonly data?: string;
+      readonly agent?: UserAgent;
+      /** The tasks of `Channel.upgrades` that the client asks for. */
+      readonly upgrades?: readonly string[];
+    }
   /** Go on with the SASL exchange; `data` is the text of `<response/>`. */
   | { readonly type: 'respond'; readonly stream: StreamId; readonly data?: string }
   /** Forget the SASL exchange. */

@@ -29,6 +29,8 @@ export interface Channel {
   /** The mechanisms by which a client can log in with a token (XEP-0484), best first; absent where `authenticate` is carried out without its
    *  `agent`. Then SASL2 is not offered. */
   readonly tokenMechanisms?: readonly string[];
+  /** The tasks by which a client can add keys to its account, such as `UPGR-SCRAM-SHA-256` (XEP-0480). */
+  readonly upgrades?: readonly string[];
   /** The names that the peer's certificate vouches for, as it has them (`*.example.org` included), when it was
    *  issued by somebody who is trusted (RFC 6120 §13.7.2); absent otherwise. */
   readonly certified?: readonly string[];
@@ -39,6 +41,13 @@ export interface LoginToken {
   readonly token: string;
   /** When it ends, in milliseconds since the epoch. */
   readonly expiry: number;
+}
+
+/** A step of a task of `Channel.upgrades` (XEP-0480 §3). Without `iterations` it proposes the task, and the client
+ *  responds with its name. With them the challenge is a salt, and the client responds with the salted password. */
+export interface UpgradeStep {
+  readonly task: string;
+  readonly iterations?: number;
 }
 
 /** Why there is no connection to another server: nobody answers for the domain, or nobody has answered in time
@@ -80,7 +89,12 @@ export type Input =
   /** The transport is dead: nothing can be sent or received any more. */
   | { readonly type: 'stream.lost'; readonly stream: StreamId }
   | { readonly type: 'tls.established'; readonly stream: StreamId; readonly channel: Channel }
-  | { readonly type: 'sasl.challenged'; readonly stream: StreamId; readonly data: string }
+  | {
+      readonly type: 'sasl.challenged';
+      readonly stream: StreamId;
+      readonly data: string;
+      readonly upgrade?: UpgradeStep;
+    }
   /** `client`: the digest that `authenticate` has had of the client. `token`: its next one. */
   | { readonly type: 'sasl.succeeded'; readonly stream: StreamId; readonly account: BareJid; readonly data?: string; readonly client?: string; readonly token?: LoginToken }
   | { readonly type: 'sasl.failed'; readonly stream: StreamId; readonly condition: SaslFailureCondition; readonly text?: string }

@@ -292,6 +292,7 @@ function dispatchTo(kernel: Kernel, stream: Stream, input: Exclude<Input, { type
       advanceStream(kernel, stream, { type: 'tls.established' });
       return;
     case 'sasl.challenged':
+      if (stream.login !== undefined) stream.login.upgrade = input.upgrade;
       advanceStream(kernel, stream, { type: 'sasl.challenged', data: input.data });
       return whenIdle(kernel, stream);
     case 'sasl.succeeded':

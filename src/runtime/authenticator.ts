@@ -1,7 +1,7 @@
 /** How a connection proves who it is: what the driver asks of SASL. @module */
 import type { BareJid, SaslFailureCondition } from '../../machines/vocabulary.ts';
 import type { UserAgent } from '../core/effect.ts';
-import type { Channel, LoginToken } from '../core/input.ts';
+import type { Channel, LoginToken, UpgradeStep } from '../core/input.ts';
 
 /** What a SASL exchange may know of its connection. */
 export interface SaslChannel {
@@ -17,11 +17,29 @@ export interface SaslChannel {
   readonly offered?: Pick<Channel, 'mechanisms' | 'channelBindings'>;
 }
 
+/** A task in which a client that has logged in derives SCRAM keys for a further hash (XEP-0480 §3). */
+export interface UpgradeTask {
+  /** Such as `UPGR-SCRAM-SHA-256`. */
+  readonly name: string;
+  /** In base64. */
+  readonly salt: string;
+  readonly iterations: number;
+  /** Takes the salted password, in base64; false if it is malformed. */
+  finish(saltedPassword: string): Promise<boolean>;
+}
+
 /** What an exchange makes of one message of the client. */
 export type SaslOutcome =
-  | { readonly type: 'challenge'; readonly data: string }
+  | { readonly type: 'challenge'; readonly data: string; readonly upgrade?: UpgradeStep }
   /** `data` is the additional data with success, in base64; `token` what the client may log in with the next time. */
-  | { readonly type: 'success'; readonly account: BareJid; readonly data?: string; readonly token?: LoginToken }
+  | {
+      readonly type: 'success';
+      readonly account: BareJid;
+      readonly data?: string;
+      readonly token?: LoginToken;
+      /** The tasks that would add the keys which this account lacks; the driver runs those that the client asks for. */
+      readonly upgrades?: readonly UpgradeTask[];
+    }
   | { readonly type: 'failure'; readonly condition: SaslFailureCondition; readonly text?: string };
 
 /** Runs heavy work, such as hashing a password, when the connection that wants it has its turn; undefined
@@ -50,4 +68,6 @@ export interface Authenticator {
   begin(channel: SaslChannel, mechanism: string, inTurn?: InTurn, agent?: UserAgent): SaslExchange | undefined;
   /** The mechanisms by which a token can be shown on this channel, best first (XEP-0484 §3.1); without this there are no tokens. */
   tokenMechanisms?(channel: SaslChannel): readonly string[];
+  /** The names of the upgrade tasks to offer on this channel (XEP-0480 §2.1). */
+  upgrades?(channel: SaslChannel): readonly string[];
 }

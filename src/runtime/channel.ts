@@ -49,5 +49,7 @@ function describe(policy: SecurityPolicy, secure: boolean, startTls: boolean, bi
   const tlsRequired = policy.tlsRequired && !secure;
   const offered = { mechanisms: tlsRequired ? [] : policy.authenticator.mechanisms(sasl), channelBindings: [...bindings.keys()] };
   const tokenMechanisms = policy.authenticator.tokenMechanisms?.(sasl) ?? [];
-  return { channel: { secure, startTls, tlsRequired, ...offered, tokenMechanisms }, sasl: { ...sasl, offered } };
+  const upgrades = policy.authenticator.upgrades?.(sasl) ?? [];
+  const channel = { secure, startTls, tlsRequired, ...offered, tokenMechanisms };
+  return { channel: upgrades.length === 0 ? channel : { ...channel, upgrades }, sasl: { ...sasl, offered } };
 }

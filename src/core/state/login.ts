@@ -1,6 +1,6 @@
 /** A SASL2 log-in that is under way: data. Not here: its steps (streams/sasl2.ts). @module */
 import type { Element } from 'ltx';
-import type { LoginToken } from '../input.ts';
+import type { LoginToken, UpgradeStep } from '../input.ts';
 
 /** A log-in by SASL2, from the client's request to the answer (XEP-0388 §2.3, §2.6). */
 export interface Login {
@@ -14,5 +14,7 @@ export interface Login {
   archive?: string;
   /** What SASL has to say with its success, in base64. */
   data?: string | undefined;
+  /** The step of an upgrade task that the client is to answer (XEP-0480). */
+  upgrade?: UpgradeStep | undefined;
   token?: LoginToken | undefined;
 }

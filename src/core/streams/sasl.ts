@@ -6,6 +6,7 @@ import type { StreamEvent } from '../../../machines/stream.ts';
 import type { SaslFailureCondition } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Stream } from '../state/resources.ts';
+import { requestedUpgrades, upgradeAnswer, upgradeStepXml } from '../stanzas/sasl-tasks.ts';
 import { ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
@@ -37,6 +38,8 @@ export function saslEvent(stream: Stream, element: Element): StreamEvent {
       permitted: secure || (!isSecond && !tlsRequired),
     };
   }
+  const upgrade = isBegun && element.name !== 'abort' ? stream.login?.upgrade : undefined;
+  if (upgrade !== undefined) return { type: 'auth.responded', ...upgradeAnswer(upgrade, element) };
   if (element.name === 'response') return { type: 'auth.responded', ...dataOf(element) };
   return element.name === 'abort'
     ? { type: 'auth.aborted' }
@@ -61,6 +64,8 @@ export function beginSasl(
   exchange: { readonly mechanism: string; readonly data?: string },
 ): void {
   const agent = stream.login && userAgentOf(kernel, stream.login);
+  const { upgrades: offered } = stream.channel;
+  const upgrades = stream.login && offered && { upgrades: requestedUpgrades(stream.login.request, offered) };
   stream.barred = undefined;
   if (agent === null)
     kernel.wiring.stream(stream, {
@@ -68,13 +73,16 @@ export function beginSasl(
       condition: 'malformed-request',
       text: 'The id of a user agent is a UUID.',
     });
-  else kernel.effects.push({ type: 'authenticate', stream: stream.id, ...exchange, ...(agent && { agent }) });
+  else
+    kernel.effects.push({ type: 'authenticate', stream: stream.id, ...exchange, ...(agent && { agent }), ...upgrades });
 }
 
 const namespaceOf = ({ login }: Stream): string => (login === undefined ? NS.sasl : NS.sasl2);
 
 export const challengeXml = (stream: Stream, data: string): string =>
-  `<challenge xmlns="${namespaceOf(stream)}">${data}</challenge>`;
+  stream.login?.upgrade === undefined
+    ? `<challenge xmlns="${namespaceOf(stream)}">${data}</challenge>`
+    : upgradeStepXml(stream.login.upgrade, data);
 
 /** The success of the first profile; that of the second says more (sasl2.ts). */
 export function successXml(data: string | undefined): string {

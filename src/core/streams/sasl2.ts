@@ -14,6 +14,7 @@ import type { Login } from '../state/login.ts';
 import { inlineBindOf } from '../sessions/bind2.ts';
 import { beginCounting } from '../sessions/resumption.ts';
 import { isTrue } from '../stanzas/acknowledgements.ts';
+import { upgradesXml } from '../stanzas/sasl-tasks.ts';
 import { childIn, ownChildren } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
@@ -34,14 +35,14 @@ function inlineOf({ streamManagement = true }: CoreConfig, hasCarbons: boolean):
 /** What is offered beside the first profile, and only under TLS (XEP-0388 §3). */
 export function sasl2Feature(
   { config, features }: Kernel,
-  { channel: { secure, mechanisms, tokenMechanisms } }: Stream,
+  { channel: { secure, mechanisms, tokenMechanisms, upgrades = [] } }: Stream,
 ): string {
   if (!secure || tokenMechanisms === undefined || mechanisms.length === 0) return '';
   const fast = tokenMechanisms.length === 0 ? '' : `<fast xmlns="${NS.fast}">${mechanismsXml(tokenMechanisms)}</fast>`;
   return `<authentication xmlns="${NS.sasl2}">${mechanismsXml(mechanisms)}<inline>${inlineOf(
     config,
     features.some(({ name }) => name === 'carbons'),
-  )}${fast}</inline></authentication>`;
+  )}${fast}</inline>${upgradesXml(upgrades)}</authentication>`;
 }
 
 /** A list of mechanisms, in whatever it stands. */

@@ -78,8 +78,10 @@ export const NS = {
   stanzaIds: 'urn:xmpp:sid:0', // XEP-0359
   upload: 'urn:xmpp:http:upload:0', // XEP-0363
   uploadPurpose: 'urn:xmpp:http:upload:purpose:0',
+  preauth: 'urn:xmpp:pars:0', // XEP-0379
   bind2: 'urn:xmpp:bind:0', // XEP-0386
   sasl2: 'urn:xmpp:sasl:2', // XEP-0388
+  invite: 'urn:xmpp:invite', // XEP-0401
   occupantIds: 'urn:xmpp:occupant-id:0', // XEP-0421
   retraction: 'urn:xmpp:message-retract:1', // XEP-0424
   moderation0: 'urn:xmpp:message-moderate:0',
@@ -88,7 +90,10 @@ export const NS = {
   correction: 'urn:xmpp:message-correct:0',
   moderation: 'urn:xmpp:message-moderate:1', // XEP-0425
   saslCb: 'urn:xmpp:sasl-cb:0', // XEP-0440
+  invitedRegistration: 'urn:xmpp:ibr-token:0', // XEP-0445
   streamLimits: 'urn:xmpp:stream-limits:0', // XEP-0478
+  saslUpgrade: 'urn:xmpp:sasl:upgrade:0', // XEP-0480
+  scramUpgrade: 'urn:xmpp:scram-upgrade:0',
   fast: 'urn:xmpp:fast:0', // XEP-0484
   avatarData: 'urn:xmpp:avatar:data', // XEP-0084
   avatarMetadata: 'urn:xmpp:avatar:metadata',

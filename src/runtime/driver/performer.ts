@@ -2,7 +2,7 @@
  *  concerns, and gives the result back as an input. Spec: src/core/effect.ts says what each effect is.
  *  Not here: the order of inputs, and what becomes of a failure (driver.ts). @module */
 import { availableParallelism } from 'node:os';
-import type { Effect, UserAgent } from '../../core/effect.ts';
+import type { Effect } from '../../core/effect.ts';
 import type { ConnectFailure, Input, StreamId } from '../../core/input.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
@@ -11,6 +11,7 @@ import type { Authenticator, InTurn, SaslExchange, SaslOutcome } from '../authen
 import { FairQueue } from './fair-queue.ts';
 import type { Log } from '../log.ts';
 import type { LoginGuard } from '../logins/guard.ts';
+import { withUpgrades } from '../sasl/upgrade.ts';
 import type { NamedTimers } from './timers.ts';
 import type { Transport } from './transport.ts';
 
@@ -160,14 +161,16 @@ export class Performer {
     this.#connecting.delete(stream);
   }
 
-  #authenticate(stream: StreamId, attached: Attached, { mechanism, data, agent }: { readonly mechanism: string; readonly data?: string; readonly agent?: UserAgent }): void {
+  #authenticate(stream: StreamId, attached: Attached, request: Extract<Effect, { type: 'authenticate' }>): void {
+    const { mechanism, data, agent, upgrades = [] } = request;
     const { authenticator, feed, logins } = this.#options;
     const { saslChannel, origin, address = origin } = attached.transport;
     const inTurn: InTurn = (task) => this.#hashing.run(origin, () => attached.exchange === exchange, task);
     const begun = authenticator.begin(saslChannel, mechanism, inTurn, agent);
     const usesToken = agent?.fast !== undefined && attached.transport.channel.tokenMechanisms?.includes(mechanism);
     const login = { address, domain: saslChannel.domain, mechanism, usesToken: usesToken === true };
-    const exchange: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
+    const guarded: SaslExchange | undefined = begun && (logins?.guard(begun, login) ?? begun);
+    const exchange = guarded && upgrades.length > 0 ? withUpgrades(guarded, upgrades) : guarded;
     attached.exchange = exchange;
     attached.client = agent?.digest;
     if (exchange === undefined) feed({ type: 'sasl.failed', stream, condition: 'invalid-mechanism' }, stream);
@@ -273,7 +276,10 @@ function attempt<T>(task: () => Promise<T>): Promise<T> {
 
 function inputOf(stream: StreamId, outcome: SaslOutcome, client: string | undefined): Input {
   switch (outcome.type) {
-    case 'challenge': return { type: 'sasl.challenged', stream, data: outcome.data };
+    case 'challenge': {
+      const { data, upgrade } = outcome;
+      return { type: 'sasl.challenged', stream, data, ...(upgrade && { upgrade }) };
+    }
     case 'success': {
       const { account, data, token } = outcome;
       return { type: 'sasl.succeeded', stream, account, ...(data !== undefined && { data }), ...(client !== undefined && { client }), ...(token && { token }) };

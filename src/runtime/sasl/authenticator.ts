@@ -1,9 +1,10 @@
 /** Who may log in, and how: offers the SASL mechanisms that a channel allows and runs their exchanges.
  *  Spec: RFC 6120 §6, §13.8; RFC 4422. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { commonFamilies } from '../../core/store/keys.ts';
-import type { KeyGroup, ScramFamily } from '../../core/store/keys.ts';
+import type { KeyGroup, KeySet, ScramFamily } from '../../core/store/keys.ts';
 import type { Store } from '../../core/store/store.ts';
-import type { Authenticator, InTurn, SaslChannel } from '../authenticator.ts';
+import type { Authenticator, InTurn, SaslChannel, SaslExchange } from '../authenticator.ts';
 import { freshBytes } from '../entropy.ts';
 import { anonymous } from './anonymous.ts';
 import { deriveKeys, familiesFor, saltLength, usualIterations } from './credentials.ts';
@@ -16,8 +17,9 @@ import { byKeys, plain, suitsPlain } from './plain.ts';
 import type { Complete } from './plain.ts';
 import { scram } from './scram.ts';
 import { Tokens } from './tokens.ts';
+import { taskOf, upgradeTask } from './upgrade.ts';
 import { verifiersOf } from './verifier.ts';
-import type { FindVerifier } from './verifier.ts';
+import type { FindVerifier, Verifier } from './verifier.ts';
 
 /** Every mechanism there is, best first: those that bind to the channel before those that don't. */
 export const saslMechanisms = [
@@ -84,10 +86,22 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
       && (!name.startsWith('SCRAM') || common.includes(familyOf(name))));
   };
   // The login is proved already, so it succeeds even if the store fails now; the next one tries again.
-  const completing = (inTurn: InTurn): Complete => async (account, password, { keys, missing }) => {
-    const added = await inTurn(() => deriveKeys(password, missing, iterations, entropy));
-    if (added !== undefined) await addKeys(store, account, keys, added).catch(() => {});
+  const keep = (account: BareJid, { keys }: Verifier, added: KeySet): Promise<void> =>
+    addKeys(store, account, keys, added).catch(() => {});
+  const completing = (inTurn: InTurn): Complete => async (account, password, verifier) => {
+    const added = await inTurn(() => deriveKeys(password, verifier.missing, iterations, entropy));
+    if (added !== undefined) await keep(account, verifier, added);
   };
+  const upgrading = (exchange: SaslExchange, checked: () => Verifier | undefined): SaslExchange => ({
+    async respond(data) {
+      const outcome = await exchange.respond(data);
+      const verifier = checked();
+      if (outcome.type !== 'success' || verifier === undefined || verifier.missing.length === 0) return outcome;
+      const upgrades = verifier.missing.map((family) =>
+        upgradeTask(family, entropy(saltLength), iterations, (added) => keep(outcome.account, verifier, added)));
+      return { ...outcome, upgrades };
+    },
+  });
 
   const stepsOf = (name: SaslMechanism, channel: SaslChannel, plusOffered: boolean, inTurn: InTurn, findVerifier: FindVerifier): Step => {
     const common = { plusOffered, channel, findVerifier, nonce, isProtected: options.downgradeProtection !== false };
@@ -102,6 +116,10 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
     prepare: (domain) => mix.prepare(domain),
     mechanisms: offered,
     tokenMechanisms,
+    upgrades({ secure, domain }) {
+      const common = commonFamilies(mix.last(domain));
+      return secure ? families.filter((family) => !common.includes(family)).map(taskOf) : [];
+    },
     begin(channel, mechanism, inTurn = (task) => task(), agent) {
       const tokenFor = tokenMechanisms(channel).find((candidate) => candidate === agent?.tokenFor);
       if (tokens !== undefined && agent?.fast !== undefined && tokenMechanisms(channel).includes(mechanism)) {
@@ -110,13 +128,12 @@ export function saslAuthenticator(options: SaslOptions): Authenticator {
       const names = offered(channel);
       const name = names.find((candidate) => candidate === mechanism);
       if (name === undefined) return undefined;
-      let checked: string | undefined;
-      const exchange = runExchange(stepsOf(name, channel, names.some(isPlus), inTurn, async (account, family) => {
-        const verifier = await verifierOf(account, family);
-        checked = verifier.keys.storedKey;
-        return verifier;
-      }));
-      return tokens === undefined || agent === undefined || tokenFor === undefined ? exchange : tokens.after(exchange, agent, tokenFor, () => checked);
+      let checked: Verifier | undefined;
+      const findVerifier: FindVerifier = async (account, family) => (checked = await verifierOf(account, family));
+      const login = runExchange(stepsOf(name, channel, names.some(isPlus), inTurn, findVerifier));
+      const exchange = name.startsWith('SCRAM') ? upgrading(login, () => checked) : login;
+      if (tokens === undefined || agent === undefined || tokenFor === undefined) return exchange;
+      return tokens.after(exchange, agent, tokenFor, () => checked?.keys.storedKey);
     },
   };
 }
