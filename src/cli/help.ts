@@ -47,6 +47,15 @@ Examples:
   waystate status
   waystate status --config /etc/waystate.json --json`;
 
+/** Under the help of `invite`. */
+export const inviteText = `
+The invitee opens the link, or scans the code, with an XMPP client and chooses a password.
+A new invitation for a name replaces the old one.
+
+Examples:
+  waystate invite
+  waystate invite romeo --contact juliet --config /etc/waystate.json`;
+
 /** Under the help of `replay`. */
 export const replayText = `
 On a terminal, the replay pauses after each step. Press Enter for the next step, a for

@@ -5,6 +5,7 @@ import {
   addAccount,
   changePassword,
   listAccounts,
+  listLackingKeys,
   removeAccount,
   setDisabled,
   type AccountContext,
@@ -22,6 +23,7 @@ import {
   exitCodesText,
   exportText,
   inspectText,
+  inviteText,
   moveText,
   passwordText,
   programText,
@@ -31,6 +33,7 @@ import {
   statusText,
   verifyText,
 } from './help.ts';
+import type { InviteOptions } from './commands/invite.ts';
 import { answerFrom } from './commands/keys.ts';
 import type { moveAccounts } from './commands/move.ts';
 import { secretFileWarning } from './data/secret.ts';
@@ -124,9 +127,37 @@ addConfigOptions(account.command('list').description('List the accounts of the d
   ...storeKeys,
 ])
   .option('--disabled', 'List only the disabled accounts.')
-  .action(({ disabled = false }: { readonly disabled?: boolean }, command: Command) =>
-    report(listAccounts(contextOf(command), disabled)),
+  .addOption(
+    new Option('--missing-keys', 'List only the accounts that lack SCRAM keys, with those that they have.').conflicts(
+      'disabled',
+    ),
+  )
+  .action(({ disabled = false, missingKeys = false }: Readonly<Record<string, boolean>>, command: Command) =>
+    report(missingKeys ? listLackingKeys(contextOf(command)) : listAccounts(contextOf(command), disabled)),
   );
+
+addConfigOptions(
+  program
+    .command('invite')
+    .summary('make a link with which one person can create an account')
+    .description('Prints a link and a QR code that work once, also while registration is closed.')
+    .argument('[name]', 'the name of the new account; without it, the invitee chooses one'),
+  ['domain', ...storeKeys],
+)
+  .option('--contact <name>', 'Make the invitee and this account contacts of each other.')
+  .option('--days <number>', 'For how many days the link is valid (default: the key invitations.days).', daysOf)
+  .option('--no-qr', 'Print no QR code.')
+  .option('--revoke <link>', 'Revoke the invitation of this link instead.')
+  .addHelpText('after', inviteText)
+  .action((name: string | undefined, options: InviteOptions, command: Command) =>
+    report(inviteSomebody(configArguments(command), name, options)),
+  );
+
+function daysOf(text: string): number {
+  if (!/^\d{1,3}$/.test(text) || Number(text) < 1 || Number(text) > 365)
+    throw new InvalidArgumentError('It must be a whole number from 1 to 365.');
+  return Number(text);
+}
 
 const store = program
   .command('store')
@@ -380,6 +411,17 @@ async function exportFiles(options: ExportOptions): Promise<Outcome> {
   // Loaded only here: the other commands need no machine as data.
   const { exportMachines } = await import('./commands/export.ts');
   return exportMachines(options);
+}
+
+async function inviteSomebody(
+  args: ConfigArguments,
+  name: string | undefined,
+  options: InviteOptions,
+): Promise<Outcome> {
+  // Loaded only here: the other commands draw no QR code.
+  const { invite } = await import('./commands/invite.ts');
+  const hasDomain = args.file !== undefined || 'domain' in args.options;
+  return invite(loadConfig(args), name, { ...options, hasDomain, colours: process.stdout.isTTY === true });
 }
 
 async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Outcome> {

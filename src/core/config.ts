@@ -113,6 +113,16 @@ export interface ResumptionLimits {
  *  resumption.sessions; // 20 */
 export const defaultResumption: ResumptionLimits = { longest: 3_600_000, sessions: 10, queue: 4_194_304, patience: 60_000, waiting: 268_435_456 };
 
+/** Invitations that people make from their clients. */
+export interface InvitationsConfig {
+  /** How long an invitation is valid, in milliseconds. */
+  readonly time: number;
+  /** What users who are no administrators may invite to: nothing, their contacts, or also a new account. */
+  readonly users: 'none' | 'contacts' | 'accounts';
+  /** The URL of a web page that shows the invitation in its fragment (XEP-0379 §3.3). */
+  readonly landingPage?: string;
+}
+
 /** The configuration of a core. */
 export interface CoreConfig extends AccountLimits {
   /** The domainpart that the server serves, prepared and enforced. */
@@ -165,6 +175,8 @@ export interface CoreConfig extends AccountLimits {
   readonly disablesAccounts?: boolean;
   /** How many messages an account takes from strangers in an hour; any number unless given. */
   readonly strangerMessagesPerHour?: number;
+  /** Without it there are no invitations (XEP-0401). It needs `secret`, and a store that keeps nodes. */
+  readonly invitations?: InvitationsConfig;
   /** Without it, nobody outside this server can be reached. */
   readonly federation?: FederationConfig;
   /** Without it there are no rooms. */

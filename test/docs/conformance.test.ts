@@ -24,5 +24,9 @@ test.each(rows)('docs: conformance: $document $section, $what', ({ document, whe
 
 test('docs: conformance: every row is read, and each document has one', () => {
   expect(rows).toHaveLength(parts.join('\n').match(/^\| §/gm)?.length ?? 0);
-  expect([...new Set(rows.map(({ document }) => document))]).toEqual(['RFC 6120', 'XEP-0220', 'XEP-0178', 'XEP-0288', 'XEP-0198', 'XEP-0352', 'XEP-0114', 'XEP-0388', 'XEP-0386', 'XEP-0313', 'XEP-0280', 'XEP-0484', 'XEP-0474', 'XEP-0215', 'XEP-0012', 'XEP-0115', 'XEP-0045']);
+  expect([...new Set(rows.map(({ document }) => document))]).toEqual([
+    'RFC 6120', 'XEP-0220', 'XEP-0178', 'XEP-0288', 'XEP-0198', 'XEP-0352', 'XEP-0114', 'XEP-0388', 'XEP-0386',
+    'XEP-0313', 'XEP-0280', 'XEP-0484', 'XEP-0474', 'XEP-0480', 'XEP-0401', 'XEP-0379', 'XEP-0445', 'XEP-0215',
+    'XEP-0012', 'XEP-0115', 'XEP-0045',
+  ]);
 });

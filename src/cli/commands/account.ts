@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Log } from '../../runtime/log.ts';
-import { deriveCredentials } from '../../runtime/sasl/credentials.ts';
+import { deriveCredentials, familiesFor } from '../../runtime/sasl/credentials.ts';
 import { DatabaseFailure } from '../../stores/postgres/failure.ts';
 import type { Accounts } from '../control/accounts.ts';
 import type { Config } from '../config/config.ts';
@@ -85,6 +85,14 @@ export const listAccounts = async ({ config }: AccountContext, onlyDisabled = fa
     return list.length > 0 ? done(list.join('\n')) : done(undefined, `There is no account at ${config.domain} yet.`);
   });
 
+/** `account list --missing-keys`: the accounts that lack SCRAM keys, each with the keys that it has. */
+export const listLackingKeys = async ({ config }: AccountContext): Promise<Outcome> =>
+  existing(config) ?? within(config, async (accounts) => {
+    const list = await accounts.lacking(config.domain, familiesFor(config.auth.mechanisms));
+    if (list.length === 0) return done(undefined, `No account at ${config.domain} lacks keys.`);
+    return done(list.map(([account, families]) => `${account}\t${families.join(' ') || 'no password'}`).join('\n'));
+  });
+
 /** Goes on with the account that a JID names (RFC 7622 §3.1). */
 async function withAccount(text: string, then: (account: BareJid) => Outcome | Promise<Outcome>): Promise<Outcome> {
   const jid = parseJid(text);
@@ -123,7 +131,8 @@ const outOfReach =
 /** What goes wrong is said in the outcome. */
 const silent: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-async function within(config: Config, work: (accounts: Accounts) => Promise<Outcome>): Promise<Outcome> {
+/** Works on the accounts, and makes an outcome of a failure. */
+export async function within(config: Config, work: (accounts: Accounts) => Promise<Outcome>): Promise<Outcome> {
   if (config.memory) return misused(outOfReach);
   try {
     return await withAccounts(config, silent, work);
@@ -135,7 +144,7 @@ async function within(config: Config, work: (accounts: Accounts) => Promise<Outc
 }
 
 /** Only `add` may make a data directory: for the others a wrong path is a mistake, not a new store. */
-function existing({ memory, data }: Config): Outcome | undefined {
+export function existing({ memory, data }: Config): Outcome | undefined {
   if (memory || existsSync(data)) return undefined;
   return failed(`There is no data directory ${data}. Use --data or --config to name the data directory of the server.`);
 }

@@ -30,7 +30,7 @@ export async function showStatus({ memory, data }: Config, json: boolean): Promi
   }
 }
 
-function textOf({ domain, problems, nodes, silent, shards }: Status): string {
+function textOf({ domain, problems, nodes, silent, shards, keys }: Status): string {
   const parts =
     shards.length === 0
       ? 'one process'
@@ -62,7 +62,16 @@ function textOf({ domain, problems, nodes, silent, shards }: Status): string {
       waitingOf({ errand: each.errands }),
     ]),
   );
-  return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards])].join('\n\n');
+  return [summary, ofNodes, ...(shards.length === 0 ? [] : [ofShards]), ...(keys ? [keysText(keys)] : [])].join('\n\n');
+}
+
+function keysText({ missing, locked }: NonNullable<Status['keys']>): string {
+  const have = (count: number): string => counted(count, 'account has', 'accounts have');
+  return [
+    ...Object.entries(missing).map(([name, count]) => `${have(count)} no keys for ${name}, so it is not offered.`),
+    ...(locked === 0 ? [] : [`${have(locked)} no password, and can't log in.`]),
+    'To list them: waystate account list --missing-keys',
+  ].join('\n');
 }
 
 const waitingOf = (counts: Readonly<Record<string, number>>): string =>

@@ -11,6 +11,7 @@ import { addressesOf, isLoopbackOnly } from './addresses.ts';
 import { checkSource, conflict } from './config-check.ts';
 import { ConfigError } from './config-error.ts';
 import { otherDomains, type OtherDomains, type WrittenDomains } from './config-federation.ts';
+import { checkLandingPage, ldapOf, type InvitationSettings, type LdapSettings } from './config-logins.ts';
 import { nodesOf, type NodesSettings, type WrittenNodes } from './config-nodes.ts';
 import { refuseEqualPorts } from './config-ports.ts';
 import { configKeys } from './config-schema.ts';
@@ -69,6 +70,10 @@ export interface Config extends OtherDomains {
     readonly downgradeProtection?: boolean; readonly tokenDays?: number; readonly tokenLimit?: number;
     readonly freeFailures?: number; readonly maxDelayMs?: number;
   };
+  /** Only where a directory checks the passwords. */
+  readonly ldap?: LdapSettings;
+  /** Off unless given. */
+  readonly invitations?: InvitationSettings;
   readonly insecurePlain: boolean;
   /** Set also when `openRegistration` is. */
   readonly registration: boolean;
@@ -160,7 +165,7 @@ function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Confi
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);
-  const { $schema, nodes, httpHost, ...settings } = merge(defaults(), given);
+  const { $schema, nodes, ldap, httpHost, ...settings } = merge(defaults(), given);
   const config = settings as unknown as Written;
   const domain = prepareDomainpart(config.domain) ?? config.domain;
   const host = addressesOf(config.host, domain);
@@ -170,6 +175,7 @@ function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Confi
     ...config,
     ...others,
     ...nodesOf(nodes as WrittenNodes, config, sources),
+    ...ldapOf(ldap as LdapSettings, config, sources),
     domain,
     ports: others.s2s.enabled ? config.ports : { ...config.ports, s2s: false, s2sTls: false },
     ...hosts,
@@ -185,6 +191,7 @@ function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Confi
   };
   refuseInsecurePlain(complete, sources);
   refuseTwoSecrets(complete, sources);
+  checkLandingPage(complete, sources);
   refuseNoMechanism(complete, sources);
   refuseRecordOfCluster(complete, sources);
   refuseEqualPorts(complete, sources);
@@ -283,7 +290,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     const paths = keys.filter((key) => key in object).map((key) => [key, resolve(directory, String(object[key]))] as const);
     return { ...object, ...Object.fromEntries(paths) };
   };
-  const { tls, record, s2s, components, calls, nodes } = value;
+  const { tls, record, s2s, components, calls, nodes, ldap } = value;
   return {
     ...absolute(value, 'data'),
     ...(typeof value['groups'] === 'string' && absolute(value, 'groups')),
@@ -291,6 +298,7 @@ function withAbsolutePaths({ value, directory }: ConfigSource): JsonObject {
     ...(isObject(tls) && { tls: absolute(tls, 'keyFile', 'certFile') }),
     ...(isObject(calls) && { calls: absolute(calls, 'secretFile') }),
     ...(isObject(nodes) && { nodes: absolute(nodes, 'secretFile', 'caFile', 'clientCertFile', 'clientKeyFile') }),
+    ...(isObject(ldap) && { ldap: absolute(ldap, 'caFile', 'bindPasswordFile') }),
     ...(isObject(s2s) && { s2s: absolute(s2s, 'ca') }),
     ...(Array.isArray(components) && { components: components.map((component: JsonObject) => absolute(component, 'secretFile')) }),
     ...(isObject(record) && { record: absolute(record, 'directory') }),

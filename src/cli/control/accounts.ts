@@ -3,13 +3,18 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled, writeDisabled } from '../../core/accounts/disabled.ts';
 import { revocationOf } from '../../core/accounts/push-services.ts';
+import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { RunningServer } from '../../runtime/server.ts';
+import { invitationsOf, type Invitations } from './invitations.ts';
+import { lackingKeys, type AccountKeys } from './keys.ts';
 
 /** The accounts of a data directory. */
-export interface Accounts {
+export interface Accounts extends Invitations {
   list(domain: string): Promise<readonly BareJid[]>;
+  /** The accounts that lack the keys of one of these hashes. */
+  lacking(domain: string, wanted: readonly ScramFamily[]): Promise<readonly AccountKeys[]>;
   /** @returns false when there is such an account already */
   add(account: BareJid, credentials: Credentials): Promise<boolean>;
   /** @param endsSessions whether to end the sessions that logged in with the old password
@@ -32,6 +37,8 @@ export function accountsOf(
 ): Accounts {
   return {
     list: (domain) => store.perform({ op: 'account.list', domain }),
+    lacking: (domain, wanted) => lackingKeys(store, domain, wanted),
+    ...invitationsOf(store),
     async add(account, credentials) {
       const isNew = await store.perform({ op: 'account.create', account, credentials });
       if (isNew) server.setGroups();
@@ -77,6 +84,12 @@ export function audited(accounts: Accounts, log: Log, by: string): Accounts {
       logged('change-user-password', account, accounts.changePassword(account, ...rest)),
     setDisabled: (account, isDisabled) =>
       logged(isDisabled ? 'disable-user' : 'reenable-user', account, accounts.setDisabled(account, isDisabled)),
+    async invite(domain, invitation) {
+      await accounts.invite(domain, invitation);
+      const targets = invitation.name === undefined ? [] : [`${invitation.name}@${domain}`];
+      log.info({ by, action: 'create-account', targets }, 'administrative action');
+      return null;
+    },
     remove: (account) => logged('delete-user', account, accounts.remove(account)),
   };
 }

@@ -122,6 +122,9 @@ export function accountsAt(path: string): Accounts {
       callAt(path, name, given);
   return {
     list: call('list'),
+    lacking: call('lacking'),
+    invite: call('invite'),
+    revoke: call('revoke'),
     listDisabled: call('listDisabled'),
     setDisabled: call('setDisabled'),
     add: call('add'),

@@ -12,6 +12,7 @@ import { removeOffline, sendUnsent } from '../control/offline-removal.ts';
 import { accountsOf, audited } from '../control/accounts.ts';
 import type { Config } from '../config/config.ts';
 import { openControl } from '../control/control.ts';
+import { keyStatus } from '../control/keys.ts';
 import type { Engine } from './engine.ts';
 import { registerServer } from '../control/local-servers.ts';
 import { domainsOf, type OpenedStore } from '../data/store.ts';
@@ -24,14 +25,18 @@ interface OperatedServer {
   readonly log: Log;
 }
 
+const invitationsOff = 'The running server accepts no invitations: see its keys invitations.enabled and ldap.';
+
 /** Starts the services.
  *  @param address where clients connect
  *  @returns a function that stops them, to be called before the server stops */
 export async function startOperatorServices(
-  { data, domain, nodes, store: { url } }: Config,
+  config: Config,
   { server, engine, store, log }: OperatedServer,
   address: string | undefined,
 ): Promise<() => Promise<void>> {
+  const { data, domain, nodes, invitations } = config;
+  const { url } = config.store;
   // A node may have lost its first lease already. It joins again, and can do without these hints.
   const domains = await domainsOf(store, data).catch((error: unknown) =>
     nodes === undefined ? Promise.reject(error) : undefined,
@@ -53,7 +58,12 @@ export async function startOperatorServices(
       isServed(account) ? server.removeAccount(account) : removeOffline(account, store, data, log),
   });
   const control = await openControl(
-    { ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'), status: () => engine.status() },
+    {
+      ...audited(engine.accounts?.(accounts) ?? accounts, log, 'command line'),
+      // The command may have read another configuration than the server's.
+      ...(invitations?.enabled !== true && { invite: () => Promise.reject(new Error(invitationsOff)) }),
+      status: async () => ({ ...(await engine.status()), ...(await keyStatus(store, config)) }),
+    },
     data,
   ).catch((error: unknown) => {
     log.warn({ err: error }, "the account commands can't reach this server");

@@ -66,6 +66,7 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     strangersMayAsk,
     ...(admins.length > 0 && { admins }),
     disablesAccounts: true,
+    ...invitationsOf(config),
     streamManagement,
     // A page has up to three bytes for each character.
     pageLength: Math.min(262_144, Math.floor(limits.maxQueuedBytes / 3)),
@@ -73,6 +74,12 @@ export function coreConfigWith(config: Config, externals: CoreExternals): CoreCo
     ...(rooms.domain !== false && { rooms: { ...rooms, domain: rooms.domain } }),
     ...(s2s.enabled && { federation: federationOf(s2s) }),
   };
+}
+
+function invitationsOf({ invitations }: Config): Pick<CoreConfig, 'invitations'> {
+  if (invitations?.enabled !== true) return {};
+  const { days, users, landingPage } = invitations;
+  return { invitations: { time: days * 86_400_000, users, ...(landingPage !== undefined && { landingPage }) } };
 }
 
 const pubsubOf = (
@@ -141,7 +148,8 @@ function federationOf({
 export function featuresOf(config: Config): readonly Feature[] {
   return [
     ...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true),
-    config.registration ? register(registrationOf(config)) : passwordChange,
+    // A directory has the passwords, and users change them there.
+    ...(config.ldap === undefined ? [config.registration ? register(registrationOf(config)) : passwordChange] : []),
   ];
 }
 

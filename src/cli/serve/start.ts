@@ -10,6 +10,7 @@ import { startServer as startRuntime } from '../../runtime/server.ts';
 import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
+import { accountsOf, type Accounts } from '../control/accounts.ts';
 import { cleanUp } from './cleanup.ts';
 import { watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
 import { Files } from '../data/files.ts';
@@ -84,9 +85,15 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     feed = (input) => driver.feed(input);
     engine.driven.onDriver?.(driver);
   };
+  const add: Accounts['add'] = (account, credentials) => {
+    const own = accountsOf(store, server);
+    return (engine.accounts?.(own) ?? own).add(account, credentials);
+  };
+  const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, { store, log, add });
   const server = await startRuntime({
     ...engine.driven, onDriver, log, tls: await certificates.read(),
     ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
+    ...(ldap && { authenticator: ldap }),
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());

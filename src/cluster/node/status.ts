@@ -38,6 +38,8 @@ export interface Status {
   readonly silent: readonly string[];
   /** The shards; empty where the server is one process. */
   readonly shards: readonly ShardStatus[];
+  /** Only if accounts lack SCRAM keys: how many lack those of each mechanism, and how many have none at all. */
+  readonly keys?: { readonly missing: Readonly<Record<string, number>>; readonly locked: number };
 }
 
 /** A node's report of its own status. */

@@ -7,6 +7,8 @@ import { administration } from './administration/administration.ts';
 import { archive } from './archive.ts';
 import { calls } from './calls.ts';
 import { commands } from './commands/commands.ts';
+import { invitationCommands } from './invitations/commands.ts';
+import { invitations } from './invitations/invitations.ts';
 import { pep } from './pep/pep.ts';
 import { push } from './push/push.ts';
 import { strangers } from './strangers.ts';
@@ -14,6 +16,8 @@ import { strangers } from './strangers.ts';
 /** The given extensions, and those that the configuration switches on for the whole life of a core. */
 export function withStandard(config: CoreConfig, given: readonly Feature[]): readonly Feature[] {
   return [
+    // First, so that a registration with an invitation is not taken for an open one.
+    ...(config.invitations === undefined ? [] : [invitations(config, given)]),
     ...given,
     ...(config.archive === undefined || config.archive.accounts === false ? [] : [archive]),
     ...(config.pubsub === undefined ? [] : [pep(config.pubsub)]),
@@ -28,7 +32,7 @@ const hasAdmins = ({ admins = [] }: CoreConfig): boolean => admins.length > 0;
 /** Adds administration where there are administrators, and the menu of all commands. */
 export function withCommands(config: CoreConfig, fixed: readonly Feature[]): readonly Feature[] {
   const all = hasAdmins(config) ? [...fixed, administration(config)] : fixed;
-  const menu = all.flatMap((feature) => feature.commands ?? []);
+  const menu = [...all.flatMap((feature) => feature.commands ?? []), ...invitationCommands(config)];
   return menu.length === 0 ? all : [...all, commands(menu)];
 }
 

@@ -1,6 +1,7 @@
 /** In-band registration: a new account before authentication; a new password, or the end of the
  *  account, after it. Off unless it is among the features. Spec: XEP-0077. @module */
 import { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { credentialsOf } from '../accounts/passwords.ts';
 import { invariant } from '../invariant.ts';
 import { Kernel } from '../kernel/kernel.ts';
@@ -16,6 +17,7 @@ import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import { shardOf } from '../shards.ts';
+import { isReserved } from './invitations/records.ts';
 import { resourceOf } from './kernel-of.ts';
 
 /** How many accounts may be made from one place in a time. */
@@ -106,13 +108,22 @@ function* answerStranger(host: Host, type: string | undefined, query: Element, m
   if (wanted instanceof StanzaError) return wanted;
   const account = parseBare(`${wanted.username}@${config.domain}`);
   if (account === undefined) return new StanzaError('not-acceptable');
-  // Whoever had the name of an administrator would be one.
-  if (config.admins?.includes(account) === true) return new StanzaError('conflict', 'The name is reserved.');
+  if (yield* isNameReserved(host, account)) return reserved;
   if (!(yield* mayRegister())) return new StanzaError('resource-constraint'); // XEP-0077 §3.1.2: one can ask too often
   const credentials = yield* credentialsOf(wanted.password);
   if (credentials instanceof StanzaError) return credentials;
   const isNew = yield* createAccount(host, account, credentials);
   return isNew ? null : new StanzaError('conflict'); // XEP-0077 §3.1.1
+}
+
+/** The answer to a registration of a reserved name. */
+export const reserved = new StanzaError('conflict', 'The name is reserved.');
+
+/** Whether a name is kept for an invitee (XEP-0445 §5), or is an administrator's: whoever had it would be one. */
+export function* isNameReserved({ config, at }: Host, account: BareJid): Task<boolean> {
+  if (config.admins?.includes(account) === true) return true;
+  const name = account.slice(0, account.indexOf('@'));
+  return config.invitations !== undefined && (yield* isReserved(config.domain, name, at));
 }
 
 /** A member is told who it is, may change its password (§3.3), which ends its other sessions, and may leave (§3.2). */
@@ -140,7 +151,8 @@ function* answerMember(host: Host, { type, payload, resource }: IqRequest): Task
   return isKnown ? null : new StanzaError('registration-required');
 }
 
-function formOf(): Element {
+/** The form of a registration. */
+export function formOf(): Element {
   const query = new Element('query', { xmlns: NS.register });
   query.c('instructions').t('Choose a user name and a password.');
   query.c('username');
@@ -149,7 +161,7 @@ function formOf(): Element {
 }
 
 /** The name and the password that are asked for. */
-function wantedBy(query: Element): { readonly username: string; readonly password: string } | StanzaError {
+export function wantedBy(query: Element): { readonly username: string; readonly password: string } | StanzaError {
   const username = prepareLocalpart(ownText(query, 'username'));
   return username === undefined ? new StanzaError('not-acceptable') : { username, password: ownText(query, 'password') }; // §3.1.1
 }

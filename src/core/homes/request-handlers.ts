@@ -30,6 +30,7 @@ import { disown, receiveSubscription } from '../presence/subscriptions.ts';
 import { regroup } from '../presence/groups.ts';
 import { admitMessage } from '../features/strangers.ts';
 import { audit } from '../kernel/audit.ts';
+import { befriend } from '../features/invitations/contacts.ts';
 import { countRegistration } from '../features/register.ts';
 import { putQuestion, takeAnswer } from '../routing/questions.ts';
 import { nodesOf } from '../features/pep/account-nodes.ts';
@@ -93,6 +94,7 @@ export const handlers: {
   },
   'contact.leave': (kernel, { from, to, kind: type }) =>
     receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
+  'contact.befriend': (kernel, { account, contact }) => befriend(kernel, account, contact),
   'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),

@@ -2,7 +2,8 @@
  *  (feature.ts), stanzas that extensions may change (routing/intercept.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Feature, Host, PassedPresence } from './feature.ts';
+import type { Feature, Host, PassedPresence, SubscriptionRequest } from './feature.ts';
+import type { Task } from '../store/task.ts';
 import type { Account, Resource } from '../state/resources.ts';
 
 /** The host of the extensions, with its accounts. */
@@ -52,6 +53,11 @@ export class Extensions {
     const clients = [...(this.#host.accounts.get(account)?.resources.values() ?? [])];
     const reached = only === undefined ? { account, message, clients } : { account, message, clients, only };
     for (const feature of this.#withMessageHook) feature.reached?.(this.#host, reached);
+  }
+
+  /** The handling of a subscription request, with what the extensions add to it. */
+  aroundRequest(request: SubscriptionRequest, handled: Task): Task {
+    return this.#host.features.reduce((task, each) => each.subscribing?.(this.#host, request, task) ?? task, handled);
   }
 
   /** Tells the extensions that an account was removed. */

@@ -107,6 +107,13 @@ export interface Meeting {
   readonly seen: BareJid;
 }
 
+/** A request for the presence of an account (RFC 6121 §3.1.3). */
+export interface SubscriptionRequest {
+  readonly account: BareJid;
+  readonly from: BareJid;
+  readonly stanza: Element;
+}
+
 /** A message that has reached an account: a client has it, or the store, or both. */
 export interface ReachedMessage {
   readonly account: BareJid;
@@ -216,6 +223,9 @@ export interface Feature {
   vcard?(host: Host, request: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> | undefined;
   /** Adds to available presence that a client sends, before anything is done with it; a task when it needs the store. */
   complete?(host: Host, presence: Element, resource: ResourceView): Task | undefined;
+  /** Does more with a subscription request that the account's privacy lists admit; undefined when it does nothing.
+   *  @param handled what the core does with the request; the task that is returned must run it */
+  subscribing?(host: Host, request: SubscriptionRequest, handled: Task): Task | undefined;
   /** Told of each message that has reached an account. */
   reached?(host: Host, reached: ReachedMessage): void;
   /** Told of available and unavailable presence once it has been passed on; not of what is directed to one address by a client of this server. */
@@ -227,8 +237,9 @@ export interface Feature {
   /** Makes what answers for a domain of the extension's own, such as `echo.capulet.lit`. */
   service?(host: Host): Service;
   /** Answers an iq that comes before authentication; undefined when it is none of its own.
-   *  @param origin where the peer comes from */
-  beforeAuthentication?(host: Host, iq: Element, origin: string): Task<IqAnswer> | undefined;
+   *  @param origin where the peer comes from
+   *  @param stream the same object for each iq of one stream, as the key of a `WeakMap` */
+  beforeAuthentication?(host: Host, iq: Element, origin: string, stream?: object): Task<IqAnswer> | undefined;
 }
 
 /** An extension whose `stanza` may be `async`. Every {@link Feature} is one. */

@@ -68,6 +68,8 @@ interface AccountRequests {
     request: { readonly to: BareJid; readonly from: BareJid; readonly kind: 'unsubscribe' | 'unsubscribed' };
     reply: null;
   };
+  /** `account` approves `contact` and asks for its presence, because one has invited the other. */
+  'contact.befriend': { request: { readonly account: BareJid; readonly contact: BareJid }; reply: null };
   /** The roster of `to` keeps nothing that would hold for a successor of `from`. */
   'contact.disown': { request: { readonly to: BareJid; readonly from: BareJid }; reply: null };
   /** An account of another home is being removed: groups, rooms and services forget it. */

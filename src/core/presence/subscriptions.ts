@@ -68,7 +68,13 @@ export function* receiveSubscription(kernel: Kernel, sent: SubscriptionStanza): 
   const account = yield* acquire(kernel, sent.to);
   try {
     const isThere = account.exists === true && !account.isLeaving;
-    if (isThere && (sent.isFinal === true || admits(kernel, account, sent.stanza))) yield* advance(kernel, account, sent.from, `inbound.${sent.type}`, sent);
+    if (!isThere || (sent.isFinal !== true && !admits(kernel, account, sent.stanza))) return;
+    const { type, from, stanza } = sent;
+    const handled = (function* (): Task {
+      yield* advance(kernel, account, from, `inbound.${type}`, sent);
+    })();
+    const request = { account: sent.to, from, stanza };
+    yield* type === 'subscribe' ? kernel.extensions.aroundRequest(request, handled) : handled;
   } finally {
     release(kernel, account);
   }

@@ -29,6 +29,8 @@ const saslNs = /^(urn:ietf:params:xml:ns:xmpp-sasl$|urn:xmpp:sasl:)/;
 const nonSaslNs = 'jabber:iq:auth';
 /** Fields of forms whose text a room acts on (XEP-0045 §7.10, §7.13), the options of a node (XEP-0060 §16.4), and the accounts that an administrator names (XEP-0133 §8.2). */
 const actedOnField = /^(FORM_TYPE|muc#(register_roomnick|role|roomnick|request_allow)|pubsub#.*|accountjids?)$/;
+/** Fields of the form that makes an invitation (XEP-0401 §5.4). */
+const invitationField = /^(username|roster-subscription)$/;
 /** Elements whose `id` a room makes from the secret of the server (XEP-0421, XEP-0359). */
 const secretIds: ReadonlySet<string> = new Set([NS.occupantIds, NS.stanzaIds]);
 /** An identifier of an archive (archive/ids.ts): its number stays, and whatever proves it is believed in a replay. */
@@ -36,6 +38,9 @@ const archiveId = /^([0-9a-z]{1,11})-[0-9a-f]{16}$/;
 const numberAlone = (text: string): string => text.replace(archiveId, `$1-${REDACTED}`);
 /** The id of an unarchived message of a room (rooms/state/identifiers.ts): its time stays, and a replay matches it. */
 const timeAlone = (text: string): string => text.replace(/^([0-9a-f]{8})[0-9a-f]{24}$/, `$1${'0'.repeat(24)}`);
+/** The token in the link of an invitation, and the hash of it that the store has (features/invitations). */
+const withoutInvitation = (text: string): string =>
+  text.replace(/(?<=;preauth=)[0-9a-f]{32}|(?<=^invitation-)[0-9a-f]{64}$/, REDACTED);
 /** Elements whose `id` names such a message (XEP-0424, XEP-0425). */
 const retractions: ReadonlySet<string> = new Set([NS.retraction, NS.moderation, NS.fastening]);
 /** Payloads of an iq whose text the server acts on; all others are people's, or documents. */
@@ -50,7 +55,9 @@ type Rule = 'keep' | 'dots' | 'presence' | 'word';
  *  @example
  *  redacted({ type: 'respond', stream: 'c1', data: 'AGp1bGlldAA…' }, { keepBodies: false }); // data is 'redacted' */
 export function redacted(value: unknown, redaction: Redaction): unknown {
-  if (typeof value === 'string') return value.startsWith('<') ? redactedXml(value, redaction) : value;
+  if (typeof value === 'string') {
+    return value.startsWith('<') ? redactedXml(value, redaction) : withoutInvitation(value);
+  }
   if (typeof value !== 'object' || value === null) return value;
   if (value instanceof Element) return serialize(redactedElement(value, redaction));
   if (value instanceof Error) return `${value.name}: ${value.message}`;
@@ -120,7 +127,10 @@ function copyOf(element: Element, outerNamespace: string, outerRule: Rule): Elem
   const children = element.children.filter((child) => typeof child !== 'string').map((child) => copyOf(child, namespace, rule));
   if (rule !== 'word') {
     let at = 0;
-    copy.children = element.children.map((child) => (typeof child !== 'string' ? children[at++] ?? child : rule === 'keep' ? numberAlone(child) : dotsFor(child)));
+    copy.children = element.children.map((child) => {
+      if (typeof child !== 'string') return children[at++] ?? child;
+      return rule === 'keep' ? withoutInvitation(numberAlone(child)) : dotsFor(child);
+    });
   } else {
     const text = element.getText();
     // The white space between children is no secret, and a word there would mean one.
@@ -148,6 +158,8 @@ function innerRule({ name, attrs }: Element, namespace: string, outer: Rule): Ru
   if (namespace === NS.register) return name === 'username' ? 'keep' : 'word';
   // The tag of a client is part of its address (XEP-0386 §3.2.1).
   if (namespace === NS.resultSets || namespace === NS.bind2) return 'keep';
+  if (namespace === NS.saslUpgrade) return 'keep';
+  if (namespace === NS.dataForms && name === 'field' && invitationField.test(attrs.var ?? '')) return 'keep';
   if (namespace === NS.dataForms && name === 'field' && actedOnField.test(attrs.var ?? '')) return 'keep';
   const isSecret = secretElement.test(name) || (namespace === NS.upload && name === 'header') || (name === 'field' && secretElement.test(attrs.var?.split(/[#_]/).at(-1) ?? ''));
   if (outer === 'word' || isSecret || namespace === nonSaslNs) return 'word';

@@ -40,6 +40,7 @@ const byDefault: Config = {
   webSocket: { behindProxy: false },
   auth: { mechanisms: ['SCRAM-SHA-256-PLUS', 'SCRAM-SHA-1-PLUS', 'SCRAM-SHA-256', 'SCRAM-SHA-1', 'PLAIN'], anonymous: false, iterations: 10_000, downgradeProtection: true, tokenDays: 21, tokenLimit: 50,
     freeFailures: 5, maxDelayMs: 10_000 },
+  invitations: { enabled: true, days: 7, users: 'none' },
   insecurePlain: false,
   registration: false,
   openRegistration: false,
@@ -111,7 +112,10 @@ describe('configuration: what holds', () => {
       for (const value of values) {
         const isOfNode = key.startsWith('nodes.');
         const nodes = { nats: 'nats://localhost', name: 'one', secretFile: 'secret', [key.slice('nodes.'.length)]: value };
-        const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : nested(key, value));
+        const directory = { url: 'ldap://localhost', base: 'o=a', bindDn: 'cn=a', bindPasswordFile: 'secret' };
+        const ldap = { ...directory, [key.slice('ldap.'.length)]: value };
+        const alone = key.startsWith('ldap.') ? { ldap } : nested(key, value);
+        const text = JSON.stringify(isOfNode ? { store: 'postgres://localhost/waystate', nodes } : alone);
         // The file of a key alone is refused for the lack of the other, not for its value.
         if ((key.endsWith('File') && key !== 'store.passwordFile' && !isOfNode) || (key === 'components' && value !== node.default)) expect(refusal(() => parseConfig(text, 'x')).code).toBe('config-conflict');
         else expect(() => parseConfig(text, 'x'), key).not.toThrow();
@@ -220,7 +224,8 @@ describe('configuration: what holds', () => {
   });
 });
 
-const allMechanisms = 'SCRAM-SHA-256-PLUS, SCRAM-SHA-1-PLUS, SCRAM-SHA-256, SCRAM-SHA-1, PLAIN';
+const allMechanisms =
+  'SCRAM-SHA-512-PLUS, SCRAM-SHA-256-PLUS, SCRAM-SHA-1-PLUS, SCRAM-SHA-512, SCRAM-SHA-256, SCRAM-SHA-1, PLAIN';
 
 const target = 'an address such as 127.0.0.3:5269, or an object with host, port, tls';
 const componentPort = '"ports": { "component": 5347 }';

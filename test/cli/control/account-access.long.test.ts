@@ -180,6 +180,9 @@ describe('control', () => {
     changePassword: async (...all) => (calls.push(all), true),
     setDisabled: async () => false,
     listDisabled: async () => [],
+    lacking: async () => [],
+    invite: async () => null,
+    revoke: async () => false,
     remove: async () => false,
   };
   /** What comes back for something that no command would say. */

@@ -1,0 +1,125 @@
+/** Open invitations in the store: items of a node that the server's domain owns. The store has a hash of each token and
+ *  never the token. Removing an item is atomic in every store, so a token works once however many processes there are.
+ *  @module */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { Element, parse } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { StanzaError } from '../../stanzas/error.ts';
+import type { ItemRecord } from '../../store/node-operations.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { serialize } from '../../xml/writer.ts';
+
+/** An invitation. Names are localparts, so that it survives a change of the domain. */
+export interface Invitation {
+  /** What {@link idOf} makes of its token. */
+  readonly id: string;
+  /** When it was made and when it expires, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly expires: number;
+  /** Whether the invitee may create an account. */
+  readonly mayRegister: boolean;
+  /** The only name that the invitee may register; nobody else can register it meanwhile. */
+  readonly name?: string | undefined;
+  /** The account that becomes the invitee's contact. */
+  readonly contact?: string | undefined;
+}
+
+/** The most invitations that may be open, in all and of one user who is no administrator. */
+export const invitationLimits = { total: 2_000, perUser: 20 } as const;
+
+const node = NS.invite;
+/** Writes may overlap, so the node has room beyond the limit: the store would drop the oldest invitation. */
+const most = 2 * invitationLimits.total;
+
+/** The name under which the invitation of a token is stored. */
+export const idOf = (token: string): string => `invitation-${bytesToHex(sha256(utf8ToBytes(token)))}`;
+
+/** The account of a localpart. */
+export const accountAt = (domain: string, name: string): BareJid => `${name}@${domain}` as BareJid;
+
+/** Stores an invitation. It replaces one for the same name, and expired ones are deleted.
+ *  @param limit how many open invitations may name its contact */
+export function* issue(domain: string, invitation: Invitation, limit = Infinity): Task<StanzaError | undefined> {
+  const { at, name, contact } = invitation;
+  const owner = domain as BareJid;
+  if (name !== undefined && (yield* ask({ op: 'account.read', account: accountAt(domain, name) })).exists)
+    return new StanzaError('conflict', `The account ${name}@${domain} already exists.`);
+  if (contact !== undefined && !(yield* markInviter(accountAt(domain, contact), at)))
+    return new StanzaError('item-not-found', `There is no account ${contact}@${domain}.`);
+  const isOver = (other: Invitation): boolean => other.expires <= at || (name !== undefined && other.name === name);
+  const all = yield* read(domain);
+  const open = all.filter((other) => !isOver(other));
+  if (open.length >= invitationLimits.total)
+    return new StanzaError('resource-constraint', `The server has ${invitationLimits.total} open invitations already.`);
+  if (open.filter((other) => other.contact === contact).length >= limit)
+    return new StanzaError('resource-constraint', `You have ${limit} open invitations already.`);
+  yield* ask({ op: 'node.write', owner, node, record: { options: { access_model: ['whitelist'] } }, most });
+  yield* keep(domain, invitation);
+  if (open.length < all.length)
+    yield* ask({ op: 'item.remove', owner, node, ids: all.filter(isOver).map(({ id }) => id) });
+  return undefined;
+}
+
+/** The invitation of a token, if it is open at this time and its contact's account is still the same. */
+export function* find(domain: string, token: string, at: number): Task<Invitation | undefined> {
+  const [invitation] = yield* read(domain, idOf(token));
+  if (invitation === undefined || invitation.expires <= at) return undefined;
+  if (invitation.contact === undefined) return invitation;
+  const since = yield* inviterSince(accountAt(domain, invitation.contact));
+  return since !== undefined && since <= invitation.at ? invitation : undefined;
+}
+
+/** Removes an invitation; false if somebody else has done so first. */
+export function* spend(domain: string, id: string): Task<boolean> {
+  return (yield* ask({ op: 'item.remove', owner: domain as BareJid, node, ids: [id] })) > 0;
+}
+
+/** Stores an invitation without any checks, such as one that was spent in vain. */
+export function* keep(domain: string, { id, at, expires, mayRegister, name, contact }: Invitation): Task {
+  const owner = domain as BareJid;
+  const attributes = { xmlns: NS.invite, expires: String(expires), register: String(mayRegister) };
+  const element = new Element('invitation', { ...attributes, ...(name && { name }), ...(contact && { contact }) });
+  yield* ask({ op: 'item.write', owner, node, most, item: { id, at, publisher: owner, xml: serialize(element) } });
+}
+
+/** Whether an open invitation is for this name (XEP-0445 §5). */
+export function* isReserved(domain: string, name: string, at: number): Task<boolean> {
+  return (yield* read(domain)).some((invitation) => invitation.name === name && invitation.expires > at);
+}
+
+function* read(domain: string, id?: string): Task<readonly Invitation[]> {
+  const page = yield* ask({
+    op: 'item.read',
+    owner: domain as BareJid,
+    node,
+    ...(id !== undefined && { ids: [id] }),
+    isLast: false,
+    limit: most,
+    maxLength: Number.MAX_SAFE_INTEGER,
+  });
+  return page?.items.map(invitationIn) ?? [];
+}
+
+function invitationIn({ id, at, xml }: ItemRecord): Invitation {
+  const { expires, register, name, contact } = parse(xml).attrs;
+  return { id, at, expires: Number(expires), mayRegister: register === 'true', name, contact };
+}
+
+/** Notes in an account when its first invitation was made. The note is deleted with the account, so that its
+ *  invitations are void for a later account of the same name.
+ *  @returns false if there is no such account */
+function* markInviter(account: BareJid, at: number): Task<boolean> {
+  if (((yield* inviterSince(account)) ?? Infinity) <= at) return true;
+  if (!(yield* ask({ op: 'account.read', account })).exists) return false;
+  const xml = serialize(new Element('inviter', { xmlns: NS.invite, since: String(at) }));
+  yield* ask({ op: 'document.write', account, space: NS.invite, key: '', xml });
+  return true;
+}
+
+function* inviterSince(account: BareJid): Task<number | undefined> {
+  const xml = yield* ask({ op: 'document.read', account, space: NS.invite, key: '' });
+  return xml === null ? undefined : Number(parse(xml).attrs.since);
+}

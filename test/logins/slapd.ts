@@ -1,0 +1,83 @@
+/** Debian's slapd on loopback, in a folder of its own. @module */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { vi } from 'vitest';
+import { createAuthority } from '../peers/authority.ts';
+
+export const hasSlapd = existsSync('/usr/sbin/slapd');
+export const suffix = 'dc=example,dc=org';
+export const manager = { dn: `cn=manager,${suffix}`, password: 'manager secret' };
+/** The entry of the nth person. */
+export const dnOf = (n: number) => `cn=person${n},${suffix}`;
+
+export async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+
+/** Only the manager may search, and only under TLS. A bind with a name and no password succeeds, as it does in Active
+ *  Directory. */
+export async function startSlapd(people: readonly (readonly [uid: string, password: string])[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'waystate-slapd-'));
+  const file = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const authority = await createAuthority();
+  const { key, cert } = await authority.issue(['localhost']);
+  mkdirSync(join(folder, 'db'));
+  const settings = file(
+    'slapd.conf',
+    [
+      ...['core', 'cosine', 'inetorgperson'].map((schema) => `include /etc/ldap/schema/${schema}.schema`),
+      'modulepath /usr/lib/ldap\nmoduleload back_mdb\nallow bind_anon_dn',
+      `TLSCertificateFile ${file('cert.pem', cert)}\nTLSCertificateKeyFile ${file('key.pem', key)}`,
+      `database mdb\nsuffix "${suffix}"\ndirectory ${folder}/db\nsecurity tls=1`,
+      `rootdn "${manager.dn}"\nrootpw "${manager.password}"\naccess to * by * auth\n`,
+    ].join('\n'),
+  );
+  const base64 = (text: string) => Buffer.from(text).toString('base64');
+  const entries = people.map(
+    ([uid, password], n) =>
+      `dn: ${dnOf(n)}\nobjectClass: inetOrgPerson\ncn: person${n}\nsn: x\n`
+      + `uid:: ${base64(uid)}\nuserPassword:: ${base64(password)}\n`,
+  );
+  const root = `dn: ${suffix}\nobjectClass: dcObject\nobjectClass: organization\ndc: example\no: Example\n`;
+  execFileSync('/usr/sbin/slapadd', ['-f', settings, '-l', file('all.ldif', [root, ...entries].join('\n'))]);
+
+  const [plain, secure] = [await freePort(), await freePort()];
+  let stop = async () => {};
+  async function start() {
+    const urls = `ldap://127.0.0.1:${plain} ldaps://127.0.0.1:${secure}`;
+    const child = spawn('/usr/sbin/slapd', ['-f', settings, '-h', urls, '-d', '0'], { stdio: 'ignore' });
+    const ended = once(child, 'exit');
+    stop = async () => {
+      child.kill();
+      await ended;
+    };
+    await vi.waitFor(async () => {
+      const socket = connect(secure, '127.0.0.1');
+      await once(socket, 'connect');
+      socket.destroy();
+    }, 30_000);
+  }
+  await start();
+  return {
+    urls: { ldap: `ldap://localhost:${plain}`, ldaps: `ldaps://localhost:${secure}` },
+    authority: authority.cert,
+    file,
+    start,
+    stop: () => stop(),
+    async remove() {
+      await stop();
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
