@@ -1,17 +1,14 @@
-/** The connection to NATS, and the only file that knows its client. It carries bytes to the subject of an incarnation,
- *  at most once: what can't be sent now is dropped. It connects again by itself, since the client would keep all that
- *  is sent meanwhile, and has one password for all servers. Not here: what the bytes are (frame-cipher.ts). @module */
-import { unescape } from 'node:querystring';
+/** The connection to NATS. It carries bytes to the subject of an incarnation, at most once: what can't be sent now is
+ *  dropped. It connects again by itself, since the client would keep all that is sent meanwhile, and has one password
+ *  for all servers. Not here: one attempt to connect (nats-dial.ts), what the bytes are (frame-cipher.ts). @module */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '@nats-io/transport-node';
-import type { NatsConnection, NodeConnectionOptions, Subscription } from '@nats-io/transport-node';
+import type { NatsConnection, Subscription } from '@nats-io/transport-node';
+import { dial, type DialOptions } from './nats-dial.ts';
 import type { NodeOptions } from './options.ts';
 import { rateLimitedWarning } from './rate-limited-log.ts';
 
-type Options = Pick<NodeOptions, 'nats' | 'caFile' | 'clientCertFile' | 'clientKeyFile' | 'name' | 'leaseMs' | 'log'>;
+type Options = DialOptions & Pick<NodeOptions, 'nats' | 'log'>;
 
-/** The longest frame in UTF-8, with its header and authentication tag. */
-const payloadBytes = 301_000;
 /** The limit on unconfirmed bytes to NATS, and the number of bytes after which a confirmation is requested. */
 const windowBytes = 32 * 2 ** 20;
 const confirmBytes = 2 ** 20;
@@ -156,50 +153,3 @@ export class NatsTransport {
 }
 
 const sentenceOf = (problems: readonly string[]): string => `The NATS server at ${problems.join('; the one at ')}`;
-
-/** @returns the connection, or the end of an error sentence about the server */
-async function dial(url: URL, options: Options, timeout: number): Promise<NatsConnection | string> {
-  const { name, caFile, clientCertFile: certFile, clientKeyFile: keyFile, leaseMs } = options;
-  // The client reads the files for each connection, so that renewed ones need no restart.
-  const files = { ...(caFile && { caFile }), ...(certFile && keyFile && { certFile, keyFile }) };
-  try {
-    const connection = await connect({
-      servers: url.host,
-      name: `waystate ${name}`,
-      timeout,
-      reconnect: false,
-      ignoreClusterUpdates: true,
-      pingInterval: Math.max(500, leaseMs / 8),
-      maxPingOut: 3,
-      ...credentialsIn(url),
-      ...((url.protocol === 'tls:' || Object.keys(files).length > 0) && { tls: files }),
-    });
-    if ((connection.info?.max_payload ?? 0) >= payloadBytes) return connection;
-    await connection.close();
-    return `needs a max_payload of at least ${payloadBytes}`;
-  } catch (error) {
-    return problemOf(error as NodeJS.ErrnoException, certFile !== undefined);
-  }
-}
-
-function credentialsIn({ username, password }: URL): NodeConnectionOptions {
-  if (password !== '') return { user: unescape(username), pass: unescape(password) };
-  return username === '' ? {} : { token: unescape(username) };
-}
-
-function problemOf({ name, message, code = '', cause }: NodeJS.ErrnoException, hasCertificate: boolean): string {
-  if (cause instanceof Error) return problemOf(cause, hasCertificate);
-  if (name === 'AuthorizationError') return 'refuses the user, the password or the token';
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'has a certificate for another name';
-  // An alert is the server's verdict on this node's certificate; the other codes are this node's on the server's.
-  if (/ALERT_.*(CERTIFICATE|UNKNOWN_CA)/.test(code)) {
-    return hasCertificate
-      ? `refuses the client certificate in nodes.clientCertFile (${code})`
-      : 'wants a client certificate (nodes.clientCertFile and nodes.clientKeyFile)';
-  }
-  if (code.startsWith('ERR_OSSL'))
-    return `can't be used, since nodes.clientCertFile and clientKeyFile are not a certificate and its key (${code})`;
-  if (/CERT|SIGNATURE/.test(code))
-    return `has a certificate that no trusted authority (nodes.caFile) vouches for (${code})`;
-  return message.includes("'tls'") ? 'offers no TLS' : `can't be reached (${code || name})`;
-}
