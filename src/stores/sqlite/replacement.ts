@@ -9,6 +9,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -80,7 +81,8 @@ function move(names: readonly string[], from: string, to: string): void {
   for (const folder of [to, from]) if (existsSync(folder)) syncDirectory(folder);
 }
 
-/** Puts the old entries of a folder with the rest of the old data, unless they are on another file system. */
+/** Puts the old entries of a folder with the rest of the old data. Those on another file system stay there, and are
+ *  linked, so that a restore of the old data finds them. */
 function gather(directory: string, folder: string, aside: string): void {
   if (!existsSync(join(directory, folder, aside))) return;
   if (!existsSync(join(directory, aside))) makeFolder(join(directory, aside));
@@ -88,6 +90,11 @@ function gather(directory: string, folder: string, aside: string): void {
     renameSync(join(directory, folder, aside), join(directory, aside, folder));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
+    try {
+      symlinkSync(join('..', folder, aside), join(directory, aside, folder), 'junction');
+    } catch {
+      // The link exists already, or the file system has none. Neither must keep a server from starting.
+    }
   }
 }
 

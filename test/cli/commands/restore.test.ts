@@ -24,12 +24,15 @@ import { own } from '../../../src/stores/sqlite/owner.ts';
 import { openDatabase } from '../../../src/stores/sqlite/sqlite-database.ts';
 import { site } from '../server-process.ts';
 
-/** After so many more changes of a directory, all of them fail, as if the process had died. */
+/** After so many more changes of a directory, all of them fail, as if the process had died. A folder `shared` stands
+ *  for another file system. */
 const life = vi.hoisted(() => ({ changes: Infinity }));
 vi.mock('node:fs', async (original) => {
   const fs = await original<typeof import('node:fs')>();
   const mortal = (name: 'renameSync' | 'rmSync') => (path: string, second: never) => {
     if (!path.endsWith('waystate.owner') && (life.changes -= 1) < 0) throw new Error('dead');
+    const isLeaving = name === 'renameSync' && fs.realpathSync(path).includes('/shared/replaced-');
+    if (isLeaving) throw Object.assign(new Error('another file system'), { code: 'EXDEV' });
     fs[name](path, second);
   };
   return { ...fs, renameSync: mortal('renameSync'), rmSync: mortal('rmSync') };
@@ -134,6 +137,15 @@ test('restore: replaces a damaged store, and leaves a linked folder of files and
   expect(await restore(configOf(data), backup, {})).toMatchObject({ exitCode: 0 });
   expect(marksIn(data)).toEqual(all('new'));
   expect([lstatSync(join(data, 'files')).isSymbolicLink(), existsSync(join(data, 'notes.txt'))]).toEqual([true, true]);
+});
+
+test('restore: can be undone when the files are on another file system', async () => {
+  const { folder, data, backup } = await prepared();
+  renameSync(join(data, 'files'), join(folder, 'shared'));
+  symlinkSync(join(folder, 'shared'), join(data, 'files'));
+  expect((await restore(configOf(data), backup, {})).output).toContain(`and ${join(data, 'files/replaced-')}`);
+  await restore(configOf(data), join(data, replacedIn(data).join()), {});
+  expect(marksIn(data)).toEqual(all('old'));
 });
 
 test('backup: overwrites nothing, and leaves nothing behind when the store is damaged or missing', async () => {
