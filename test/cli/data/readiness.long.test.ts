@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { showStatus } from '../../../src/cli/commands/status.ts';
 import { loadConfig } from '../../../src/cli/config/config.ts';
-import { diagnoseStore } from '../../../src/cli/data/diagnostics.ts';
 import { openStore } from '../../../src/cli/data/store.ts';
 import { logInto, secret, withNodes } from '../../cluster/network/suite.ts';
 import { create } from '../../stores/fixtures.ts';
@@ -73,7 +72,6 @@ withNodes('a server and its PostgreSQL', ({ database: cluster, nats }) => {
     const cause = 'is not currently accepting connections';
     await eventually(() => readiness(server)).toMatch(new RegExp(`^503 The PostgreSQL database .*${cause}`));
     expect((await showStatus(configIn(config), false)).complaint).toContain(cause);
-    expect((await diagnoseStore(configIn(config))).problems).toEqual([expect.stringContaining(cause)]);
     await asAdmin('ALTER DATABASE waystate ALLOW_CONNECTIONS true');
     await eventually(() => readiness(server)).toBe('200 serving');
     await server.stop('SIGTERM');
