@@ -56,6 +56,16 @@ Examples:
   waystate invite
   waystate invite romeo --contact juliet --config /etc/waystate.json`;
 
+/** Under the help of `check`. */
+export const checkText = `
+Run the command as the user of the server, with the options of serve. The server may
+be running; then the command also tries the addresses at a proxy. It changes nothing.
+The exit code is 1 if there is an error, and 0 if there are only warnings.
+
+Examples:
+  waystate check --config /etc/waystate.json
+  waystate check --config /etc/waystate.json --resolver 192.0.2.53`;
+
 /** Under the help of `replay`. */
 export const replayText = `
 On a terminal, the replay pauses after each step. Press Enter for the next step, a for

@@ -19,6 +19,7 @@ import type { CopyOptions } from './commands/copy.ts';
 import type { ExportOptions } from './commands/export.ts';
 import {
   backupText,
+  checkText,
   copyText,
   exitCodesText,
   exportText,
@@ -70,6 +71,18 @@ addConfigOptions(
 )
   .addHelpText('after', serveText)
   .action((_options, command: Command) => report(runServer(configArguments(command))));
+
+addConfigOptions(
+  program
+    .command('check')
+    .summary('check the setup of a server')
+    .description('Checks the configuration, certificate, DNS records, ports and store without starting a server.'),
+)
+  .option('--resolver <address>', "The name server to ask (default: the system's).")
+  .addHelpText('after', checkText)
+  .action(async ({ resolver }: { readonly resolver?: string }, command: Command) =>
+    report((await import('./commands/check.ts')).check(configArguments(command), resolver)),
+  );
 
 addConfigOptions(
   program

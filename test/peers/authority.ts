@@ -14,8 +14,9 @@ export interface Authority {
   /** Its own certificate, as PEM: what is to be trusted. */
   readonly cert: string;
   /** Signs a certificate for a server.
-   *  @param domains every domain that it serves, each a dNSName (RFC 6120 §13.7.1.2.1) */
-  issue(domains: readonly string[]): Promise<Credentials>;
+   *  @param domains every domain that it serves, each a dNSName (RFC 6120 §13.7.1.2.1)
+   *  @param days for which it is valid; one unless given */
+  issue(domains: readonly string[], days?: number): Promise<Credentials>;
 }
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256' };
@@ -29,13 +30,14 @@ const serverAndClient = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 export async function createAuthority(): Promise<Authority> {
   const name = 'Throw-away authority';
   const own = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
-  const sign = (subject: string, key: webcrypto.CryptoKey, extensions: Extension[]) => signed(name, own.privateKey, subject, key, extensions);
+  const sign = (subject: string, key: webcrypto.CryptoKey, extensions: Extension[], days = 1) =>
+    signed(name, own.privateKey, subject, key, extensions, days);
   return {
     cert: await sign(name, own.publicKey, [
       extension(id.basicConstraints, true, new BasicConstraints({ cA: true }).toSchema()),
       extension(id.keyUsage, true, keyCertSign),
     ]),
-    async issue(domains) {
+    async issue(domains, days) {
       const { publicKey, privateKey } = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
       const names = new GeneralNames({ names: domains.map((value) => new GeneralName({ type: dnsName, value })) });
       const cert = await sign(domains[0] ?? '', publicKey, [
@@ -43,7 +45,7 @@ export async function createAuthority(): Promise<Authority> {
         extension(id.keyUsage, true, digitalSignature),
         extension(id.extKeyUsage, false, new ExtKeyUsage({ keyPurposes: serverAndClient }).toSchema()),
         extension(id.subjectAltName, false, names.toSchema()),
-      ]);
+      ], days);
       return { cert, key: pem('PRIVATE KEY', await webcrypto.subtle.exportKey('pkcs8', privateKey)) };
     },
   };
@@ -53,14 +55,17 @@ export async function createAuthority(): Promise<Authority> {
 const keyCertSign = new asn1.BitString({ valueHex: Uint8Array.of(0x04).buffer, unusedBits: 2 });
 const digitalSignature = new asn1.BitString({ valueHex: Uint8Array.of(0x80).buffer, unusedBits: 7 });
 
-async function signed(issuer: string, issuerKey: webcrypto.CryptoKey, subject: string, key: webcrypto.CryptoKey, extensions: Extension[]): Promise<string> {
+async function signed(
+  issuer: string, issuerKey: webcrypto.CryptoKey, subject: string, key: webcrypto.CryptoKey, extensions: Extension[],
+  days: number,
+): Promise<string> {
   const certificate = new Certificate();
   certificate.version = 2;
   certificate.serialNumber = new asn1.Integer({ valueHex: webcrypto.getRandomValues(new Uint8Array(16)).fill(0x40, 0, 1) });
   certificate.issuer.typesAndValues.push(commonName(issuer));
   certificate.subject.typesAndValues.push(commonName(subject));
   certificate.notBefore.value = new Date(Date.now() - dayMs);
-  certificate.notAfter.value = new Date(Date.now() + dayMs);
+  certificate.notAfter.value = new Date(Date.now() + days * dayMs);
   certificate.extensions = extensions;
   await certificate.subjectPublicKeyInfo.importKey(key);
   await certificate.sign(issuerKey, 'SHA-256');

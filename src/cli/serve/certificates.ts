@@ -86,7 +86,7 @@ export class Certificates {
 }
 
 /** Clients look for the domain; for the others only other servers do. */
-function domainsOf({ domain, rooms, components, s2s }: Config): readonly string[] {
+export function domainsOf({ domain, rooms, components, s2s }: Config): readonly string[] {
   if (!s2s.enabled) return [domain];
   return [domain, ...(rooms.domain === false ? [] : [rooms.domain]), ...components.map((component) => component.domain)];
 }

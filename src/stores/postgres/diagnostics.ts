@@ -2,6 +2,7 @@
  *  server. @module */
 import { Connection } from './connection.ts';
 import { failureOf } from './failure.ts';
+import { versionOf } from './migrate.ts';
 import type { DatabaseOptions } from './options.ts';
 import { databaseName, readUrl } from './url.ts';
 
@@ -26,6 +27,22 @@ export async function risksOf(options: DatabaseOptions): Promise<readonly string
       );
     }
     return risks;
+  } catch (error) {
+    throw failureOf(options.url, error);
+  } finally {
+    await connection.close();
+  }
+}
+
+/** The addresses of all accounts; none where the database has no store yet.
+ *  @throws (rejects) DatabaseFailure when it can't connect, or a server could not use the database
+ *  @internal */
+export async function accountsIn(options: DatabaseOptions): Promise<readonly string[]> {
+  const connection = await Connection.openPlain(options, 'waystate');
+  try {
+    if ((await connection.withTimeout(versionOf(connection, options.url))) === 0) return [];
+    const rows = await connection.withTimeout(connection.rows<{ jid: string }>('SELECT jid FROM waystate.account'));
+    return rows.map(({ jid }) => jid);
   } catch (error) {
     throw failureOf(options.url, error);
   } finally {

@@ -190,11 +190,7 @@ export const migrations: readonly string[] = [
 export function migrate(database: DatabaseSync, list: readonly string[] = migrations): void {
   database.exec('BEGIN IMMEDIATE');
   try {
-    assertOurs(database);
-    const version = numberOf(database, 'PRAGMA user_version');
-    if (version > list.length) {
-      throw new Error(`a newer release of Waystate wrote it (schema ${version}; this release supports up to ${list.length})`);
-    }
+    const version = versionOf(database, list);
     if (version < list.length) {
       for (const script of list.slice(version)) database.exec(script);
       database.exec(`PRAGMA user_version = ${list.length}`);
@@ -204,6 +200,16 @@ export function migrate(database: DatabaseSync, list: readonly string[] = migrat
     undo(database);
     throw error;
   }
+}
+
+/** How many migrations a file has had.
+ *  @throws Error when the file is of a newer schema or of another program.
+ *  @internal */
+export function versionOf(database: DatabaseSync, { length }: readonly string[] = migrations): number {
+  assertOurs(database);
+  const version = numberOf(database, 'PRAGMA user_version');
+  if (version <= length) return version;
+  throw new Error(`a newer release of Waystate wrote it (schema ${version}; this release supports up to ${length})`);
 }
 
 /** Refuses a database of another program, which a wrong `--data` may well point to. */

@@ -1,0 +1,120 @@
+/** Checks the keys for a reverse proxy and, while the server runs, that its public addresses for WebSocket and files
+ *  lead to it. @module */
+import { randomBytes } from 'node:crypto';
+import { request as plainRequest, type OutgoingHttpHeaders } from 'node:http';
+import { request as secureRequest } from 'node:https';
+import { isLoopback } from '../../runtime/address.ts';
+import { httpHostOf } from '../config/addresses.ts';
+import type { Config } from '../config/config.ts';
+import { isDnsName, type PublicDns } from './dns.ts';
+import { causeOf, error, ok, orOk, warning, type Finding } from './finding.ts';
+
+const guide = 'docs/guides/proxy.md';
+const timeoutMs = 5_000;
+
+/** @returns nothing for a server without a proxy */
+export async function checkProxy(config: Config, dns: PublicDns, isRunning: boolean): Promise<readonly Finding[]> {
+  const { webSocket, files } = config;
+  const filesUrl = files?.enabled === true ? files.url?.replace(/\/+$/, '') : undefined;
+  if (!webSocket.behindProxy && webSocket.url === undefined && filesUrl === undefined) return [];
+  const ofKeys = checkKeys(config);
+  if (!isRunning) return orOk(ofKeys, 'the keys fit; while the server runs, this check also tries its addresses');
+  const probes = [
+    webSocket.url !== undefined && probeWebSocket(webSocket.url, webSocket.origins?.[0], dns),
+    filesUrl !== undefined && probeFiles(filesUrl, files?.maxBytes ?? 0, dns),
+  ];
+  return [...ofKeys, ...(await Promise.all(probes.filter((probe) => probe !== false)))];
+}
+
+function checkKeys(config: Config): readonly Finding[] {
+  const { ports, files, webSocket } = config;
+  const isExposed = ports.http !== false && !httpHostOf(config).every(isLoopback);
+  if (!webSocket.behindProxy) {
+    if (!isExposed) return [];
+    const text = 'ports.http refuses files and WebSockets, so a proxy that forwards to it gets 404 and 403.';
+    return [(ports.https === false ? error : warning)(text, `Set webSocket.behindProxy and httpHost: ${guide}`)];
+  }
+  return [
+    isExposed
+      && warning(
+        'ports.http accepts passwords without TLS, and listens beyond loopback.',
+        'Set httpHost to "127.0.0.1", unless only the proxy can reach that address.',
+      ),
+    (webSocket.trustedProxies ?? []).length === 0
+      && warning(
+        "All clients behind the proxy have its address, and so share its limits and each other's login delays.",
+        'Set webSocket.trustedProxies to the address of the proxy, such as ["127.0.0.1"].',
+      ),
+    webSocket.url === undefined
+      && warning("Web clients are told the server's own port.", 'Set webSocket.url to the address at the proxy.'),
+    files?.enabled === true
+      && files.url === undefined
+      && ports.https === false
+      && warning("Users can't send files.", 'Set files.url to the address at the proxy.'),
+  ].filter((finding) => finding !== false);
+}
+
+async function probeWebSocket(url: string, origin: string | undefined, dns: PublicDns): Promise<Finding> {
+  const headers = {
+    Connection: 'Upgrade',
+    Upgrade: 'websocket',
+    'Sec-WebSocket-Version': '13',
+    'Sec-WebSocket-Key': randomBytes(16).toString('base64'),
+    'Sec-WebSocket-Protocol': 'xmpp',
+    ...(origin !== undefined && { Origin: origin }),
+  };
+  try {
+    const status = await statusOf(url.replace(/^ws/i, 'http'), 'GET', headers, dns);
+    if (status === 101) return ok(`${url} opens a WebSocket`);
+    const fix = `Forward it to /xmpp-websocket on ports.http, with the headers Upgrade and Connection: ${guide}`;
+    return error(`${url} answers ${status}, and opens no WebSocket.`, fix);
+  } catch (failure) {
+    return unreachable(url, failure);
+  }
+}
+
+async function probeFiles(url: string, maxBytes: number, dns: PublicDns): Promise<Finding> {
+  // The address of a file that doesn't exist. Without the token of an upload slot nothing can be stored there.
+  const file = `${url}/${'0'.repeat(36)}/check`;
+  try {
+    const status = await statusOf(file, 'OPTIONS', {}, dns);
+    if (status !== 204) return error(`${url} answers ${status}.`, `Forward it to /files/ on ports.http: ${guide}`);
+    if ((await statusOf(file, 'PUT', { 'Content-Length': maxBytes, Expect: '100-continue' }, dns)) !== 413)
+      return ok(`${url} takes uploads`);
+    const fix = "Raise the proxy's limit (nginx: client_max_body_size 0), or lower files.maxBytes.";
+    return error(`${url} refuses a file of ${maxBytes} bytes (files.maxBytes).`, fix);
+  } catch (failure) {
+    return unreachable(url, failure);
+  }
+}
+
+/** No error, because behind a router a machine often can't reach its own public address. */
+const unreachable = (url: string, failure: unknown): Finding =>
+  warning(
+    `${url} can't be reached from this machine (${causeOf(failure)}).`,
+    'Check its DNS record, that the proxy runs, and the certificate of the proxy.',
+  );
+
+/** The status of the first response to a request whose body is never sent. */
+async function statusOf(text: string, method: string, fields: OutgoingHttpHeaders, dns: PublicDns): Promise<number> {
+  const url = new URL(text);
+  const [address] = isDnsName(url.hostname) ? await dns.addresses(url.hostname) : [];
+  if (address === undefined && isDnsName(url.hostname)) throw new Error('it has no address');
+  const request = (url.protocol === 'https:' ? secureRequest : plainRequest)(url, {
+    method,
+    // The certificate is checked against the name in this header.
+    headers: { ...fields, Host: url.host },
+    agent: false,
+    signal: AbortSignal.timeout(timeoutMs),
+    ...(address !== undefined && { hostname: address }),
+  });
+  return new Promise<number>((resolve, reject) => {
+    request.on('error', reject).on('continue', () => resolve(100));
+    request.on('response', ({ statusCode = 0 }) => resolve(statusCode));
+    request.on('upgrade', (_response, socket) => {
+      socket.destroy();
+      resolve(101);
+    });
+    request.flushHeaders();
+  }).finally(() => request.destroy());
+}

@@ -1,0 +1,86 @@
+/** Checks the data directory and the store, and that the accounts which the configuration names exist. It migrates
+ *  nothing and takes no lock, so it can run beside a server. @module */
+import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { peekAccounts } from '../../stores/sqlite/peek.ts';
+import { databaseFile } from '../../stores/sqlite/sqlite-database.ts';
+import type { Config } from '../config/config.ts';
+import { isExposed } from '../data/secret.ts';
+import { explainStore } from '../data/server-error.ts';
+import { placeOf } from '../data/store.ts';
+import { unknownMembersText } from '../serve/groups.ts';
+import { counted } from '../terminal/outcome.ts';
+import { causeOf, error, ok, warning, type Finding } from './finding.ts';
+import { groupsOf } from './named-files.ts';
+
+const leastFreeMegabytes = 100;
+
+export async function checkStore(config: Config): Promise<readonly Finding[]> {
+  if (config.memory)
+    return [warning('The store is in memory, so a restart loses everything.', 'Remove the key memory to keep data.')];
+  const ofDirectory = await checkDirectory(config.data);
+  if (ofDirectory.some(({ level }) => level === 'error')) return ofDirectory;
+  try {
+    const { accounts: all, risks } = await read(config);
+    const accounts = all.filter((account) => account.endsWith(`@${config.domain}`));
+    return [
+      ok(`${placeOf(config)} has ${counted(accounts.length, 'account')} of ${config.domain}`),
+      ...ofDirectory,
+      ...risks.map((risk) => warning(risk)),
+      ...checkAccounts(config, accounts),
+    ];
+  } catch (failure) {
+    const explained = explainStore(failure, config);
+    if (explained !== undefined) return [...ofDirectory, error(explained)];
+    const fix = 'Use the release that wrote the store, name another directory in the key data, or restore a backup.';
+    return [
+      ...ofDirectory,
+      error(`The store in ${placeOf(config)} can't be read: ${(failure as Error).message}.`, fix),
+    ];
+  }
+}
+
+async function checkDirectory(data: string): Promise<readonly Finding[]> {
+  let existing = data;
+  while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
+  if (!statSync(existing).isDirectory())
+    return [error(`${existing} is a file, not a directory.`, 'Name another directory in the key data.')];
+  for (const path of [existing, databaseFile(data)].filter(existsSync)) {
+    try {
+      accessSync(path, constants.R_OK | constants.W_OK);
+    } catch (failure) {
+      const fix = `Create ${data}, and give it and all its files to the server's user.`;
+      return [error(`This user can't write to ${path} (${causeOf(failure)}).`, fix)];
+    }
+  }
+  const { bavail, bsize } = statfsSync(existing);
+  const megabytes = Math.floor((bavail * bsize) / 1e6);
+  return [
+    ...(megabytes < leastFreeMegabytes ? [warning(`${data} has only ${megabytes} MB free.`, 'Make room.')] : []),
+    ...((await isExposed(data))
+      ? [warning(`Other users may read the server's secret in ${data}.`, `Run: chmod -R go-rwx ${data}`)]
+      : []),
+  ];
+}
+
+async function read({ data, store }: Config): Promise<Record<'accounts' | 'risks', readonly string[]>> {
+  if (store.url === undefined) return { accounts: peekAccounts(data), risks: [] };
+  // Loaded only here: the modules bring the PostgreSQL driver with them.
+  const { databaseOptions } = await import('../data/postgres.ts');
+  const { accountsIn, risksOf } = await import('../../stores/postgres/diagnostics.ts');
+  const options = await databaseOptions(store.url, store);
+  return { accounts: await accountsIn(options), risks: await risksOf(options) };
+}
+
+function checkAccounts(config: Config, accounts: readonly string[]): readonly Finding[] {
+  const fix = 'Correct the name, or create the account with waystate account add.';
+  const admins = (config.admins ?? []).filter((admin) => !accounts.includes(admin));
+  const findings = admins.map((admin) => warning(`The administrator ${admin} has no account.`, fix));
+  try {
+    const text = unknownMembersText(groupsOf(config), config.domain, accounts);
+    return text === undefined ? findings : [...findings, warning(`${text.replace(/^t/, 'T')}.`, fix)];
+  } catch {
+    // A mistake in the file with groups is a finding about the configuration.
+    return findings;
+  }
+}

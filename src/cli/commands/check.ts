@@ -1,0 +1,62 @@
+/** `waystate check`: tests a server's setup without starting a server, and says how to fix what it finds. Not here:
+ *  the checks (../check). @module */
+import { ownerOf } from '../../stores/sqlite/owner.ts';
+import { checkCertificate } from '../check/certificate.ts';
+import { checkDns, PublicDns } from '../check/dns.ts';
+import { ok, warning, type Finding } from '../check/finding.ts';
+import { checkNamedFiles } from '../check/named-files.ts';
+import { checkPorts } from '../check/ports.ts';
+import { checkProxy } from '../check/proxy.ts';
+import { checkStore } from '../check/store.ts';
+import { loadConfig, type Config, type ConfigArguments } from '../config/config.ts';
+import { statusAt } from '../control/control.ts';
+import { counted, misused, type Outcome } from '../terminal/outcome.ts';
+import { printable } from '../terminal/printable.ts';
+
+/** Runs all checks.
+ *  @param resolver the name server to ask in place of the system's
+ *  @returns 1 if there is an error; warnings alone give 0
+ *  @throws (rejects) ConfigError, as `serve` would */
+export async function check(args: ConfigArguments, resolver?: string): Promise<Outcome> {
+  const warnings: Finding[] = [];
+  const config = loadConfig(args, (sentence) => warnings.push(warning(sentence)));
+  const dns = dnsAt(resolver);
+  if (dns === undefined) return misused('--resolver must be an IP address, such as 192.0.2.1 or 127.0.0.1:5353.');
+  const isRunning = await isServed(config);
+  const source = ok(`${args.file ?? 'the defaults'}, for ${config.domain}`);
+  const sections: readonly (readonly [subject: string, findings: readonly Finding[]])[] = [
+    ['Configuration', [source, ...warnings, ...(await checkNamedFiles(config))]],
+    ['Certificate', await checkCertificate(config)],
+    ['DNS', await checkDns(config, dns)],
+    ['Ports', await checkPorts(config, isRunning)],
+    ['Store', await checkStore(config)],
+    ['Proxy', await checkProxy(config, dns, isRunning)],
+  ];
+  const count = (wanted: Finding['level']): number =>
+    sections.flatMap(([, findings]) => findings).filter(({ level }) => level === wanted).length;
+  const lines = sections.flatMap(([subject, findings]) => findings.flatMap((finding) => linesOf(subject, finding)));
+  const summary = `${counted(count('error'), 'error')}, ${counted(count('warning'), 'warning')}.`;
+  return { exitCode: count('error') > 0 ? 1 : 0, output: [...lines.map(printable), '', summary].join('\n') };
+}
+
+function dnsAt(resolver: string | undefined): PublicDns | undefined {
+  // Node aborts the process for port 0.
+  if (resolver !== undefined && /[\]\d]:0+$/.test(resolver)) return undefined;
+  try {
+    return new PublicDns(resolver);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a server has the data directory now. The description of its owner outlasts a crash. */
+async function isServed({ memory, data }: Config): Promise<boolean> {
+  const control = memory ? undefined : ownerOf(data)?.control;
+  return control !== undefined && (await statusAt(control).catch(() => undefined)) !== undefined;
+}
+
+function linesOf(subject: string, finding: Finding): readonly string[] {
+  const head = `${finding.level.padEnd(9)}${subject.padEnd(15)}`;
+  const fix = finding.level === 'ok' ? undefined : finding.fix;
+  return [head + finding.text, ...(fix === undefined ? [] : [`${' '.repeat(head.length)}Fix: ${fix}`])];
+}
