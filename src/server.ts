@@ -1,6 +1,33 @@
-/** `waystate/server`: what a core needs to be a server: sockets, TLS, SASL, timers, and stores. For Node. @module waystate/server */
+/** `waystate/server`: the whole server in one call, and its parts: sockets, TLS, SASL, timers, and stores. For Node.
+ *  @module waystate/server */
 import { needNode } from './node-version.ts';
 
+export { createServer } from './embedded/create-server.ts';
+export type { EmbeddedServerOptions } from './embedded/options.ts';
+export type { EmbeddedServer } from './embedded/server.ts';
+export type { ServerAccounts } from './embedded/accounts.ts';
+export { BackendError } from './embedded/backend-error.ts';
+export type { Contact, ServerContacts } from './embedded/contacts.ts';
+export type { ServerEvents } from './embedded/events.ts';
+export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
+export type { RoomSettings } from './embedded/room-settings.ts';
+export type { RoomDescription, ServerRooms } from './embedded/rooms.ts';
+
+// The configuration.
+export { loadConfig, parseConfig } from './cli/config/config.ts';
+export type { CallsSettings, Config, ConfigArguments, LogLevel, Port } from './cli/config/config.ts';
+export { ConfigError, configErrorCodes } from './cli/config/config-error.ts';
+export type { ConfigErrorCode } from './cli/config/config-error.ts';
+export type {
+  ComponentSettings, FilesSettings, OtherDomains, PubsubSettings, S2sConfig,
+} from './cli/config/config-federation.ts';
+export type { InvitationSettings, LdapSettings } from './cli/config/config-logins.ts';
+export type { NodesSettings } from './cli/config/config-nodes.ts';
+export type { JsonObject } from './cli/config/config-source.ts';
+export type { ServerSettings } from './cli/config/settings.ts';
+export type { Reloaded } from './cli/serve/reload.ts';
+
+// The parts, for a server that a program puts together itself.
 export { memoryStore } from './stores/memory/memory.ts';
 export { sqliteStore } from './stores/sqlite/sqlite.ts';
 export type { EmbeddedStore } from './stores/sqlite/sqlite.ts';

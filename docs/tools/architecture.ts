@@ -8,6 +8,7 @@ const file = join(import.meta.dirname, '..', 'pictures', 'architecture.svg');
 
 /** What each is, in a line, from the top to the bottom. */
 const rows: readonly (readonly (readonly [folder: string, about: string])[])[] = [
+  [['src/embedded', 'createServer, and the API for backend code']],
   [['src/cli', 'command line, configuration, log']],
   [['src/runtime', 'sockets, TLS, SASL'], ['src/stores', 'memory, SQL'], ['src/inspector', 'the page'], ['src/export', 'other languages'], ['properties', 'what must hold']],
   [['src/core', 'a whole server without I/O: step(input, at) → effects']],

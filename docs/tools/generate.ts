@@ -11,6 +11,7 @@ import { mermaid } from '../../src/export/mermaid.ts';
 import { isPictureStale, writePicture } from './architecture.ts';
 import { modelOf } from '../../src/export/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
+import { writeSettingsType } from './settings-type.ts';
 import { staleExamples, writeExamples } from './examples.ts';
 
 const directory = join(import.meta.dirname, '..', 'reference', 'machines');
@@ -124,6 +125,7 @@ const lines = (...parts: readonly string[]): string => `${parts.join('\n')}\n`;
 if (process.argv[1] === import.meta.filename) {
   if (!process.argv.includes('--check')) {
     writePages();
+    await writeSettingsType();
     await writeDrawings();
     await writeExamples();
     writePicture();

@@ -34,6 +34,10 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
   ['src/build', 'src/cli/built.ts'],
   ['src/cli', 'src', 'machines', 'properties'],
+  [
+    'src/embedded', 'src/cli/config', 'src/cli/serve', 'src/cli/data', 'src/cli/control',
+    'src/core', 'src/runtime', 'machines',
+  ],
   ['properties', 'machines', 'src/core', 'src/judges', 'src/cluster/node', 'src/export'],
 ];
 
@@ -42,7 +46,10 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
 export const simulation = ['properties/simulator', 'properties/run.ts', 'properties/stages.ts', 'properties/simulate.ts'];
 
 /** The folders of the core, each of which builds only on those before it. */
-export const partsOfCore = ['xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing', 'watching', 'streams', 'features', 'rooms', 'federation', 'homes', 'traces'];
+export const partsOfCore = [
+  'xml', 'stanzas', 'privacy', 'accounts', 'archive', 'caps', 'pubsub', 'messages', 'presence', 'sessions', 'routing',
+  'watching', 'streams', 'features', 'rooms', 'federation', 'backend', 'homes', 'traces',
+];
 
 /** The folders of the core that every part may use, like the files beside the parts. */
 export const baseOfCore = ['store', 'state', 'kernel'];

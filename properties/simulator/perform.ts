@@ -299,6 +299,17 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     const site = siteOf(world, server);
     site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
   },
+  call: (world, { about, what }) => {
+    const device = deviceOf(world, about);
+    const address = device.account as BareJid;
+    const xml = `<message from="${device.domain}" to="${address}" type="chat"><body>x</body></message>`;
+    const calls = {
+      message: { type: 'message.send', address, xml, timeoutMs: 5_000 },
+      sessions: { type: 'account.describe', address, withContacts: true },
+      online: { type: 'accounts.online', address: device.domain },
+    } as const;
+    homeOf(world, device).server.driver.feed({ type: 'call.made', id: world.nextNumber(), call: calls[what] });
+  },
   announce: (world, { to }) => {
     const device = deviceOf(world, to);
     const element = parse(`<message to="${device.account}" type="chat"><body>x</body></message>`);

@@ -10,6 +10,8 @@ export type { Wait, WaitingMessage } from './kernel/wait.ts';
 export { defaultConfig, defaultFederation, defaultPubsubLimits, defaultResumption, defaultRoomLimits } from './config.ts';
 export type { AccountLimits, ArchiveConfig, CallsConfig, ComponentConfig, ContactAddresses, CoreConfig, Delays, FederationConfig, FilesConfig, PrivacyLimits, PubsubConfig, PubsubLimits, ResumptionLimits, RoomLimits, RoomsConfig } from './config.ts';
 export type { InvitationsConfig, ReloadableConfig } from './config.ts';
+export type { Call, CallResult } from './call.ts';
+export type { CallAnswer, EnteringMessage } from './kernel/observer.ts';
 export type { Groups } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';
 export type { SubscriptionRequest } from './kernel/feature.ts';

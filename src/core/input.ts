@@ -2,6 +2,7 @@
  *  bytes included, comes with an input; same inputs, same effects. @module */
 import type { Element } from 'ltx';
 import type { BareJid, SaslFailureCondition, StreamErrorCondition } from '../../machines/vocabulary.ts';
+import type { Call } from './call.ts';
 import type { ReloadableConfig } from './config.ts';
 import type { Groups } from './groups.ts';
 import type { Credentials, StoreReply } from './store/store.ts';
@@ -128,12 +129,14 @@ export type Order =
   | { readonly type: 'groups.changed'; readonly groups?: Groups }
   /** These keys of the configuration have other values from now on. */
   | { readonly type: 'config.changed'; readonly config: ReloadableConfig }
+  /** Backend code asks for something. Observers are told the result under this `id` (`onCallResult`). */
+  | { readonly type: 'call.made'; readonly id: number; readonly call: Call }
   /** Only for a core that is one home of a cluster: another home, or its node, asks something of it. */
   | { readonly type: 'errand.arrived'; readonly id: number; readonly errand: { readonly type: string } };
 
 const orders: ReadonlySet<string> = new Set<Order['type']>([
   'stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed',
-  'groups.changed', 'config.changed', 'errand.arrived',
+  'groups.changed', 'config.changed', 'call.made', 'errand.arrived',
 ]);
 
 /** Whether what a core is told is no input. */

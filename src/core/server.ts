@@ -4,6 +4,7 @@
 import { reconfigure, withCommands, withStandard } from './features/configured.ts';
 import { Notifier } from './features/push/notifier.ts';
 import { uploadService } from './features/upload/upload.ts';
+import { takeCall } from './backend/calls.ts';
 import { arrive } from './routing/arrive.ts';
 import type { CoreConfig } from './config.ts';
 import { withoutDisabled } from './disabled.ts';
@@ -113,6 +114,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
   const fixed = withStandard(config, features as readonly Feature[]);
   const all = withCommands(config, fixed);
   const kernel = new Kernel(config, all, (of) => ({
+    observe: observing(of),
     stream: (stream, event) => advanceStream(of, stream, event),
     session: (resource, event) => advanceSession(of, resource, event),
     route: (resource, event) => advanceRoute(of, resource, event),
@@ -163,7 +165,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
   return {
     step: take,
     order: take,
-    observe: observing(kernel),
+    observe: (observer) => kernel.wiring.observe(observer),
     standing(stream) {
       const one = stream === undefined ? undefined : kernel.streams.get(stream);
       // The stream that a session has lost stands for it until it has another.
@@ -261,6 +263,8 @@ function dispatch(
       return lockOut(kernel, input.account, undefined, input.isDisabled);
     case 'groups.changed':
       return regroupLater(kernel, input.groups);
+    case 'call.made':
+      return takeCall(kernel, input.id, input.call);
     case 'errand.arrived': // only a home has a request queue
       return;
     case 'server.stopping':

@@ -13,7 +13,7 @@ export function warnOfNoMechanism(options: Options, kinds: readonly ListenerKind
   const offers = (kind: ListenerKind): boolean => options.authenticator.mechanisms(channelOf(options, kind)).length > 0;
   if (ways.length === 0 ? offers('https') : ways.some(offers)) return;
   const sentence = offers('https')
-    ? 'the authenticator offers no mechanism without TLS, so clients cannot log in; use TLS, '
+    ? 'the authenticator offers no mechanism without TLS, so clients cannot log in there; use TLS, '
       + 'set webSocket.behindProxy behind a proxy that has it, or set insecurePlain for tests on this machine'
     : 'the authenticator offers no mechanism, so clients cannot log in';
   options.log.warn({ ways: [...new Set(ways)] }, sentence);

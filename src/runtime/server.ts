@@ -35,6 +35,9 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   readonly s2s?: S2sOptions;
   /** Files that people send each other (XEP-0363); the core has them in its configuration, too. */
   readonly files?: FilesOptions;
+  /** The kind of the HTTP server of yours that calls `answer` and `upgrade`, so that the start can warn if nobody could
+   *  log in by it. */
+  readonly sharedHttp?: 'http' | 'https';
   /** How long a stop waits for streams to end in order; `limits.lingerMs` and ten seconds unless given. */
   readonly stopTimeoutMs?: number;
   /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
@@ -148,6 +151,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     throw error;
   });
   warnOfNoMechanism(options, listeners.addresses.map(({ kind }) => kind));
+  if (options.sharedHttp === 'http') warnOfNoMechanism(options, ['http']);
   const removals = new Removals(options.core, driver);
   const stopAudit = options.core.observe?.({ onAudit: (entry) => logAudit(options, entry) });
   let stopping: Promise<void> | undefined;

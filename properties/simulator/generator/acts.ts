@@ -98,6 +98,7 @@ const parameters = {
   groups: { server, is: oneOf(true, true, false) },
   reload: { server, hasAdmin: oneOf(true, false) },
   announce: { to: device },
+  call: { about: device, what: oneOf('message', 'sessions', 'online') },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
 };
 

@@ -35,7 +35,7 @@ const subjects: readonly Weights[] = [
   { subscription: 30, roster: 6, presence: 4 },
   { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
   { clientState: 4, carbons: 4, presence: 3, login: 3 },
-  { request: 12, misaddress: 2, announce: 1 },
+  { request: 12, misaddress: 2, announce: 1, call: 1 },
   { link: 5, join: 6, close: 3 },
   { disk: 6, clock: 1, request: 5, abort: 3, cut: 3, peer: 3 },
   { restart: 2 },

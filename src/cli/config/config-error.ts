@@ -2,6 +2,8 @@
  *  key, what is allowed there, and the key that was probably meant. Thrown at start only. @module */
 
 /** Each kind of mistake in a configuration, and what it means.
+ *  @example
+ *  configErrorCodes['config-unknown-key']; // 'The server does not know the key.'
  *  @public */
 export const configErrorCodes = {
   'config-unreadable': 'The configuration file cannot be read.',
@@ -45,9 +47,8 @@ export interface Mistake {
 
 /** A configuration that the server refuses to start with.
  *  @example
- *  try { parseConfig(text, 'config.json') } catch (error) {
- *    if (error instanceof ConfigError) console.error(error.message, error.line, error.hint);
- *  }
+ *  const error = await createServer({ domain: 'not a domain' }).catch((thrown: unknown) => thrown);
+ *  error instanceof ConfigError && [error.code, error.key]; // ['config-bad-value', 'domain']
  *  @public */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
@@ -60,6 +61,7 @@ export class ConfigError extends Error {
   readonly line: number | undefined;
   readonly column: number | undefined;
 
+  /** @internal */
   constructor(mistake: Mistake, place: Place) {
     const hint = mistake.hint ?? (mistake.suggestion && `Did you mean ${mistake.suggestion}?`);
     const sentence = [place.subject, mistake.problem].filter(Boolean).join(' ');

@@ -20,6 +20,8 @@ export interface ConfigSource {
   readonly directory: string;
   /** How "none" is written for a port. */
   readonly none: string;
+  /** Whether other users of the machine can read it, as they can a command line. */
+  readonly isPublic?: true;
   /** The place of the value at a path, or of the key itself. */
   place(path: KeyPath, part?: 'key' | 'value'): Place;
 }
@@ -73,6 +75,7 @@ export function optionSource(value: JsonObject, flags: ReadonlyMap<string, strin
     value,
     directory: process.cwd(),
     none: 'off',
+    isPublic: true,
     place: (path) => {
       const key = pathText(path.filter((step) => typeof step === 'string'));
       return { prefix: '', subject: flags.get(key) ?? key, page: 'docs/reference/cli.md' };

@@ -14,10 +14,10 @@ export function checkStoreKeys(source: ConfigSource): void {
   const { url, passwordFile } = storeIn(source.value);
   if (typeof url !== 'string') return;
   const path = typeof source.value['store'] === 'string' ? ['store'] : ['store', 'url'];
-  const { subject, file } = source.place(path);
+  const { subject } = source.place(path);
   if (source.value['memory'] === true) conflict(source, ['memory'], `contradicts ${subject}`, 'Keep one of them.');
   if (!readUrl(url)?.password) return;
-  if (file === undefined)
+  if (source.isPublic)
     conflict(
       source,
       path,

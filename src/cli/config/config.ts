@@ -138,18 +138,25 @@ export interface ConfigArguments {
   readonly flags: ReadonlyMap<string, string>;
 }
 
-/** Reads and checks the configuration that a command line asks for.
+/** Reads and checks a configuration file, with options that override its keys as those of the command line do.
  *  @param warn is told of each setting that is valid, but probably not what was meant.
  *  @throws ConfigError for the first mistake.
  *  @example
- *  const config = loadConfig({ file: 'config.json', options: { domain: 'example.org' }, flags: new Map() });
+ *  import { writeFileSync } from 'node:fs';
+ *  writeFileSync('config.json', '{ "domain": "example.org" }');
+ *  loadConfig({ file: 'config.json', options: { memory: true } }).rooms.domain; // 'rooms.example.org'
  *  @public */
-export function loadConfig(args: ConfigArguments, warn?: (sentence: string) => void): Config {
+export function loadConfig(given: Partial<ConfigArguments> = {}, warn?: (sentence: string) => void): Config {
+  const args = { options: {}, flags: new Map<string, string>(), ...given };
   // `--data` or `--store` takes the place of a file's `memory`, as `--memory` does that of its `data`.
   const options = 'data' in args.options || 'url' in storeIn(args.options) ? { memory: false, ...args.options } : args.options;
-  const file = args.file === undefined ? [] : [fileSource(readText(args.file), args.file)];
-  return combine([...file, optionSource(options, args.flags)], warn);
+  return combine([...sourcesIn(args.file), optionSource(options, args.flags)], warn);
 }
+
+/** Reads a configuration file, if one is named.
+ *  @internal */
+export const sourcesIn = (file: string | undefined): readonly ConfigSource[] =>
+  file === undefined ? [] : [fileSource(readText(file), file)];
 
 /** The configuration that the text of a file describes.
  *  @param text JSON with comments.
@@ -160,8 +167,9 @@ export function loadConfig(args: ConfigArguments, warn?: (sentence: string) => v
  *  @public */
 export const parseConfig = (text: string, fileName: string): Config => combine([fileSource(text, fileName)]);
 
-/** Lays the sources over the defaults, the last one on top. */
-function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Config {
+/** Lays the sources over the defaults, the last one on top.
+ *  @internal */
+export function combine(sources: readonly ConfigSource[], warn: Warn = () => {}): Config {
   for (const source of sources) checkSource(source);
   for (const source of sources) checkStoreKeys(source);
   const given = sources.map((source) => withAbsolutePaths(asMeant(source, warn))).reduce(merge);

@@ -15,6 +15,13 @@ import { isLoopbackOnly } from '../config/addresses.ts';
 import type { FilesSettings } from '../config/config-federation.ts';
 import type { Config } from '../config/config.ts';
 
+/** An HTTP server of a program, by which clients come in. */
+export interface SharedHttp {
+  readonly kind: 'http' | 'https';
+  /** Undefined while it doesn't listen on a TCP port. */
+  address(): ListenerAddress | undefined;
+}
+
 const path = '/files';
 /** The folder of a data directory that has the files. */
 export const folderIn = (data: string): string => join(data, 'files');
@@ -30,9 +37,16 @@ export class Files {
   readonly #config: Config;
   /** The files' configuration for the core. */
   readonly core: FilesConfig;
+  readonly #shared: SharedHttp | undefined;
   #listening: readonly ListenerAddress[] = [];
 
-  private constructor(config: Config, { maxBytes, accountBytes, days }: FilesSettings, domain: string) {
+  private constructor(
+    config: Config,
+    { maxBytes, accountBytes, days }: FilesSettings,
+    domain: string,
+    shared?: SharedHttp,
+  ) {
+    this.#shared = shared;
     this.#config = config;
     this.core = {
       domain,
@@ -44,10 +58,11 @@ export class Files {
   }
 
   /** @returns undefined where files are switched off */
-  static of(config: Config, log: Log): Files | undefined {
+  static of(config: Config, log: Log, shared?: SharedHttp): Files | undefined {
     const { files } = config;
     if (files?.enabled !== true || files.domain === undefined || files.domain === false) return undefined;
-    if (hasAddress(config)) return new Files(config, files, files.domain);
+    const ports = { ...config.ports, ...(shared && { [shared.kind]: 0 }) };
+    if (hasAddress({ ...config, ports })) return new Files(config, files, files.domain, shared);
     log.info({}, "users can't send files: there is no HTTPS port, and files.url doesn't name an address");
     return undefined;
   }
@@ -68,8 +83,9 @@ export class Files {
   #addressFor(isSecure: boolean): string {
     const { domain, files } = this.#config;
     if (files?.url !== undefined) return files.url.replace(/\/+$/, '');
-    const plain = isLoopbackOnly(this.#config) ? this.#listening.find(({ kind }) => kind === 'http') : undefined;
-    const secure = this.#listening.find(({ kind }) => kind === 'https');
+    const listening = [...this.#listening, ...[this.#shared?.address() ?? []].flat()];
+    const plain = isLoopbackOnly(this.#config) ? listening.find(({ kind }) => kind === 'http') : undefined;
+    const secure = listening.find(({ kind }) => kind === 'https');
     if (secure !== undefined && (isSecure || plain === undefined))
       return new URL(path, `https://${domain}:${secure.port}`).href;
     const name = domain === 'localhost' ? domain : isIP(plain?.host ?? '') === 6 ? `[${plain?.host}]` : plain?.host;

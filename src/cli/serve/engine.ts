@@ -2,6 +2,7 @@
  *  (start-member.ts). @module */
 import type { NodeState, Status } from '../../cluster/node/status.ts';
 import type { CoreConfig } from '../../core/config.ts';
+import type { Feature } from '../../core/kernel/feature.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { Metric } from '../../runtime/driver/metrics.ts';
 import type { ServerOptions } from '../../runtime/server.ts';
@@ -14,6 +15,9 @@ export type Phase = Exclude<NodeState, 'without lease'>;
 /** The parts that an engine is made with, beside the configuration. */
 export interface EngineParts {
   readonly coreConfig: CoreConfig;
+  readonly features: readonly Feature[];
+  /** Whether metrics are collected. */
+  readonly isCounted: boolean;
   readonly log: Log;
   readonly servesOperators: boolean;
   readonly phase: () => Phase;
@@ -53,5 +57,5 @@ export function watchingStore(engine: Engine, store: OpenedStore): Engine {
 
 export const isMonitored = ({ monitors, inspector }: Config): boolean => monitors ?? inspector.port !== false;
 
-/** Whether metrics are collected. Counting takes time, so it is done only where there is a health port. */
-export const isCounted = ({ health }: Config): boolean => typeof health?.port === 'number';
+/** Counting takes time, so metrics are collected only where there is a health port, or a program asks for them. */
+export const hasHealthPort = ({ health }: Config): boolean => typeof health?.port === 'number';

@@ -15,14 +15,14 @@ import { folderIn } from '../data/files.ts';
 import { databaseOptions } from '../data/postgres.ts';
 import { keptSecret, leastCharacters, readSecret } from '../data/secret.ts';
 import type { RunningServer } from './serve.ts';
-import { startServer } from './start.ts';
+import { startServer, type Surroundings } from './start.ts';
 
 /** Starts a node. Each node has a data directory of its own: that is where commands find it.
  *  @throws (rejects) Error of one sentence when the cluster refuses it, and as `startServer` does; then nothing is left
  *  open */
 export async function startNode(
   config: Config,
-  { log, signal }: { readonly log: Log; readonly signal?: AbortSignal },
+  { log, program, signal }: Pick<Surroundings, 'log' | 'program'> & { readonly signal?: AbortSignal },
 ): Promise<RunningServer> {
   const letGo = own({ directory: config.data, exclusive: true, database: databaseName(config.store.url ?? '') });
   const cluster = await optionsOf(config, log)
@@ -33,7 +33,7 @@ export async function startNode(
     });
   let closed: Promise<void> | undefined;
   const store = { ...cluster.store, close: () => (closed ??= cluster.store.close().finally(letGo)) };
-  return startServer(config, { log, cluster, store: Promise.resolve(store) });
+  return startServer(config, { log, program, cluster, store: Promise.resolve(store) });
 }
 
 async function optionsOf(config: Config, log: Log): Promise<NodeOptions> {

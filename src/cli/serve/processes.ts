@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { configKeys } from '../config/config-schema.ts';
 import type { Config } from '../config/config.ts';
 import type { PrimaryOptions } from './primary.ts';
+import type { Program } from './program-parts.ts';
 import type { RunningServer } from './serve.ts';
 import { openStore } from '../data/store.ts';
 
@@ -21,13 +22,22 @@ export async function startProcesses(
   config: Config,
   options: Omit<PrimaryOptions, 'workers' | 'env'>,
 ): Promise<RunningServer> {
-  const { log, signal } = options;
-  if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, options);
   const workers = config.workers === 'auto' ? Math.min(availableParallelism(), mostWorkers) : (config.workers ?? 1);
   if (workers > 1)
     return (await import('./primary.ts')).startPrimary(config, { ...options, workers, env: { [mark]: '1' } });
-  const store = openStore(config, log, true, signal);
+  return startHere(config, options);
+}
+
+/** Starts a server in this process, alone or as a node: for `serve`, and for `createServer` with what its program adds.
+ *  @throws (rejects) as `startServer` does */
+export async function startHere(
+  config: Config,
+  options: Pick<PrimaryOptions, 'log' | 'signal'> & { readonly program?: Program },
+): Promise<RunningServer> {
+  const { log, signal, program } = options;
+  if (config.nodes !== undefined) return (await import('./nodes.ts')).startNode(config, options);
+  const store = program?.store === undefined ? openStore(config, log, true, signal) : Promise.resolve(program.store);
   // `startServer` reports a failure to open the store.
   store.catch(() => {});
-  return (await import('./start.ts')).startServer(config, { log, store });
+  return (await import('./start.ts')).startServer(config, { log, store, program });
 }

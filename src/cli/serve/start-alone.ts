@@ -2,7 +2,6 @@
  *  process of several (start-member.ts). @module */
 import { hostname } from 'node:os';
 import type { NodeState, Status } from '../../cluster/node/status.ts';
-import type { CoreConfig } from '../../core/config.ts';
 import { createCore } from '../../core/server.ts';
 import type { Core } from '../../core/server.ts';
 import { recorded } from '../../core/traces/recording.ts';
@@ -13,21 +12,20 @@ import type { Monitors } from '../../monitors/monitors.ts';
 import type { Log } from '../../runtime/log.ts';
 import { version } from '../../version.ts';
 import type { Config } from '../config/config.ts';
-import { isCounted, isMonitored, type Engine, type EngineParts } from './engine.ts';
+import { isMonitored, type Engine, type EngineParts } from './engine.ts';
 import { openRecord, type RecordFile } from '../traces/record.ts';
-import { featuresOf, registrationOf } from './start-core.ts';
+import { registrationOf } from './start-core.ts';
 
-export async function startAlone(config: Config, { coreConfig, log, phase, atStop }: EngineParts): Promise<Engine> {
-  const record = openRecordOf(config, coreConfig, log);
+export async function startAlone(config: Config, parts: EngineParts): Promise<Engine> {
+  const { coreConfig, features, isCounted, log, phase, atStop } = parts;
+  const record = openRecordOf(config, parts);
   atStop(() => record?.close());
-  const inner = createCore(coreConfig, featuresOf(config));
+  const inner = createCore(coreConfig, features);
   const watched = record === undefined ? inner : recorded(inner, record.write, { keepBodies: config.record.bodies });
   const monitors = isMonitored(config) ? await monitored(watched, log) : undefined;
   const { core, inspector } = await inspected(config, monitors?.core ?? watched, monitors);
   atStop(() => inspector?.stop());
-  const metrics = isCounted(config)
-    ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors)
-    : undefined;
+  const metrics = isCounted ? new (await import('../../runtime/driver/metrics.ts')).Metrics(core, monitors) : undefined;
   return {
     driven: { core, ...(metrics && { metrics }) },
     inspector: inspector?.address,
@@ -87,13 +85,13 @@ async function inspected(
 }
 
 /** The file that sessions are recorded into, if they are. */
-function openRecordOf(config: Config, coreConfig: CoreConfig, log: Log): RecordFile | undefined {
+function openRecordOf(config: Config, { coreConfig, features, log }: EngineParts): RecordFile | undefined {
   const { directory, bodies, maxBytes } = config.record;
   if (directory === undefined) return undefined;
   const registration = registrationOf(config);
   const header = sessionHeader({
     config: coreConfig,
-    features: featuresOf(config),
+    features,
     keepBodies: bodies,
     ...(registration && { registration }),
   });

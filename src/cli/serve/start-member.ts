@@ -14,9 +14,8 @@ import { Recorder, recorderLimits } from '../../inspector/record/recorder.ts';
 import { HomeMonitors } from '../../monitors/homes.ts';
 import { Metrics } from '../../runtime/driver/metrics.ts';
 import type { Config } from '../config/config.ts';
-import { isCounted, isMonitored, type Engine, type EngineParts } from './engine.ts';
+import { isMonitored, type Engine, type EngineParts } from './engine.ts';
 import { Overview } from '../control/overview.ts';
-import { featuresOf } from './start-core.ts';
 import { stopTimeoutOf } from './start-runtime.ts';
 
 /** How long a page waits for a node. */
@@ -25,7 +24,7 @@ const inspectorTimeoutMs = 3_000;
 export async function startMember(
   config: Config,
   cluster: Cluster,
-  { coreConfig, log, servesOperators, phase, atStop }: EngineParts,
+  { coreConfig, features, isCounted, log, servesOperators, phase, atStop }: EngineParts,
 ): Promise<Engine> {
   const { shards } = cluster;
   const monitors = isMonitored(config)
@@ -35,7 +34,7 @@ export async function startMember(
     : undefined;
   const inspectors = new WeakMap<Core, HomeInspector>();
   const coreOf = (home: HomeConfig): Core => {
-    const core = createCore({ ...coreConfig, home }, featuresOf(config));
+    const core = createCore({ ...coreConfig, home }, features);
     // The theorems are about sessions, and the pre-authentication core has none. Every core gets a recorder, since any
     // node's inspector may query it.
     const recorder = recorderOf(
@@ -52,7 +51,7 @@ export async function startMember(
   const failed = (error: unknown): void => log.error({ err: error }, 'a question of an operator could not be answered');
   const state = (): NodeState =>
     phase() !== 'serving' || (node.hasJoined && cluster.hasLease()) ? phase() : 'without lease';
-  const metrics = isCounted(config) ? new Metrics(node, monitors) : undefined;
+  const metrics = isCounted ? new Metrics(node, monitors) : undefined;
   const overview = new Overview({ domain: config.domain, shards, member, metrics, state, failed });
   const ask = adminQueries.open(
     answerersOf(

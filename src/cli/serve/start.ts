@@ -1,5 +1,6 @@
 /** The order in which the parts of a server start; they stop in the opposite one. Not here: the parts (start-*.ts), signals and messages (serve.ts). @module */
 import type { Cluster } from '../../cluster/node/cluster.ts';
+import type { Feature } from '../../core/kernel/feature.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
@@ -12,15 +13,16 @@ import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
 import { accountsOf, type Accounts } from '../control/accounts.ts';
 import { cleanUp } from './cleanup.ts';
-import { watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
+import { hasHealthPort, watchingStore, type Engine, type EngineParts, type Phase } from './engine.ts';
 import { Files } from '../data/files.ts';
 import { GroupsKeeper } from './groups.ts';
 import type { Health } from './health.ts';
 import { isExposed } from '../data/secret.ts';
+import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './serve.ts';
 import { startAlone } from './start-alone.ts';
-import { coreConfigOf } from './start-core.ts';
+import { coreConfigOf, featuresOf } from './start-core.ts';
 import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from '../data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
@@ -28,6 +30,8 @@ import { collectAfterStart } from './young-generation.ts';
 /** What a server is started with, beside its configuration. */
 export interface Surroundings {
   readonly log: Log;
+  /** What the program adds that has the server inside it. */
+  readonly program?: Program | undefined;
   /** Who watches the machines at work; nobody when left out. */
   readonly observer?: Observer;
   /** The store of the configuration, where it is being opened already. */
@@ -50,7 +54,7 @@ export interface Surroundings {
  *  await server.stop(); */
 export async function startServer(config: Config, surroundings: Surroundings): Promise<RunningServer> {
   const store = await (surroundings.store ?? openStore(config, surroundings.log));
-  const endings: (() => unknown)[] = [() => store.close()];
+  const endings: (() => unknown)[] = surroundings.program?.store === undefined ? [() => store.close()] : [];
   let phase: Phase = 'starting';
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => {
@@ -68,11 +72,14 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 }
 
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
-  const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate } = surroundings;
-  const files = Files.of(config, log);
+  const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate, program } = surroundings;
+  const files = Files.of(config, log, program?.http);
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
-  const parts = { coreConfig, log, servesOperators, phase, atStop };
+  // The core takes asynchronous extensions; to the recorder, which needs only names, they are like others.
+  const features = [...featuresOf(config), ...((program?.extensions ?? []) as readonly Feature[])];
+  const isCounted = hasHealthPort(config) || program?.isCounted === true;
+  const parts = { coreConfig, features, isCounted, log, servesOperators, phase, atStop };
   const engine = watchingStore(await startEngine(config, cluster, parts), store);
   const health = servesOperators ? await startHealth(config, engine) : undefined;
   atStop(() => health?.close());
@@ -90,10 +97,14 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     return (engine.accounts?.(own) ?? own).add(account, credentials);
   };
   const ldap = config.ldap && await (await import('./start-ldap.ts')).startLdap(config.ldap, { store, log, add });
-  const server = await startRuntime({
-    ...engine.driven, onDriver, log, tls: await certificates.read(),
+  const authenticator = program?.authenticator?.(store) ?? ldap;
+  const options = {
     ...(await runtimeOptionsOf(config, store, secret, surroundings.countLogin)),
-    ...(ldap && { authenticator: ldap }),
+    ...(authenticator && { authenticator }),
+    ...(program?.http && { sharedHttp: program.http.kind }),
+  };
+  const server = await startRuntime({
+    ...engine.driven, onDriver, log, tls: await certificates.read(), ...options,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());
@@ -105,10 +116,15 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   await engine.begin?.();
   atStop(groups.keep());
   atStop(certificates.keep((pair) => server.renew(pair)));
-  collectAfterStart(() => server.streams === 0);
+  if (program === undefined) collectAfterStart(() => server.streams === 0);
 
   const addresses = addressesOf(server.addresses);
-  if (servesOperators && !config.memory) atStop(await startOperatorServices(config, { server, engine, store, log }, addresses.c2s ?? Object.values(addresses)[0]));
+  // The commands know only the stores that a configuration can name.
+  if (servesOperators && !config.memory && program?.store === undefined) {
+    const address = addresses.c2s ?? Object.values(addresses)[0];
+    atStop(await startOperatorServices(config, { server, engine, store, log }, address));
+  }
+  program?.onStarted({ runtime: server, engine, store, feed, deriveCredentials: options.deriveCredentials });
   return {
     addresses: { ...addresses, ...(health && { health: health.address }) },
     ...(engine.inspector !== undefined && { inspector: engine.inspector }),

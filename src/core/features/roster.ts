@@ -10,7 +10,7 @@ import { parseBare } from '../stanzas/jid.ts';
 import { Kernel } from '../kernel/kernel.ts';
 import { invariant } from '../invariant.ts';
 import { NS } from '../xml/namespaces.ts';
-import type { Resource } from '../state/resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import type { Roster } from '../state/presence-records.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { childElements, ownChildren } from '../stanzas/stanza.ts';
@@ -35,7 +35,8 @@ function* answer(host: Host, request: CoreRequest): Task<IqAnswer> {
   const { account } = resource;
   if (request.account !== account.jid) return new StanzaError('forbidden'); // §2.1.5
   const kept = yield* rosterOf(account);
-  return request.type === 'get' ? get(host, resource, request.payload, kept) : yield* set(host, resource, request.payload, kept);
+  if (request.type === 'get') return get(host, resource, request.payload, kept);
+  return yield* setItem(host, account, request.payload, kept);
 }
 
 /** The whole roster and its version, whether the client knows versions or not; or nothing when it has this one (§2.1.4, §2.6.3). */
@@ -48,8 +49,8 @@ function get(kernel: Kernel, resource: Resource, payload: Element, kept: Roster)
   return query;
 }
 
-function* set(kernel: Kernel, resource: Resource, payload: Element, kept: Roster): Task<IqAnswer> {
-  const { account } = resource;
+/** A roster set, of the account's client or of backend code (§2.1.5). */
+export function* setItem(kernel: Kernel, account: Account, payload: Element, kept: Roster): Task<IqAnswer> {
   const items = ownChildren(payload, 'item');
   const item = items[0];
   if (items.length !== 1 || item === undefined || childElements(payload).length !== 1) return new StanzaError('bad-request'); // §2.3.3 rule 2

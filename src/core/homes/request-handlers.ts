@@ -1,6 +1,7 @@
 /** A home's handler for each kind of shard request. Not here: what the requests mean (../kernel/shard-request.ts),
  *  their order (request-queue.ts). @module */
 import { exists } from '../accounts/account.ts';
+import { runCall } from '../backend/calls.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
@@ -75,6 +76,7 @@ export const handlers: {
       : routeAgain(kernel, unpack(stanza), to, doubtedSince);
   },
   'stanza.submit': (kernel, { stanza }) => submit(kernel, unpack(stanza)),
+  'call.run': (kernel, { call, doubtedSince }) => runCall(kernel, call, doubtedSince !== undefined),
   'presence.probe': answerHome,
   'presence.show': showNeighbours,
   'presence.believed': (kernel, { to, from }) => mayBelieve(kernel, parseJid(to), from),

@@ -9,7 +9,9 @@ import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
 import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
-import type { AuditEntry, Decision, Fate, FollowUp, Refusal, Removal, Transition } from './observer.ts';
+import type {
+  AuditEntry, CallAnswer, Decision, EnteringMessage, Fate, FollowUp, Refusal, Removal, Transition,
+} from './observer.ts';
 import { SharedGroups } from '../groups.ts';
 import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
@@ -40,8 +42,9 @@ export class Kernel extends TaskRunner implements Host {
   push: Push | undefined;
   /** Absent where this core is the whole server. */
   readonly home: Home | undefined;
-  /** What the server has asked, by whom it has asked and the request's `id`. */
-  readonly questions = new Map<string, (result: Element | undefined, error?: Element) => void>();
+  /** What the server has asked, by whom it has asked and the request's `id`. `isAnswered` tells an empty result from
+   *  no answer. */
+  readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
   readonly streams = new Map<StreamId, Stream>();
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
    *  while it writes, and may then give messages back (messages/congested.ts). */
@@ -98,6 +101,12 @@ export class Kernel extends TaskRunner implements Host {
   onFate: ((fate: Fate) => void) | undefined;
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
+  /** Told of each accepted message; costs nothing while it is not set. */
+  onMessage: ((message: EnteringMessage) => void) | undefined;
+  /** The messages that were bounced or dropped, as long as `onMessage` is set. */
+  readonly refused = new WeakSet<Element>();
+  /** Told the result of each call of backend code. */
+  onCallResult: ((answer: CallAnswer) => void) | undefined;
   /** Told what came of each removal of an account. */
   onRemoval: ((removal: Removal) => void) | undefined;
   /** Told of administrators' actions and of abuse reports (audit.ts). */

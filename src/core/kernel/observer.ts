@@ -1,7 +1,10 @@
 /** What a core tells of itself to whoever watches it: each step of a machine, each decision about a message and what became
  *  of it, and where machines stand. Data. Not here: who watches (watching/observers.ts), who decides (machines). @module */
+import type { Element } from 'ltx';
 import type { BareJid, MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Reach } from '../../../machines/whether.ts';
+import type { CallResult } from '../call.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import type { ResourceView } from '../state/resource-view.ts';
 import type { DenyingItem, FateReason } from './reason.ts';
 
@@ -17,6 +20,10 @@ export interface Observer {
   onFollowUp?(followUp: FollowUp): void;
   /** Told of each IQ request that is refused on its way to another entity. */
   onRefusal?(refusal: Refusal): void;
+  /** Told of each message that a client, another server or a component has sent and the server has accepted. */
+  onMessage?(message: EnteringMessage): void;
+  /** Told the result of each order `call.made`. */
+  onCallResult?(answer: CallAnswer): void;
   /** Told what came of each removal of an account, whoever has asked for it. */
   onRemoval?(removal: Removal): void;
   /** Told of each action of an administrator, and of each abuse report of a user. */
@@ -33,6 +40,20 @@ export interface AuditEntry {
   readonly action: string;
   /** The accounts, rooms or other addresses that the action concerns. */
   readonly targets: readonly string[];
+}
+
+/** A message that has entered the server, with its checked addresses. */
+export interface EnteringMessage {
+  /** It still belongs to the core: copy it to keep or change it. */
+  readonly stanza: Element;
+  readonly from: Jid;
+  readonly to: Jid;
+}
+
+/** The result of a call, with the `id` of its order. */
+export interface CallAnswer {
+  readonly id: number;
+  readonly result: CallResult;
 }
 
 /** What came of the removal of an account (XEP-0077 §3.2). */

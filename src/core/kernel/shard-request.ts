@@ -4,6 +4,7 @@
  *  key `errand`. Not here: how a request is sent (home.ts), how it is carried out
  *  (homes/request-handlers.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Call, CallResult } from '../call.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
 import type { NoteOperations } from '../shards.ts';
 import type { Packed } from '../xml/packed.ts';
@@ -138,6 +139,8 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'stanza.route': { request: { readonly stanza: Packed; readonly to: string }; reply: null };
   /** Sends a stanza of the program's own, in the name of an address of the shard. */
   'stanza.submit': { request: { readonly stanza: Packed }; reply: null };
+  /** A call of backend code about an address of the shard. */
+  'call.run': { request: { readonly call: Call }; reply: CallResult };
   /** A stanza of a room or a service, for several recipients. */
   'stanza.copy': { request: Copies; reply: null };
   /** A resource's presence, for several recipients. */

@@ -1,6 +1,7 @@
 /** How the modules of the core reach each other without importing each other. Not here: who is wired to whom
  *  (server.ts). @module */
 import type { Element } from 'ltx';
+import type { Observer } from './observer.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
@@ -25,6 +26,8 @@ export interface Concerned {
 /** How one machine's effect becomes another machine's event: what each module does with an event of
  *  its machine, wired together in server.ts so that no two modules import each other. */
 export interface Wiring {
+  /** Adds an observer, and returns the function that removes it. */
+  observe(observer: Observer): () => void;
   /** False when the event means nothing in the stream's state. */
   stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
   session(resource: Resource, event: SessionEvent): void;

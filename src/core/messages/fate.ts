@@ -73,6 +73,7 @@ export function reportRefusal(
   const jid = parseJid(address);
   const to = jid?.full ?? jid?.bare ?? address;
   if (stanza.name === 'message') {
+    if (kernel.onMessage !== undefined) kernel.refused.add(stanza);
     kernel.onFate?.({ ...aboutOf(kernel, stanza, jid), to, ...refusalOf(stanza, condition, reason) });
   } else if (stanza.name === 'iq' && (type === 'get' || type === 'set')) {
     const namespace = childElements(stanza)[0]?.attrs.xmlns;
@@ -92,6 +93,8 @@ export const rejectUnprocessed = (kernel: Kernel, stanza: Element): void =>
 
 /** Tells what became of a message. */
 export function settle(kernel: Kernel, message: Element, to: Jid, ending: Ending): undefined {
+  const isRefused = ending.fate === 'bounced' || ending.fate === 'dropped';
+  if (isRefused && kernel.onMessage !== undefined) kernel.refused.add(message);
   kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...ending });
 }
 

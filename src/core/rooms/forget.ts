@@ -4,7 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { RoomRecord } from '../store/store.ts';
 import { advanceRoom, noteChange } from './state/lifecycle.ts';
-import { changeAffiliation, withAffiliation } from './state/members.ts';
+import { changeAffiliation, needsOwner, withAffiliation } from './state/members.ts';
 import { recordOf } from './state/record.ts';
 import type { Room, Sent } from './state/room.ts';
 
@@ -34,7 +34,7 @@ export function forgetUser(room: Room, user: BareJid): readonly Sent[] {
 /** Gives a room without an owner a new one (XEP-0045 §10.4): its first admin, or else its first member. A room with
  *  neither becomes temporary. */
 function transferOwnership(room: Room): readonly Sent[] {
-  if (withAffiliation(room, 'owner').length > 0) return [];
+  if (!needsOwner(room) || withAffiliation(room, 'owner').length > 0) return [];
   const successor = [...withAffiliation(room, 'admin'), ...withAffiliation(room, 'member')].find(([user]) =>
     user.includes('@'),
   );

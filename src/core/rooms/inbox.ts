@@ -82,11 +82,12 @@ export class RoomInbox {
   }
 
   /** Reports the fate of a message, by what the service sends for it. */
-  report({ stanza, to }: Received, sent: readonly Sent[]): void {
+  report({ stanza, from, to }: Received, sent: readonly Sent[]): void {
     if (stanza.name !== 'message') return;
     const refusal = sent[0]?.refusal;
     if (refusal === undefined) settle(this.#kernel, stanza, to, { fate: 'routed', reason: { code: 'to-room' } });
     else reportRefusal(this.#kernel, stanza, refusal.condition, refusal.reason);
+    if (refusal === undefined && stanza.attrs.type !== 'error') this.#kernel.onMessage?.({ stanza, from, to });
   }
 
   /** Ends a stanza that no room processes. */

@@ -20,6 +20,7 @@ import { audit } from '../kernel/audit.ts';
 import { retentionOf } from '../messages/tidy.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
+import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
 import { RoomDirectory } from './directory.ts';
 import { forgetUser, isKnownTo } from './forget.ts';
@@ -88,6 +89,7 @@ class Rooms implements Service, RoomsAtHome {
       limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false,
       retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config),
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
+      serverDomain: kernel.config.domain,
       isServerAdmin: (user) => user === kernel.config.domain || kernel.config.admins?.includes(user) === true,
       // What the server does in its own name is reported as the command that has asked for it.
       audit: (actor, action, room) => void (actor.local !== undefined && audit(kernel, actor, action, [room])),
@@ -175,6 +177,7 @@ class Rooms implements Service, RoomsAtHome {
     if (room !== undefined) return this.#operate(room, received);
     if (this.#directory.isStored(to.bare)) return this.#waitForStore(to.bare, received, this.#directory.load(to.bare));
     if (this.#founders.has(to.bare)) return this.#inbox.wait(to.bare, received);
+    if (isCreation(this.#surroundings, received)) return this.#createForServer(received);
     const refusal = this.#directory.tombstones.refusalOf(received);
     return refusal === undefined ? this.#create(received) : this.#inbox.answer(received, refusal);
   }
@@ -214,6 +217,17 @@ class Rooms implements Service, RoomsAtHome {
     room.waiting = { since: received.at, isAsked: false };
     if (isJoin) record(room, from.bare, { affiliation: 'owner' });
     this.#operate(room, received);
+  }
+
+  /** The server's own room needs no owner, counts towards no user's limit, and may take a reserved address. */
+  #createForServer(received: Received): void {
+    const { from, to } = received;
+    const others = this.#elsewhere(to.bare, received, from.bare);
+    if (others === undefined) return;
+    const { rooms } = this.#limits;
+    const isFull = this.#directory.listings(true).length + others.rooms >= rooms;
+    if (isFull) return this.#inbox.send(refuse(received, beyond(rooms, 'rooms')));
+    this.#operate(new Room({ ...to, resource: undefined, full: undefined }, from.bare, this.#surroundings), received);
   }
 
   #operate(room: Room, received: Received): void {

@@ -102,7 +102,9 @@ function closedRoom(room: BareJid, owner: BareJid): RoomRecord {
     'muc#roomconfig_membersonly': ['1'],
     'muc#roomconfig_publicroom': ['0'],
   };
-  return { room, creator: owner, options, affiliations: [{ jid: owner, affiliation: 'owner' }] };
+  // The affiliation of the server's domain would hold for all its users.
+  const jid = owner.includes('@') ? owner : room;
+  return { room, creator: owner, options, affiliations: [{ jid, affiliation: 'owner' }] };
 }
 
 /** RFC 5122 §2.2, XEP-0045 §16.7.1. */

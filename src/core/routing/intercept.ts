@@ -9,6 +9,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { deliver, route } from '../kernel/destination.ts';
+import { reportingAccepted } from '../kernel/accepted.ts';
 import { unpromised } from '../kernel/promised.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { isTask } from '../store/task.ts';
@@ -35,6 +36,7 @@ export function admit(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Task
  *  @param onward does with a stanza what is done with it when nobody has anything against it */
 export function intercept(kernel: Kernel, entering: EnteringStanza, onward: (stanza: Element) => Task | undefined): Task | undefined {
   const { name, attrs } = entering.stanza;
+  onward = reportingAccepted(kernel, entering, onward);
   if (kernel.interceptors.length === 0 || name === 'iq' || (name === 'presence' && attrs.type === 'unavailable')) return onward(entering.stanza);
   return askFrom(kernel, 0, entering, onward);
 }

@@ -75,11 +75,11 @@ function passAnswerOn(home: Home, iq: Element): boolean {
 
 const timerOf = (key: string): string => `question ${key}`;
 
-function settle(kernel: Kernel, key: string, result: Element | undefined, error?: Element): void {
+function settle(kernel: Kernel, key: string, result: Element | undefined, error?: Element, isAnswered?: true): void {
   const answered = kernel.questions.get(key);
   invariant(answered !== undefined, 'a question has one answer');
   kernel.questions.delete(key);
-  answered(result, error);
+  answered(result, error, isAnswered);
 }
 
 /** Takes the answer to a question of the server.
@@ -94,6 +94,7 @@ export function takeAnswer(kernel: Kernel, iq: Element, from: Jid): boolean {
     key,
     iq.attrs.type === 'result' ? childElements(iq)[0] : undefined,
     iq.attrs.type === 'error' ? childElements(iq).find(({ name }) => name === 'error') : undefined,
+    true,
   );
   return true;
 }

@@ -136,6 +136,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'account.removing': ({ account }) => `the operator removes ${account}`,
   'errand.arrived': ({ errand }) => `an errand arrives: ${errand.type}`,
   'groups.changed': ({ groups }) => (groups === undefined ? 'accounts are looked up for the groups' : `the groups are ${Object.keys(groups).join(', ') || 'none'}`),
+  'call.made': ({ call }) => `the program calls ${call.type} for ${call.address}`,
   'config.changed': () => 'the operator reloads the configuration',
   'password.changed': ({ account, isDisabled }) =>
     (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),

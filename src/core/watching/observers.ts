@@ -9,6 +9,8 @@ export interface Watched {
   onFate: ((fate: Fate) => void) | undefined;
   onFollowUp: ((followUp: FollowUp) => void) | undefined;
   onRefusal: ((refusal: Refusal) => void) | undefined;
+  onMessage: Observer['onMessage'];
+  onCallResult: Observer['onCallResult'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
 }
@@ -26,6 +28,8 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onFate = toEach(all.flatMap((each) => each.onFate?.bind(each) ?? []));
     watched.onFollowUp = toEach(all.flatMap((each) => each.onFollowUp?.bind(each) ?? []));
     watched.onRefusal = toEach(all.flatMap((each) => each.onRefusal?.bind(each) ?? []));
+    watched.onMessage = toEach(all.flatMap((each) => each.onMessage?.bind(each) ?? []));
+    watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
   };

@@ -117,8 +117,12 @@ function ruleOf({ name, attrs: { xmlns = '' }, children }: Element): Rule {
   if (name === 'handshake' && xmlns === '') return 'word';
   if (name === 'presence' && xmlns === '') return 'presence';
   const payloads = children.filter((child) => typeof child !== 'string');
-  return name === 'iq' && payloads.every((payload) => actedOn.has(payload.attrs.xmlns ?? '')) ? 'keep' : 'dots';
+  return name === 'iq' && payloads.every(isActedOn) ? 'keep' : 'dots';
 }
+
+/** Of backend code's requests to a room, only the form of a new room; a post is people's text. */
+const isActedOn = ({ name, attrs: { xmlns = '' } }: Element): boolean =>
+  actedOn.has(xmlns) || (xmlns === NS.roomsBackend && name === 'create');
 
 function copyOf(element: Element, outerNamespace: string, outerRule: Rule): Element {
   const namespace = element.attrs.xmlns ?? outerNamespace;

@@ -32,6 +32,8 @@ export const NS = {
   muc: 'http://jabber.org/protocol/muc', // XEP-0045
   mucUser: 'http://jabber.org/protocol/muc#user',
   mucAdmin: 'http://jabber.org/protocol/muc#admin',
+  /** Requests that only the server itself sends to its rooms. */
+  roomsBackend: 'urn:waystate:rooms',
   mucOwner: 'http://jabber.org/protocol/muc#owner',
   mucRequest: 'http://jabber.org/protocol/muc#request',
   mucRoomConfig: 'http://jabber.org/protocol/muc#roomconfig',

@@ -43,12 +43,13 @@ test('observers: while nobody watches nothing is set that the core would have to
   const watched: Watched = {
     onTransition: undefined, onDecision: undefined, onFate: undefined,
     onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined,
+    onMessage: undefined, onCallResult: undefined,
   };
   const observe = observing(watched);
   const leave = observe({ onTransition: () => {} });
-  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(6).fill('undefined')]);
+  expect(Object.values(watched).map((told) => typeof told)).toEqual(['function', ...Array(8).fill('undefined')]);
   leave();
-  expect(Object.values(watched)).toEqual(Array(7).fill(undefined));
+  expect(Object.values(watched)).toEqual(Array(9).fill(undefined));
 });
 
 test('a decision names every route and what was known of it, who is eligible, and who of them was chosen (DESIGN D2)', async () => {

@@ -75,7 +75,8 @@ export const onlineAt = (host: Host): readonly BareJid[] =>
     .filter(({ exists, resources }) => exists === true && [...resources.values()].some(({ isDraining }) => !isDraining))
     .map(({ jid }) => jid);
 
-function* online(host: Host): Task<readonly BareJid[]> {
+/** The accounts with a session at any core. */
+export function* online(host: Host): Task<readonly BareJid[]> {
   const { home } = kernelOf(host);
   return [onlineAt(host), ...(home === undefined ? [] : yield* home.askOthers({ type: 'admin.online' }))].flat();
 }

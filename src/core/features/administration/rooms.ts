@@ -2,6 +2,7 @@
  *  XEP-0045 as well (rooms/state/access.ts), but clients offer those only to owners. @module */
 import { Element } from 'ltx';
 import type { Command, CommandCall, CommandResult, Host } from '../../kernel/feature.ts';
+import { answerTo } from '../../kernel/question.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { FormField } from '../../stanzas/forms.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -36,24 +37,14 @@ export const roomCommands: readonly Command[] = [
 
 /** Sends the request in the server's name, so that the answer comes back here and not to the administrator's client. */
 function* askRoom(host: Host, call: CommandCall, payload: Element, done: string): Task<CommandResult | StanzaError> {
-  const kernel = kernelOf(host);
   const [text = ''] = call.values.get(roomField.var) ?? [];
   const to = parseJid(text);
   if (to?.local === undefined || to.resource !== undefined || to.domain !== host.config.rooms?.domain)
     return new StanzaError('bad-request', `${text} is not the address of a room of this server.`);
-  const askedAt = kernel.at;
-  let refusal: Element | undefined;
-  yield* kernel.until((resume) =>
-    kernel.request({ to, type: 'set', payload }, (_result, error) => {
-      refusal = error;
-      resume();
-    }),
-  );
-  // The callback can't tell an empty result from no answer.
-  if (kernel.at - askedAt >= host.config.delays.requestTimeout)
-    return new StanzaError('service-unavailable', 'The room does not answer.');
-  if (refusal === undefined) return { note: `${done} ${to.bare}.` };
-  const condition = refusal.getChildElements()[0]?.name;
+  const answer = yield* answerTo(kernelOf(host), { to, type: 'set', payload });
+  if (!(answer instanceof StanzaError)) return { note: `${done} ${to.bare}.` };
+  const { condition } = answer;
+  if (condition === 'remote-server-timeout') return new StanzaError(condition, 'The room does not answer.');
   return condition === 'item-not-found' || condition === 'gone'
     ? new StanzaError('item-not-found', `There is no room ${to.bare}.`)
     : new StanzaError('not-allowed', `The room has refused the request (${condition}).`);

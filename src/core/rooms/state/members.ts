@@ -56,6 +56,9 @@ function announce(room: Room, user: BareJid, from: Affiliation, to: Affiliation)
   });
 }
 
+/** Whether a room must keep an owner (XEP-0045 §10.4). The server stands in for one in the rooms that it has made. */
+export const needsOwner = ({ creator, surroundings }: Room): boolean => creator !== surroundings.serverDomain;
+
 /** Users with an affiliation, in the order in which they got it. */
 export function withAffiliation(room: Room, affiliation: Affiliated['affiliation']): readonly (readonly [BareJid, Affiliated])[] {
   return [...room.affiliations].filter(([, each]) => each.affiliation === affiliation);

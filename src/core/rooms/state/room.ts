@@ -96,6 +96,8 @@ export interface Surroundings {
   readonly retentionMs?: number;
   /** Characters of one page of an archive. */
   readonly pageLength: number;
+  /** The domain of the server's accounts, from which the server itself sends. */
+  readonly serverDomain?: string;
   /** Whether a user administers the server. The server itself does, too. */
   isServerAdmin?(user: BareJid): boolean;
   /** Reports what a user has done to a room as an administrator of the server. */

@@ -13,7 +13,7 @@ import { answer, confirm, refuse } from '../state/answer.ts';
 import { textIn } from '../../stanzas/forms.ts';
 import { affiliate } from './invitations.ts';
 import { noteChange } from '../state/lifecycle.ts';
-import { withAffiliation } from '../state/members.ts';
+import { needsOwner, withAffiliation } from '../state/members.ts';
 import { isTaken, nickOf, occupantOf } from '../state/nick.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { affiliationOf, roleOf, sessionsOf, shownOf } from '../state/room.ts';
@@ -26,7 +26,8 @@ const isRole = (text: string | undefined): text is Role => text !== undefined &&
 
 /** A request of muc#admin. */
 export function receiveAdmin(room: Room, received: Received, query: Element): readonly Sent[] {
-  if (!may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
+  const isOwner = authorityOf(room, received.from.bare) === 'owner';
+  if (!isOwner && !may(room, received.from.bare, 'content')) return refuse(received, 'forbidden');
   const items = ownChildren(query, 'item');
   if (items.length === 0) return refuse(received, 'bad-request');
   if (items.length > room.surroundings.limits.items) return refuse(received, beyond(room.surroundings.limits.items, 'items of one request'));
@@ -102,7 +103,7 @@ function faultOf(room: Room, changes: readonly Change[]): StanzaError | undefine
     if (change.to.affiliation === 'none') after.delete(change.user);
     else after.set(change.user, change.to.affiliation);
   }
-  if (![...after.values()].includes('owner')) return new StanzaError('conflict');
+  if (needsOwner(room) && ![...after.values()].includes('owner')) return new StanzaError('conflict');
   const { affiliations: most } = room.surroundings.limits;
   return after.size > Math.max(most, room.affiliations.size) ? beyond(most, 'affiliations of one room') : undefined;
 }

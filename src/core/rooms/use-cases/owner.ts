@@ -17,7 +17,7 @@ import { configured, fieldsOf } from '../state/configuration-form.ts';
 import { formElement, formIn, readForm, textIn } from '../../stanzas/forms.ts';
 import type { Submitted } from '../../stanzas/forms.ts';
 import { advanceRoom } from '../state/lifecycle.ts';
-import { withAffiliation } from '../state/members.ts';
+import { needsOwner, withAffiliation } from '../state/members.ts';
 import { advanceOccupant } from '../state/occupants.ts';
 import { broadcastPresence } from '../state/presence.ts';
 import { affiliationOf, everybody, roleOf } from '../state/room.ts';
@@ -85,7 +85,7 @@ function listed(room: Room, submitted: Submitted): ReadonlyMap<BareJid, Affiliat
   if (lists.owner !== undefined) {
     for (const [user] of withAffiliation(room, 'owner')) if (!lists.owner.includes(user)) change(user, 'admin');
     for (const user of lists.owner) change(user, 'owner');
-    if (lists.owner.length === 0) return new StanzaError('conflict');
+    if (lists.owner.length === 0 && needsOwner(room)) return new StanzaError('conflict');
   }
   const added = [...changes.keys()].filter((user) => !room.affiliations.has(user)).length;
   const { affiliations: most } = room.surroundings.limits;

@@ -5,6 +5,7 @@ import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { receiveAdmin } from './admin.ts';
 import { answer, refuse, rules } from '../state/answer.ts';
+import { receiveBackend } from './backend.ts';
 import { receiveCard } from './card.ts';
 import { receiveInfo, receiveItems } from './disco.ts';
 import { receiveAvailable } from './enter.ts';
@@ -76,6 +77,7 @@ const handlers: Readonly<Record<string, { readonly types: string; readonly handl
   [NS.discoItems]: { types: 'get', handle: receiveItems },
   [NS.mucAdmin]: { types: 'get set', handle: receiveAdmin },
   [NS.mucOwner]: { types: 'get set', handle: receiveOwner },
+  [NS.roomsBackend]: { types: 'set', handle: receiveBackend },
   [NS.register]: { types: 'get set', handle: receiveRegistration },
   [NS.vcardTemp]: { types: 'get set', handle: receiveCard },
   [NS.ping]: { types: 'get', handle: (_room, received) => answer(received, null) },

@@ -1,0 +1,28 @@
+/** What backend code asks of a core and waits for, as data: the order `call.made`, and its result. All of it is JSON,
+ *  since a cluster carries a call to the home of its address. Not here: how a call is carried out (backend/), the
+ *  promises around it (src/embedded). @module */
+import type { BareJid, StanzaErrorCondition } from '../../machines/vocabulary.ts';
+
+/** A request of backend code. `createServer` offers each as a method. */
+export type Call =
+  /** Sends the message in `xml` to `address`. The value is its `Fate`, or null if it has none after `timeoutMs`. */
+  | { readonly type: 'message.send'; readonly address: string; readonly xml: string; readonly timeoutMs: number }
+  /** Sends the IQ in `xml` to a room, in the server's name. The value is the result's payload as XML, or null. */
+  | { readonly type: 'room.request'; readonly address: BareJid; readonly xml: string }
+  /** Carries out the roster set in `xml` for an account (RFC 6121 §2.1.5). The value is null. */
+  | { readonly type: 'roster.set'; readonly address: BareJid; readonly xml: string }
+  /** Sends a subscription stanza in the name of an account (RFC 6121 §3). The value is null. */
+  | {
+      readonly type: 'subscription.send';
+      readonly address: BareJid;
+      readonly contact: BareJid;
+      readonly kind: 'subscribe' | 'subscribed';
+    }
+  /** The value has an account's sessions, and its roster items if asked for; it is null without such an account. */
+  | { readonly type: 'account.describe'; readonly address: BareJid; readonly withContacts: boolean }
+  /** The value lists the accounts that have a session. `address` is the domain. */
+  | { readonly type: 'accounts.online'; readonly address: string };
+
+/** What has come of a {@link Call}: its value, or why it was refused. */
+export type CallResult =
+  { readonly value: unknown } | { readonly condition: StanzaErrorCondition; readonly text?: string | undefined };

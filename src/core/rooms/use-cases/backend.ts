@@ -1,0 +1,66 @@
+/** What backend code does with a room and XEP-0045 has no request for: create it without joining, post to it without
+ *  being an occupant, and read its settings and affiliations at once. The requests come from the server's own domain,
+ *  which nobody else can use. For all else the server has an owner's authority (state/access.ts). @module */
+import { Element } from 'ltx';
+import { StanzaError } from '../../stanzas/error.ts';
+import { formElement } from '../../stanzas/forms.ts';
+import { childIn, ownChildren } from '../../stanzas/stanza.ts';
+import { NS } from '../../xml/namespaces.ts';
+import { answer, refuse } from '../state/answer.ts';
+import { fieldsOf } from '../state/configuration-form.ts';
+import { messageIdOf, occupantIdElement, occupantIdOf } from '../state/identifiers.ts';
+import { nickOf } from '../state/nick.ts';
+import { occupantJid } from '../state/room.ts';
+import type { Received, Room, Sent, Surroundings } from '../state/room.ts';
+import { broadcast } from './messages.ts';
+import { receiveOwner } from './owner.ts';
+
+const isFromServer = ({ serverDomain }: Surroundings, { from }: Received): boolean => from.bare === serverDomain;
+
+/** Whether a stanza is the server's request for a new room. */
+export const isCreation = (surroundings: Surroundings, received: Received): boolean =>
+  isFromServer(surroundings, received)
+  && received.stanza.attrs.type === 'set'
+  && childIn(received.stanza, 'create', NS.roomsBackend) !== undefined;
+
+/** A request of the namespace for backend code. To others it is as unknown as any. */
+export function receiveBackend(room: Room, received: Received, payload: Element): readonly Sent[] {
+  if (!isFromServer(room.surroundings, received)) return refuse(received, 'service-unavailable');
+  switch (payload.name) {
+    case 'create':
+      // Only the room that the service has just made for this request is locked and empty.
+      return room.isLocked && room.occupants.size === 0
+        ? receiveOwner(room, received, payload)
+        : refuse(received, 'conflict');
+    case 'post':
+      return post(room, received, payload);
+    case 'describe':
+      return answer(received, describe(room));
+    default:
+      return refuse(received, 'bad-request');
+  }
+}
+
+/** The answer goes out behind the message, and so only once that is archived. */
+function post(room: Room, received: Received, payload: Element): readonly Sent[] {
+  const { from, at } = received;
+  const [message] = ownChildren(payload, 'message');
+  if (message === undefined) return refuse(received, 'bad-request');
+  const nick = payload.attrs.nick === undefined ? undefined : nickOf(payload.attrs.nick, room.surroundings.limits);
+  if (nick instanceof StanzaError) return refuse(received, nick);
+  room.identified += 1;
+  const said = new Element('message', {
+    from: nick === undefined ? room.jid.bare : occupantJid(room, nick.nick),
+    id: message.attrs.id ?? messageIdOf(at, room.identified),
+    type: 'groupchat',
+  });
+  said.children = [...message.children, occupantIdElement(occupantIdOf(room.key, from.bare))];
+  return [broadcast(room, said, from.bare, at), ...answer(received, null)];
+}
+
+function describe({ configuration, affiliations, surroundings: { limits } }: Room): Element {
+  const description = new Element('describe', { xmlns: NS.roomsBackend });
+  description.cnode(formElement('result', NS.mucRoomConfig, fieldsOf(configuration, limits, true)));
+  for (const [jid, { affiliation }] of affiliations) description.c('item', { jid, affiliation });
+  return description;
+}

@@ -1,0 +1,61 @@
+/** Turns the calls of backend code into orders for the core, and their results into promises. Not here: what the core
+ *  does with them (src/core/backend). @module */
+import type { StanzaErrorCondition } from '../../machines/vocabulary.ts';
+import type { ServerParts } from '../cli/serve/program-parts.ts';
+import type { Call, CallResult } from '../core/call.ts';
+import { BackendError } from './backend-error.ts';
+
+const stopped = { condition: 'service-unavailable', text: 'The server has been stopped.' } as const;
+
+/** The calls of one server. They reach the core in the order in which they are made. */
+export class Calls {
+  readonly #feed: ServerParts['feed'];
+  readonly #waiting = new Map<number, (result: CallResult) => void>();
+  #lastId = 0;
+  #isRefusing = false;
+
+  constructor({ engine, feed }: ServerParts) {
+    this.#feed = feed;
+    engine.driven.core.observe?.({ onCallResult: ({ id, result }) => this.#waiting.get(id)?.(result) });
+  }
+
+  /** @returns the value that src/core/call.ts describes for the call
+   *  @throws (rejects) BackendError */
+  async make<Value>(call: Call): Promise<Value> {
+    this.requireRunning();
+    const id = (this.#lastId += 1);
+    const result = await new Promise<CallResult>((resolve) => {
+      this.#waiting.set(id, resolve);
+      this.#feed({ type: 'call.made', id, call });
+    });
+    this.#waiting.delete(id);
+    if ('value' in result) return result.value as Value;
+    throw new BackendError(result.condition, `${call.address}: ${result.text ?? result.condition}`);
+  }
+
+  /** @throws BackendError once the server stops */
+  requireRunning(): void {
+    if (this.#isRefusing) throw new BackendError(stopped.condition, stopped.text);
+  }
+
+  /** Refuses new calls, and rejects those that have no result when the server has stopped. */
+  async during(stop: () => Promise<void>): Promise<void> {
+    this.#isRefusing = true;
+    try {
+      await stop();
+    } finally {
+      for (const settle of this.#waiting.values()) settle(stopped);
+    }
+  }
+}
+
+/** Whether a call succeeds; false when it is refused with one of these conditions. */
+export function succeeds(call: Promise<unknown>, ...expected: readonly StanzaErrorCondition[]): Promise<boolean> {
+  return call.then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof BackendError && expected.includes(error.condition)) return false;
+      throw error;
+    },
+  );
+}

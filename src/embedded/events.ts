@@ -1,0 +1,42 @@
+/** The events of a server. A listener runs after the core's step, so it may call the server, and its failure hurts
+ *  nobody. @module */
+import type { Fate, Observer } from '../core/kernel/observer.ts';
+import { pack, unpack } from '../core/xml/packed.ts';
+import type { Log } from '../runtime/log.ts';
+import { viewOf, type Message } from './messages.ts';
+
+/** The events, each with what its listeners get.
+ *  @public */
+export interface ServerEvents {
+  /** A message of a client, another server or a component has passed the filter, and is archived, stored or on its
+   *  way. Not for errors, for what is bounced or dropped at once, or for what the program sends. */
+  readonly message: Message;
+  /** What has become of a message, and why; also of each copy that a room sends. */
+  readonly fate: Fate;
+  /** An account has been removed, whoever has asked for it. */
+  readonly accountRemoved: string;
+}
+
+/** For each event, the observer that reports it. */
+const observers: { readonly [E in keyof ServerEvents]: (emit: (value: ServerEvents[E]) => void) => Observer } = {
+  message: (emit) => ({ onMessage: (message) => emit(viewOf({ ...message, stanza: copyOf(message.stanza) })) }),
+  fate: (emit) => ({ onFate: emit }),
+  accountRemoved: (emit) => ({ onRemoval: ({ account, outcome }) => void (outcome === 'removed' && emit(account)) }),
+};
+
+const copyOf = (stanza: Message['stanza']): Message['stanza'] => unpack(structuredClone(pack(stanza)));
+
+/** Adds a listener.
+ *  @returns the function that removes it
+ *  @internal */
+export function listen<E extends keyof ServerEvents>(
+  { observe, log }: { readonly observe: (observer: Observer) => () => void; readonly log: Log },
+  event: E,
+  listener: (value: ServerEvents[E]) => unknown,
+): () => void {
+  if (!Object.hasOwn(observers, event))
+    throw new TypeError(`there is no event '${event}'; these are: ${Object.keys(observers).join(', ')}`);
+  if (typeof listener !== 'function') throw new TypeError('a listener is a function');
+  const failed = (error: unknown): void => log.error({ err: error, event }, 'a listener has failed');
+  return observe(observers[event]((value) => void Promise.resolve(value).then(listener).catch(failed)));
+}

@@ -1,0 +1,143 @@
+/** Starts the server of `waystate serve` with what a program adds, and puts the API for backend code around it.
+ *  @module */
+import type { Config } from '../cli/config/config.ts';
+import type { ServerSettings } from '../cli/config/settings.ts';
+import { explainError } from '../cli/data/server-error.ts';
+import { cleanUp } from '../cli/serve/cleanup.ts';
+import { hasHealthPort } from '../cli/serve/engine.ts';
+import { LogFile } from '../cli/serve/log-file.ts';
+import { createLog, type LeveledLog } from '../cli/serve/log.ts';
+import { startHere } from '../cli/serve/processes.ts';
+import type { Program, ServerParts } from '../cli/serve/program-parts.ts';
+import { Reloader, type Reloaded } from '../cli/serve/reload.ts';
+import type { RunningServer } from '../cli/serve/serve.ts';
+import { parseJid } from '../core/stanzas/jid.ts';
+import { textOfMetrics } from '../runtime/driver/metrics.ts';
+import type { Log } from '../runtime/log.ts';
+import { stanzaOf } from '../runtime/stanza-of.ts';
+import { serverAccounts } from './accounts.ts';
+import { Calls } from './calls.ts';
+import { serverContacts } from './contacts.ts';
+import { listen } from './events.ts';
+import { filterExtension, sendMessage } from './messages.ts';
+import { configOf, splitOptions, type EmbeddedServerOptions, type OwnOptions } from './options.ts';
+import { serverRooms } from './rooms.ts';
+import type { EmbeddedServer } from './server.ts';
+import { attach, describeHttp } from './shared-http.ts';
+
+/** A started server, and what it was started with. */
+interface Started {
+  readonly own: OwnOptions;
+  readonly settings: ServerSettings;
+  readonly config: Config;
+  readonly log: Log;
+  readonly setLevel: LeveledLog['setLevel'] | undefined;
+  readonly running: RunningServer;
+  readonly parts: ServerParts;
+}
+
+/** One for all servers of the process, so that their lines don't mix. */
+let standardError: LogFile | undefined;
+
+export async function start(options: EmbeddedServerOptions): Promise<EmbeddedServer> {
+  const { own, settings } = splitOptions(options);
+  const warnings: string[] = [];
+  const config = configOf(settings, own, (sentence) => warnings.push(sentence));
+  const { log, setLevel } = own.log === undefined ? defaultLog(config) : { log: own.log, setLevel: undefined };
+  for (const sentence of warnings) log.warn({}, sentence);
+  const { promise: parts, resolve: onStarted } = Promise.withResolvers<ServerParts>();
+  const running = await startHere(config, { log, program: { ...programOf(own), onStarted } }).catch(
+    (cause: unknown) => {
+      throw new Error(explainError(cause, config), { cause });
+    },
+  );
+  log.info({ domain: config.domain, ...running.addresses }, 'serving');
+  return serverOf({ own, settings, config, log, setLevel, running, parts: await parts });
+}
+
+function defaultLog({ logLevel: level }: Config): Pick<Started, 'log' | 'setLevel'> {
+  const log = createLog({ level, plain: process.stderr.isTTY, destination: (standardError ??= new LogFile(2)) });
+  return { log, setLevel: (next) => log.setLevel(next) };
+}
+
+function programOf(own: OwnOptions): Omit<Program, 'onStarted'> {
+  const { extensions = [], filter, authenticator, store, http, metrics = false } = own;
+  return {
+    extensions: filter === undefined ? extensions : [...extensions, filterExtension(filter, own.filterTimeoutMs)],
+    authenticator: typeof authenticator === 'object' ? () => authenticator : authenticator,
+    http: http && describeHttp(http),
+    isCounted: metrics,
+    store,
+  };
+}
+
+function serverOf(started: Started): EmbeddedServer {
+  const { own, config, log, running, parts } = started;
+  const { domain } = config;
+  const calls = new Calls(parts);
+  const detach = own.http && attach(own.http, parts.runtime);
+  const observe: EmbeddedServer['observe'] = (observer) => parts.engine.driven.core.observe?.(observer) ?? (() => {});
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => (stopping ??= calls.during(() => running.stop()).finally(detach));
+  return {
+    domain,
+    addresses: running.addresses,
+    inspector: running.inspector,
+    accounts: serverAccounts(domain, parts, calls, log),
+    contacts: serverContacts(domain, calls),
+    rooms: serverRooms(config, calls),
+    sendMessage: (message) => sendMessage(domain, calls, message),
+    send: (stanza) => parts.runtime.send(unlessJoin(stanzaOf(stanza), config)),
+    on: (event, listener) => listen({ observe, log }, event, listener),
+    observe,
+    async metrics() {
+      if (own.metrics !== true && !hasHealthPort(config)) throw new Error('Pass metrics: true to createServer.');
+      return textOfMetrics(await parts.engine.metrics());
+    },
+    reload: reloading(started, calls),
+    failure: (running.failure ?? new Promise<never>(() => {})).then(async (error) => {
+      log.error({ err: error }, 'the store has failed; closing all sessions');
+      await stop().catch(() => {});
+      return error;
+    }),
+    stop,
+  };
+}
+
+/** The program has no session that could stay in a room: the room would end with the first error that it gets back. */
+function unlessJoin(stanza: ReturnType<typeof stanzaOf>, { rooms }: Config): ReturnType<typeof stanzaOf> {
+  const { type, to = '' } = stanza.attrs;
+  if (stanza.name === 'presence' && type === undefined && parseJid(to)?.domain === rooms.domain)
+    throw new TypeError("a program can't join a room; use rooms.create and rooms.post");
+  return stanza;
+}
+
+function reloading({ own, settings, config, log, setLevel, running }: Started, calls: Calls): EmbeddedServer['reload'] {
+  const reloader = new Reloader(config, log, async (changed) => {
+    await running.reconfigure(changed);
+    setLevel?.(changed.logLevel);
+  });
+  let given = settings;
+  async function reload(changes: ServerSettings): Promise<Reloaded> {
+    calls.requireRunning();
+    let reloaded: Reloaded = { applied: [], needsRestart: [] };
+    const takeKeys = async (): Promise<void> => {
+      const next = { ...given, ...changes };
+      reloaded = await reloader.take(configOf(next, own, (sentence) => log.warn({}, sentence)));
+      given = next;
+    };
+    // As with SIGHUP, a renewed certificate doesn't wait for the repair of a mistake in the keys.
+    await cleanUp(
+      takeKeys,
+      () => running.renewCertificates(),
+      () => running.readGroups?.(),
+    );
+    return reloaded;
+  }
+  let last: Promise<unknown> = Promise.resolve();
+  return (changes = {}) => {
+    const next = last.then(() => reload(changes));
+    last = next.catch(() => {});
+    return next;
+  };
+}
