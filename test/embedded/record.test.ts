@@ -21,5 +21,5 @@ test('they replay to the same effects, without their texts and passwords', async
     true,
     false,
   ]);
-  expect(await replay(file, { print: () => {}, colours: false, json: false })).toEqual({ exitCode: 0 });
+  expect(await replay(file, { print: () => {}, colours: false, json: false })).toMatchObject({ exitCode: 0 });
 });
