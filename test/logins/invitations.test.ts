@@ -201,11 +201,13 @@ test("a user's link approves one subscription request, and creates no account (X
   expect(await command(juliet, 'invite')).toEqual({ error: 'resource-constraint' });
 });
 
-test('the invitations of a removed account are void, also when its name is taken again', async () => {
+test('the invitations of a disabled or removed account are void, also when its name is taken again', async () => {
   const { config, address } = await serve(configWith({ invitations: { users: 'accounts' } }));
   await add(config, 'juliet');
   const link = (await command(await online(address, 'juliet'), 'invite'))['uri']!;
   expect(link).toMatch(/;ibr=y$/);
+  await withAccounts(config, new KeptLog(), (accounts) => accounts.setDisabled(jid('juliet'), true));
+  expect(await accept(address, link, 'romeo')).toBe('item-not-found');
   await withAccounts(config, new KeptLog(), (accounts) => accounts.remove(jid('juliet')));
   await add(config, 'juliet');
   const fresh = (await command(await online(address, 'juliet'), 'invite'))['uri']!;

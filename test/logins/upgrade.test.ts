@@ -1,8 +1,11 @@
 /** A server with imported accounts: its offer, its status, and the tasks that add keys (XEP-0480). @module */
 import { pbkdf2Sync, randomUUID } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { listLackingKeys } from '../../src/cli/commands/account.ts';
+import { replay } from '../../src/cli/commands/replay.ts';
 import { showStatus } from '../../src/cli/commands/status.ts';
 import { withAccounts } from '../../src/cli/control/account-access.ts';
 import { credentialsFrom } from '../../src/core/store/keys.ts';
@@ -18,8 +21,8 @@ const next = `<next ${sasl2} task="UPGR-SCRAM-SHA-256"/>`;
 const hashOf = (data: string) =>
   `<task-data ${sasl2}><hash xmlns="urn:xmpp:scram-upgrade:0">\n${data}\n</hash></task-data>`;
 
-async function imported() {
-  const config = configWith();
+async function imported(settings?: object) {
+  const config = configWith(settings);
   const accounts = { alice: prosodyKeys('rabbit-hole-1'), bob: ejabberdKeys('two words'), locked: {} };
   await withAccounts(config, new KeptLog(), async ({ add }) => {
     for (const [name, keys] of Object.entries(accounts))
@@ -74,6 +77,18 @@ test('a client adds the missing keys after its login; when all have them, SCRAM-
   const restarted = await serve(config);
   expect(String((await stranger(restarted.address)).features)).not.toContain('UPGR');
   await (await Visitor.logIn(restarted.address, 'alice', 'rabbit-hole-1', { hash: 'sha256' })).leave();
+});
+
+test('a trace of an upgrade has no keys, and replays', async () => {
+  const { data: directory } = configWith();
+  const { address, stop } = await imported({ record: { directory, bodies: true } });
+  const { connection } = await logIn(address, upgrade);
+  const secrets = [(await connection.ask(next)).getChildText('salt')!, encode('x'.repeat(32))];
+  expect((await connection.ask(hashOf(secrets[1]!))).name).toBe('success');
+  await stop();
+  const trace = join(directory, readdirSync(directory)[0]!);
+  for (const secret of secrets) expect(readFileSync(trace, 'utf8')).not.toContain(secret);
+  expect(await replay(trace, { json: false, print: () => {}, colours: false })).toMatchObject({ exitCode: 0 });
 });
 
 test('there is no task without the password or without asking, and a wrong answer changes nothing', async () => {

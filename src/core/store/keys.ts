@@ -2,11 +2,11 @@
  *  Not here: how keys are derived and checked (runtime/sasl). @module */
 import type { Credentials, ScramKeys } from './store.ts';
 
-/** The mechanisms for which keys are kept, weakest first; a mechanism and its -PLUS variant share them. */
-export const scramFamilies = ['SCRAM-SHA-1', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+/** A SCRAM mechanism for which keys are kept; it shares them with its -PLUS variant. */
+export type ScramFamily = keyof Credentials;
 
-/** The name of a SCRAM mechanism without -PLUS. */
-export type ScramFamily = (typeof scramFamilies)[number];
+/** All of them, weakest first. */
+export const scramFamilies: readonly ScramFamily[] = ['SCRAM-SHA-1', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 /** The keys that an account has. */
 export type KeySet = Readonly<Partial<Record<ScramFamily, ScramKeys>>>;

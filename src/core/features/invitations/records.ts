@@ -5,6 +5,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { isDisabledMark, readDisabled } from '../../accounts/disabled.ts';
 import { StanzaError } from '../../stanzas/error.ts';
 import type { ItemRecord } from '../../store/node-operations.ts';
 import { ask } from '../../store/task.ts';
@@ -63,13 +64,14 @@ export function* issue(domain: string, invitation: Invitation, limit = Infinity)
   return undefined;
 }
 
-/** The invitation of a token, if it is open at this time and its contact's account is still the same. */
+/** The invitation of a token, if it is open at this time and its contact is neither removed nor disabled. */
 export function* find(domain: string, token: string, at: number): Task<Invitation | undefined> {
   const [invitation] = yield* read(domain, idOf(token));
   if (invitation === undefined || invitation.expires <= at) return undefined;
   if (invitation.contact === undefined) return invitation;
-  const since = yield* inviterSince(accountAt(domain, invitation.contact));
-  return since !== undefined && since <= invitation.at ? invitation : undefined;
+  const contact = accountAt(domain, invitation.contact);
+  const isSame = ((yield* inviterSince(contact)) ?? Infinity) <= invitation.at;
+  return isSame && !isDisabledMark(yield* ask(readDisabled(contact))) ? invitation : undefined;
 }
 
 /** Removes an invitation; false if somebody else has done so first. */
