@@ -10,10 +10,12 @@ import type { Derivation, Task } from '../store/task.ts';
 
 interface Pending {
   readonly stream: StreamId | undefined;
-  readonly operation?: StoreRequest;
-  replied(reply: StoreReply | Credentials): void;
-  failed(): void;
+  operation?: StoreRequest | undefined;
+  replied: (reply: StoreReply | Credentials) => void;
+  failed: () => void;
 }
+
+const nothing = (): void => {};
 
 /** A task that runs, and the last request that was made before it began. */
 interface Work<R> {
@@ -154,6 +156,12 @@ export class TaskRunner {
     const pending = this.#pending.get(request);
     this.#pending.delete(request);
     this.concerned = pending?.stream;
-    return pending;
+    if (pending === undefined) return undefined;
+    const taken = { ...pending };
+    // The tables that a Map has outgrown keep their entries until V8's next full collection. Through them, each task
+    // and its stanza would be copied into the old generation.
+    pending.operation = undefined;
+    pending.replied = pending.failed = nothing;
+    return taken;
   }
 }
