@@ -21,6 +21,8 @@ export function ownersOf(request: AnyRequest): readonly string[] | undefined {
       // It also changes what the nodes of others say of the account.
       return undefined;
     default:
+      // A home holds its requests to others back until its notes are durable, so notes have turns of their own.
+      if ('shard' in request && 'owner' in request) return [`notes of ${request.owner}`, request.owner];
       if ('account' in request) return [request.account];
       if ('room' in request) return [request.room];
       return 'owner' in request ? [request.owner] : undefined;

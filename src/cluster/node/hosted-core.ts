@@ -149,7 +149,7 @@ export class HostedCore {
     const { at } = this.#context;
     const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);
     for (const effect of effects)
-      if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked();
+      if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked(effect.request);
     // The core is not stepped again before the whole batch is under way.
     let later: (() => void)[] | undefined;
     for (const effect of effects) {
@@ -272,7 +272,7 @@ export class HostedCore {
     this.#context.request(effect, (input) => {
       this.#requests -= 1;
       if (!this.#isDropped && effect.type === 'store' && operationOf(effect).op === 'note.write')
-        this.sender.noteWritten();
+        this.sender.noteWritten(effect.request);
       this.feed({ ...input, request: effect.request });
     });
   }

@@ -34,9 +34,9 @@ export class RequestSender {
   readonly #byId = new Map<number, ShardQueue>();
   /** By shard, the epoch of the last home that has said that it has moved. */
   readonly #moved = new Map<number, number>();
-  /** The number of note writes that were requested, and of those that the store has answered. */
-  #notes = 0;
-  #written = 0;
+  /** The request that writes the newest note, and those that the store has not answered, the oldest first. */
+  #lastNote = 0;
+  readonly #unwritten = new Set<number>();
   readonly #held = new Set<{ readonly behind: number; readonly send: () => void }>();
 
   constructor(context: NodeContext, { shard, epoch }: Address) {
@@ -111,24 +111,26 @@ export class RequestSender {
     }
   }
 
-  noteAsked(): void {
-    this.#notes += 1;
+  /** @param request its number is higher than those of earlier notes */
+  noteAsked(request: number): void {
+    this.#unwritten.add((this.#lastNote = request));
   }
 
-  /** Sends what has waited for a note. The store answers in order; a failed write counts too, so that messages keep
-   *  flowing. */
-  noteWritten(): void {
-    this.#written += 1;
+  /** Sends what has waited for a note. The store may answer the notes of different accounts in any order. A failed
+   *  write counts too, so that messages keep flowing. */
+  noteWritten(request: number): void {
+    this.#unwritten.delete(request);
+    const [oldest = Infinity] = this.#unwritten;
     for (const held of this.#held) {
-      if (held.behind > this.#written) return;
+      if (held.behind >= oldest) return;
       this.#held.delete(held);
       held.send();
     }
   }
 
   #behindNotes(send: () => void): void {
-    if (this.#written === this.#notes) send();
-    else this.#held.add({ behind: this.#notes, send });
+    if (this.#unwritten.size === 0) send();
+    else this.#held.add({ behind: this.#lastNote, send });
   }
 
   #send(id: number, shard: number, pending: PendingRequest): void {
