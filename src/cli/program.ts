@@ -434,7 +434,7 @@ async function inviteSomebody(
   // Loaded only here: the other commands draw no QR code.
   const { invite } = await import('./commands/invite.ts');
   const hasDomain = args.file !== undefined || 'domain' in args.options;
-  return invite(loadConfig(args), name, { ...options, hasDomain, colours: process.stdout.isTTY === true });
+  return invite(loadConfig(args, warn), name, { ...options, hasDomain, colours: process.stdout.isTTY === true });
 }
 
 async function moveDomain(...given: Parameters<typeof moveAccounts>): Promise<Outcome> {

@@ -15,6 +15,7 @@ const straightQuotes = 'Write a straight quotation mark (") instead.';
 const strayCharacters: readonly (readonly [pattern: RegExp, name: string, hint: string])[] = [
   [/^#/, 'a #', 'Begin a comment with // instead.'],
   [/[\u2018-\u201f\u00ab\u00bb]/, 'a curly quotation mark', straightQuotes],
+  [/^`/, 'a backtick', 'Remove the lines with ``` that came with a copied example.'],
   [/^'/, 'a single quotation mark', 'Write a double quotation mark (") instead.'],
   [/[\u00a0\u2007\u202f]/, 'a no-break space', 'Write an ordinary space instead.'],
   [/[\p{Z}\p{Cf}]/u, 'an invisible character', 'Delete it, or write an ordinary space instead.'],

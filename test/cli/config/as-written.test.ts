@@ -95,6 +95,7 @@ test.each([
   ["{ 'domain': 'a' }", 'has a single quotation mark (U+0027)'],
   ['{ "memory":\u00a0true }', 'has a no-break space (U+00A0), which JSON does not allow. Write an ordinary space'],
   ['{ \u200b"memory": true }', 'has an invisible character (U+200B)'],
+  ['```json\n{}\n```', 'has a backtick (U+0060)'],
   ['{ memory: True }', 'Put keys and texts in double quotation marks'],
 ])('%j is refused with its cause', (text, message) => {
   expect(() => parseConfig(text, 'c.json')).toThrow(message);
