@@ -117,10 +117,11 @@ export function configOf(
 }
 
 /** Leaves out what a store doesn't keep. The runtime logs it. */
-function withinMeansOf(store: Store, { archive, pubsub, ...rest }: Config): Config {
+function withinMeansOf(store: Store, { archive, pubsub, invitations, ...rest }: Config): Config {
   return {
     ...rest,
     ...('keepsArchives' in store && archive && { archive }),
     ...('keepsNodes' in store && pubsub && { pubsub }),
+    ...('keepsNodes' in store && invitations && { invitations }),
   };
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { Attribute, Change, Client } from 'ldapts';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { checkLdap } from '../../src/cli/check/ldap.ts';
 import { parseConfig } from '../../src/cli/config/config.ts';
 import { directoryOf } from '../../src/cli/serve/start-ldap.ts';
 import { pair } from '../operators/pair.ts';
@@ -132,6 +133,12 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
       await stop();
     }
     await expect(served({ filter: '(uid=' })).rejects.toThrow('ldap.filter is not an LDAP filter');
+  });
+
+  test('waystate check tries the search', async () => {
+    expect(await checkLdap(configWith(settingsWith()))).toMatchObject([{ level: 'ok' }]);
+    const [finding] = await checkLdap(configWith(settingsWith({ bindDn: dnOf(0) })));
+    expect(`${finding?.level} ${finding?.text}`).toMatch(/^error .*refuses ldap\.bindDn/);
   });
 
   test('while the directory is down, logins fail as temporary and sessions go on', async () => {

@@ -4,6 +4,7 @@ import { ownerOf } from '../../stores/sqlite/owner.ts';
 import { checkCertificate } from '../check/certificate.ts';
 import { checkDns, PublicDns } from '../check/dns.ts';
 import { ok, warning, type Finding } from '../check/finding.ts';
+import { checkLdap } from '../check/ldap.ts';
 import { checkNamedFiles } from '../check/named-files.ts';
 import { checkPorts } from '../check/ports.ts';
 import { checkProxy } from '../check/proxy.ts';
@@ -30,6 +31,7 @@ export async function check(args: ConfigArguments, resolver?: string): Promise<O
     ['DNS', await checkDns(config, dns)],
     ['Ports', await checkPorts(config, isRunning)],
     ['Store', await checkStore(config)],
+    ['LDAP', await checkLdap(config)],
     ['Proxy', await checkProxy(config, dns, isRunning)],
   ];
   const count = (wanted: Finding['level']): number =>
