@@ -97,7 +97,12 @@ export function configOf(
   warn: (sentence: string) => void,
 ): Config {
   const [file, given] = [sourcesIn(configFile), programSource(settings)];
-  const usual = programSource(http === undefined ? {} : { ports: { http: false, https: false } }, file[0]?.directory);
+  const defaults = {
+    ...(http && { ports: { http: false, https: false } }),
+    // An invited user would choose a password that the program's authenticator knows nothing of.
+    ...(authenticator && { invitations: { enabled: false } }),
+  };
+  const usual = programSource(defaults, file[0]?.directory);
   // As on the command line, a place for the data replaces the file's `memory`.
   const hasPlace = 'data' in given.value || (given.value['store'] && 'url' in storeIn(given.value));
   const top = hasPlace ? { ...given, value: { memory: false, ...given.value } } : given;

@@ -92,6 +92,8 @@ describe('what a program adds', () => {
     const juliet = await connect();
     await juliet.logIn('juliet', 'token');
     expect(String(await juliet.ask(info))).toContain('urn:example:motto');
+    const change = '<query xmlns="jabber:iq:register"><username>juliet</username><password>new</password></query>';
+    expect(String(await juliet.ask(`<iq id="p" type="set">${change}</iq>`))).toContain('service-unavailable');
     expect([await server.accounts.list(), logged('warn').join()]).toEqual([
       ['juliet@localhost'],
       expect.not.stringContaining('mechanism'),

@@ -145,11 +145,14 @@ function federationOf({
   };
 }
 
-export function featuresOf(config: Config): readonly Feature[] {
+/** @param hasOwnLogins whether a program's authenticator decides who logs in */
+export function featuresOf(config: Config, hasOwnLogins = false): readonly Feature[] {
+  // A directory or a program has the passwords, and users change them there.
+  const setsPasswords = config.registration || config.invitations?.enabled === true;
+  const hasPasswords = config.ldap === undefined && (!hasOwnLogins || setsPasswords);
   return [
     ...standardFeatures.filter(({ name }) => config.without?.includes(name) !== true),
-    // A directory has the passwords, and users change them there.
-    ...(config.ldap === undefined ? [config.registration ? register(registrationOf(config)) : passwordChange] : []),
+    ...(hasPasswords ? [config.registration ? register(registrationOf(config)) : passwordChange] : []),
   ];
 }
 

@@ -77,7 +77,8 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
   // The core takes asynchronous extensions; to the recorder, which needs only names, they are like others.
-  const features = [...featuresOf(config), ...((program?.extensions ?? []) as readonly Feature[])];
+  const extensions = (program?.extensions ?? []) as readonly Feature[];
+  const features = [...featuresOf(config, program?.authenticator !== undefined), ...extensions];
   const isCounted = hasHealthPort(config) || program?.isCounted === true;
   const parts = { coreConfig, features, isCounted, log, servesOperators, phase, atStop };
   const engine = watchingStore(await startEngine(config, cluster, parts), store);
