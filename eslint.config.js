@@ -26,7 +26,6 @@ const exceptions = [
   'src/cli/terminal/printable.ts',
   'src/cli/serve/start-core.ts',
   'src/core/features/roster.ts',
-  'src/core/federation/component.ts',
   'src/core/index.ts',
   'src/core/rooms/state/configuration.ts',
   'src/core/rooms/state/occupants.ts',

@@ -29,6 +29,10 @@ export class Recent<V> {
     return this.#values.get(kept(key));
   }
 
+  get size(): number {
+    return this.#values.size;
+  }
+
   has(key: string): boolean {
     return this.#values.has(kept(key));
   }

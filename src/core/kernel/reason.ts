@@ -28,6 +28,8 @@ export type FateReason =
   | { readonly code: 'acknowledged' }
   /** Delivered: it was handed to a session whose client doesn't acknowledge. */
   | { readonly code: 'written' }
+  /** Delivered: a chat state for an inactive client, which gets only the latest of each sender (XEP-0352). */
+  | { readonly code: 'deferred' }
   /** Stored: no session takes it. `optedOut` lists the connected sessions with a negative priority. */
   | { readonly code: 'offline'; readonly optedOut: readonly string[] }
   /** Routed: a room of this server has accepted it. */

@@ -15,7 +15,7 @@ import { NS } from '../xml/namespaces.ts';
 import { decideAgain } from './deliver.ts';
 import { advanceDelivery, isBehind } from './delivery.ts';
 import { holdFirst, resume, sendersOf } from './held.ts';
-import { followUp } from './report.ts';
+import { reportReturn } from './report.ts';
 
 /** Whether the delivery machine knows that the socket of a resource takes no more. */
 const isCongested = ({ delivery }: Resource): boolean => delivery.value === 'congested' || delivery.context.isCongested;
@@ -39,7 +39,7 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
   const resource = kernel.sockets.get(stream);
   if (resource === undefined) return;
   const lost = lostAmong(kernel, resource, unacknowledgeable(resource, stanzas));
-  for (const { xml, to } of lost) followUp(kernel, xml, to.bare, { code: 'returned', session: resource.jid });
+  for (const owed of lost) reportReturn(kernel, owed, resource, true);
   kernel.push?.returned(resource, lost);
   const messages = lost.map((owed) => heldOf(kernel, owed));
   if (messages.length === 0) return;
@@ -106,5 +106,5 @@ function soleCopy({ at }: Kernel, account: BareJid, xml: string): OwedMessage | 
 function heldOf(kernel: Kernel, owed: OwedMessage): HeldMessage {
   const { xml, to } = owed;
   const decide = (): void => decideAgain(kernel, owed);
-  return { senders: sendersOf(parse(xml)), length: xml.length, to, written: () => xml, decide };
+  return { senders: sendersOf(parse(xml)), length: xml.length, to, shown: owed, written: () => xml, decide };
 }

@@ -83,12 +83,13 @@ export function deliverCopy(kernel: Kernel, message: Element, to: Jid, write: (t
   if (route === undefined || route.isDraining || route.isHeldBack || !isReady) {
     return deliverMessage(kernel, readdressed(whole(), { to: to.full ?? to.bare }), to);
   }
+  const xml = write(route.jid);
   const settled = (isReceived: boolean): void =>
-    settle(kernel, message, to, isReceived ? deliveredTo(route) : lostOn(kernel, route, message));
+    settle(kernel, message, to, isReceived ? deliveredTo(route, xml) : lostOn(kernel, route, message));
   if (route.isDetached && kernel.extensions.hasMessageHooks) kernel.extensions.hasReached(account.jid, whole(), route);
   const mayWake = route.push !== undefined && message.attrs.type !== 'headline';
   const notice = mayWake ? kernel.push?.reached(account.jid, whole(), { routes: [route], isForAll: false }) : undefined;
-  put(kernel, route, write(route.jid), tracked(route, notice, kernel.onFate === undefined ? undefined : settled));
+  put(kernel, route, xml, tracked(route, notice, kernel.onFate === undefined ? undefined : settled));
   return undefined;
 }
 
@@ -112,7 +113,7 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   const [first] = routes;
   for (const route of ready) {
     // It was set aside when it was first written, and the store has brought it since.
-    if (hasHad(kernel, route, message)) return settle(kernel, message, to, writtenTo([route]));
+    if (hasHad(kernel, route, message)) return settle(kernel, message, to, writtenTo([route], xml));
   }
   const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
   kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : first);
@@ -137,7 +138,7 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
     for (const each of copies) put(kernel, each.route, each.xml, recipients.receiptOf(each.route, each.xml));
     if (isAcknowledged) return;
   }
-  if (kernel.onFate !== undefined) settle(kernel, message, to, writtenTo(ready));
+  if (kernel.onFate !== undefined) settle(kernel, message, to, writtenTo(ready, xml));
 }
 
 /** The receipt of a message that goes to one client only, which acknowledges. */
@@ -161,8 +162,8 @@ export function recipientsOf(
   });
 }
 
-const received = (kernel: Kernel, route: Resource, { to, about }: UnderWay): void =>
-  kernel.onFate?.({ ...about, to: to.full ?? to.bare, ...deliveredTo(route) });
+const received = (kernel: Kernel, route: Resource, { xml, to, about }: UnderWay): void =>
+  kernel.onFate?.({ ...about, to: to.full ?? to.bare, ...deliveredTo(route, xml) });
 
 /** Decides once more about a message that nobody has received; it says since when it has been on its way (XEP-0203). */
 export function decideAgain(kernel: Kernel, owed: OwedMessage): void {
@@ -172,7 +173,7 @@ export function decideAgain(kernel: Kernel, owed: OwedMessage): void {
   // Thousands are held in one step, so the text is parsed only when its turn comes.
   const senders = sendersOf(about === undefined ? parse(xml) : { attrs: { from: about.from ?? '', type: about.type } });
   const decideInTurn = (): void => decideOwed(kernel, owed, decide);
-  hold(kernel, account, { senders, length: xml.length, to, at: owed.at, written: () => xml, decide: decideInTurn });
+  hold(kernel, account, { senders, length: xml.length, to, shown: owed, written: () => xml, decide: decideInTurn });
 }
 
 /** A message that is decided about again waits for held messages of its sender, but not for those on their way to the
@@ -206,7 +207,8 @@ export function wait(kernel: Kernel, account: Account, message: Element, to: Jid
   };
   const written = (): string => serialize(complete(copy));
   const senders = sendersOf(message);
-  hold(kernel, account, { senders, length: xml.length, behind, to, at: kernel.at, written, decide: decideInTurn });
+  const shown = { xml, at: kernel.at };
+  hold(kernel, account, { senders, length: xml.length, behind, to, shown, written, decide: decideInTurn });
 }
 
 /** Carries out a delivery for which no stream waits. */
@@ -232,17 +234,18 @@ function* store(kernel: Kernel, message: Element, to: Jid): Task {
 
 /** A message has been stored, also by who has archived it. Clients that get no messages by themselves have copies of them all the same (XEP-0280 §6). One that has come meanwhile has the message from the store. */
 export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefined {
-  const notice = kernel.push?.reached(to.bare, message, { routes: [], isForAll: true });
   const account = kernel.accounts.get(to.bare);
-  if (account !== undefined && account.resources.size > 0) {
-    const others = [...account.resources.values()].filter(({ hasOptedOut }) => !hasOptedOut);
-    for (const { route, xml } of copiesOf(kernel, account, message, others, serialize(message))) {
-      put(kernel, route, xml, tracked(route, notice, undefined));
-      noteCopied(kernel, route, message);
-    }
+  const sessions = [...(account?.resources.values() ?? [])];
+  const others = sessions.filter(({ hasOptedOut }) => !hasOptedOut);
+  const copies = account && sessions.length > 0 ? copiesOf(kernel, account, message, others, serialize(message)) : [];
+  const optedOut = sessions.filter(({ hasOptedOut }) => hasOptedOut).map(({ jid }) => jid);
+  // Observers learn the fate before its follow-ups.
+  settle(kernel, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
+  if (kernel.push === undefined) followUp(kernel, message, to.bare, { code: 'push-skipped', why: 'off' });
+  const notice = kernel.push?.reached(to.bare, message, { routes: [], isForAll: true });
+  for (const { route, xml } of copies) {
+    put(kernel, route, xml, tracked(route, notice, undefined));
+    noteCopied(kernel, route, message);
   }
   kernel.extensions.hasReached(to.bare, message);
-  const optedOut = [...(account?.resources.values() ?? [])].flatMap(({ jid, hasOptedOut }) => (hasOptedOut ? jid : []));
-  if (kernel.push === undefined) followUp(kernel, message, to.bare, { code: 'push-skipped', why: 'off' });
-  settle(kernel, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
 }

@@ -6,6 +6,7 @@ import type { Fate } from '../kernel/observer.ts';
 import type { Notice, OwedMessage, Receipt } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
+import { reportReturn } from './report.ts';
 
 /** So many records, or characters of them, gather for one socket before the core asks whether they have left. */
 const MOST_RECORDS = 64;
@@ -43,6 +44,8 @@ export class Recipients {
   readonly #open: Set<Resource>;
   /** Those that have acknowledged it, or don't acknowledge and have it in their socket. */
   #receivers: readonly Resource[] = [];
+  /** The last whose socket gave it back while others were still to get it. */
+  #returnedBy: Resource | undefined;
   #isReported = false;
   #isSetAside = false;
 
@@ -68,7 +71,7 @@ export class Recipients {
     this.#open.delete(route);
     if (isReceived) this.#receivers = [...this.#receivers, route];
     this.#message.isReceived = this.#receivers.length > 0;
-    if (this.#receivers.length === 0) return this.#open.size === 0 ? this.#outcome.lost() : undefined;
+    if (this.#receivers.length === 0) return this.#open.size === 0 ? this.#lose() : undefined;
     if (!this.#isReported) {
       this.#isReported = true;
       this.#outcome.received?.(route);
@@ -78,12 +81,20 @@ export class Recipients {
     this.#outcome.setAside?.(this.#receivers);
   }
 
+  #lose(): void {
+    if (this.#returnedBy !== undefined) reportReturn(this.#kernel, this.#message, this.#returnedBy, true);
+    this.#outcome.lost();
+  }
+
   /** The message has not left the socket of a route after all.
    *  @returns the message, when no other client has it or may get it */
   #revoke(route: Resource): OwedMessage | undefined {
     this.#receivers = this.#receivers.filter((each) => each !== route);
     this.#message.isReceived = this.#receivers.length > 0;
-    return this.#receivers.length + this.#open.size === 0 ? this.#message : undefined;
+    if (this.#receivers.length + this.#open.size === 0) return this.#message;
+    this.#returnedBy = route;
+    reportReturn(this.#kernel, this.#message, route, false);
+    return undefined;
   }
 
   #noteWritten(route: Resource, xml: string): void {

@@ -7,6 +7,7 @@ import type { FollowUpEvent, MessageName } from '../kernel/observer.ts';
 import { itemAgainst } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
+import type { OwedMessage } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Ending } from './fate.ts';
 
@@ -15,20 +16,19 @@ const startTag = /^<message(?:\s+[^\s=>]+=(?:"[^"]*"|'[^']*'))*/;
 
 const written = { code: 'written' } as const;
 const acknowledged = { code: 'acknowledged' } as const;
+const deferred = { code: 'deferred' } as const;
 
 /** The end of a message that was handed to sessions, with no acknowledgement to wait for. */
-export const writtenTo = (routes: readonly Resource[]): Ending => ({
-  fate: 'delivered',
-  routes: routes.map(({ jid }) => jid),
-  reason: written,
-});
+export function writtenTo(routes: readonly Resource[], xml: string): Ending {
+  const isDeferred = routes.every((route) => route.deferred?.mayReplace(xml));
+  return { fate: 'delivered', routes: routes.map(({ jid }) => jid), reason: isDeferred ? deferred : written };
+}
 
-/** The end of a message whose receipt on a route was positive. */
-export const deliveredTo = ({ jid, outbox }: Resource): Ending => ({
-  fate: 'delivered',
-  routes: [jid],
-  reason: outbox === undefined ? written : acknowledged,
-});
+/** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */
+export function deliveredTo(route: Resource, xml: string): Ending {
+  const reason = route.deferred?.mayReplace(xml) ? deferred : route.outbox === undefined ? written : acknowledged;
+  return { fate: 'delivered', routes: [route.jid], reason };
+}
 
 /** The end of a message that its session has not received, and that goes to no other.
  *  @param route undefined where it has closed, or the message was for the bare JID */
@@ -53,4 +53,9 @@ export function messageNameOf(message: Element | string, account: string): Messa
 /** Tells observers what has happened to a message for an account. */
 export function followUp(kernel: Kernel, message: Element | string, account: string, event: FollowUpEvent): void {
   kernel.onFollowUp?.({ ...messageNameOf(message, account), event });
+}
+
+/** Tells observers that the dead socket of a route has given a message back. */
+export function reportReturn(kernel: Kernel, owed: OwedMessage, route: Resource, isFateWithdrawn: boolean): void {
+  followUp(kernel, owed.xml, owed.to.bare, { code: 'returned', session: route.jid, isFateWithdrawn });
 }

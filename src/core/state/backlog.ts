@@ -17,8 +17,8 @@ export interface HeldMessage {
   /** A full JID, as it stands in `from`; for what is said in a room, that of the room, too. */
   readonly senders: readonly string[];
   readonly length: number;
-  /** Since when it has been on its way, in milliseconds since the epoch. */
-  readonly at?: number;
+  /** For observers: the message, and since when it has been on its way, in milliseconds since the epoch. */
+  readonly shown?: { readonly xml: string; readonly at: number };
   /** How many messages for the account must have arrived before. */
   readonly behind?: number | undefined;
   /** Decides, and delivers it; holds it back anew if it must go on waiting. */

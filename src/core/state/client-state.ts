@@ -61,6 +61,11 @@ export class DeferredStanzas {
     }
   }
 
+  /** Whether a stanza is a chat state that a newer one may replace. */
+  mayReplace(xml: string): boolean {
+    return xml.includes(NS.chatStates) && kindOf(parse(xml)) === 'state';
+  }
+
   /** The deferred stanzas, in their order. */
   values(): Iterable<Deferred> {
     return this.#stanzas.values();

@@ -82,13 +82,12 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
       if (name) yield { ...name, since: held.done?.message?.at, wait: waitFor(held.resource) };
       continue;
     }
-    const xml = held.written();
-    if (!xml.startsWith('<message')) continue;
+    if (held.shown === undefined) continue;
     const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
     const cause = busy.find(({ jid }) => jid === held.to.full) ?? busy[0];
     const isInLine = cause === undefined || (held.behind ?? 0) > account.arrived;
     const wait = isInLine ? ({ code: 'earlier-message' } as const) : waitFor(cause);
-    yield { ...messageNameOf(xml, account.jid), since: held.at, wait };
+    yield { ...messageNameOf(held.shown.xml, account.jid), since: held.shown.at, wait };
   }
 }
 
