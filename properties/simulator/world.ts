@@ -26,6 +26,7 @@ import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { DEVICE_NAMES, PEOPLE, plainProfile } from './generator/settings.ts';
 import type { Settings } from './generator/settings.ts';
+import { Reports } from './reports.ts';
 import { Random } from '../world/random.ts';
 import type { Judge } from './judge.ts';
 
@@ -76,6 +77,7 @@ export class World implements DeviceHost {
   readonly bounces = new Map<string, Element[]>();
   /** The ids of the messages that a server says it has bounced: the error may have found no sender to read it. */
   readonly reportedBounces = new Set<string>();
+  readonly reports = new Reports();
   /** The stored rosters at the last rest, by owner and contact. */
   readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
   /** What the servers have logged, what their monitors have found, and what clients could not make sense of. */
@@ -118,7 +120,7 @@ export class World implements DeviceHost {
         wrapCore: (core, ...rest) => {
           if (onTransition !== undefined) core.observe({ onTransition });
           core.observe({ onFate: ({ fate, id }) => void (fate === 'bounced' && this.reportedBounces.add(id ?? '')) });
-          return wrapCore(core, ...rest);
+          return this.reports.watch(domain, wrapCore(core, ...rest));
         },
         onError: (source, sentence) => {
           // A clock that jumps ahead expires the archive under a message on its way. T3 still judges that message.

@@ -3,6 +3,7 @@
 import type { CheckOptions } from '../../properties/simulator/check.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Input } from '../../src/core/input.ts';
+import type { Fate } from '../../src/core/kernel/observer.ts';
 
 type Tamper = (effects: readonly Effect[], input: Input) => readonly Effect[];
 
@@ -97,6 +98,18 @@ const withDelay = (timer: RegExp, delayOf: (ms: number) => number) =>
       each.type === 'startTimer' && timer.test(each.timer) ? { ...each, delayMs: delayOf(each.delayMs) } : each,
     ),
   );
+
+/** A core that does right, and tells its observers something else. */
+const misreporting = (change: (fate: Fate) => readonly Fate[]): CheckOptions => ({
+  wrapCore: (core) => ({
+    ...core,
+    observe: (observer) =>
+      core.observe({ ...observer, onFate: (fate) => change(fate).forEach((each) => observer.onFate?.(each)) }),
+  }),
+});
+const ofFate = (name: Fate['fate'], change: Partial<Fate>) =>
+  misreporting((fate) => [fate.fate === name ? { ...fate, ...change } : fate]);
+const explained = 'every message has one explanation';
 
 const keepingPush = withoutOrder('password.changed');
 const woken = 'a device is woken for what it has not acknowledged';
@@ -211,6 +224,11 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ],
   ['sends no copies', without(/<received xmlns="urn:xmpp:carbons/), 'each device that wants copies has one'],
   ['leaves the archive identifier out', rewritten(/<stanza-id [^>]*\/>/, () => ''), 'every device has every message'],
+  ['blames every bounce on the account', ofFate('bounced', { reason: { code: 'no-such-account' } }), explained],
+  ['reports another condition than it sends', ofFate('bounced', { condition: 'forbidden' }), explained],
+  ['calls a stored message delivered', ofFate('stored', { fate: 'delivered', routes: [] }), explained],
+  ['reports each fate twice', misreporting((fate) => [fate, fate]), explained],
+  ['lists no waiting message', { wrapCore: (core) => ({ ...core, waitingMessages: () => [] }) }, explained],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
   ['wakes twice', twice(/<notification/), notWoken],

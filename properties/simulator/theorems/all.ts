@@ -1,6 +1,7 @@
 /** Every theorem of the simulation that one run can show. @module */
 import type { Theorem } from '../theorem.ts';
 import { archives, conservation, once, order, setAside } from './conservation.ts';
+import { explanations } from './explanations.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { lasting, notWoken, woken } from './push.ts';
@@ -41,4 +42,6 @@ export const theorems: readonly Theorem[] = [
   woken,
   notWoken,
   lasting,
+  // Last: where a server is wrong, the theorem about what clients read names the fault better.
+  explanations,
 ];

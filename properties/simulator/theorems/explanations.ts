@@ -1,0 +1,160 @@
+/** What the servers say about each message is judged by what the history did and what clients read. @module */
+import type { Fate, FollowUp, MessageName } from '../../../src/core/kernel/observer.ts';
+import type { FateReason } from '../../../src/core/kernel/reason.ts';
+import { conditionOf } from '../../../src/core/stanzas/error.ts';
+import { parseJid } from '../../../src/core/stanzas/jid.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Message } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import { siteOf } from '../conditions.ts';
+import type { Theorem } from '../theorem.ts';
+import type { World } from '../world.ts';
+import { describe, lostInSockets, readingsOf } from './messages.ts';
+
+/** Copies that a room makes, and errors, have the `id` of a message too. */
+const isAbout = ({ type, from }: Message, report: MessageName): boolean =>
+  report.type === type && bareOf(report.from ?? '') === from.account;
+
+const reportsOf = (world: World, message: Message): (Fate | FollowUp)[] =>
+  (world.reports.byId.get(message.id) ?? []).filter((report) => isAbout(message, report));
+
+/** The fates that stand: not one that a dead socket has taken back, nor the handover to the other simulated server. */
+function endsOf(world: World, message: Message): Fate[] {
+  const ends: Fate[] = [];
+  for (const report of reportsOf(world, message)) {
+    if ('event' in report) {
+      if (report.event.code === 'returned' && report.event.isFateWithdrawn) ends.pop();
+    } else if (report.reason?.code !== 'to-server') ends.push(report);
+  }
+  return ends;
+}
+
+/** Whether a message may have been processed twice, or have vanished with the memory of a server. */
+function isInDoubt({ conditions }: World, { from, to, sentAt }: Message): boolean {
+  if (from.begunAt > sentAt || [from.jid, to].some((jid) => conditions.happened(['crash'], jid, sentAt))) return true;
+  const hasStopped = [from.jid, to].some((jid) => conditions.happened(['stop'], jid, sentAt));
+  return siteOf(from.jid) !== siteOf(to) && (hasStopped || !conditions.isReliable(from.jid, to, sentAt));
+}
+
+/** Whether the history has given cause for a reason. */
+function hasCause(world: World, message: Message, reason: FateReason): boolean {
+  const { conditions, config } = world;
+  const { from, to, type, target, content, sentAt } = message;
+  const account = bareOf(to);
+  const isAccount = world.accounts.includes(account);
+  switch (reason.code) {
+    case 'acknowledged':
+    case 'written':
+    case 'offline':
+      return isAccount;
+    case 'deferred':
+      return !contents[content].isStored;
+    case 'to-room':
+    case 'no-such-room':
+    case 'room-refused':
+      return target !== 'account';
+    case 'malformed-address':
+      return parseJid(to) === undefined;
+    case 'addressed-to-server':
+      return to === siteOf(to);
+    case 'no-such-account':
+      return !isAccount || conditions.happened(['removal'], to, 0) !== undefined;
+    case 'no-such-session':
+      return to !== account && type !== 'chat';
+    case 'needs-full-jid':
+      return to === account && (type === 'groupchat' || type === 'error');
+    case 'not-storable':
+      return reason.kind === 'headline' ? type === 'headline' : !contents[content].isStored;
+    case 'blocked-by-recipient':
+      return reason.item.account === account && conditions.mayBlock(account, from.account, sentAt);
+    case 'blocked-by-sender':
+      return reason.item.account === from.account && conditions.mayBlock(from.account, account, sentAt);
+    case 'offline-store-full':
+      return (
+        reason.limit === config.offline.limit && (world.messages.size >= reason.limit || isInDoubt(world, message))
+      );
+    case 'store-failed':
+    case 'processing-failed':
+      return conditions.diskFailedUntil >= sentAt || conditions.happened(['removal', 'stop'], to, 0) !== undefined;
+    case 'session-ended':
+    case 'session-queue-full':
+      return (type !== 'chat' && type !== 'normal') || !contents[content].isStored;
+    case 'federation-off':
+    case 'server-denied':
+    case 'too-many-links':
+    case 'link-queue-full':
+    case 'link-failed':
+    case 'link-lost':
+      return siteOf(reason.domain) === siteOf(to) && siteOf(to) !== siteOf(from.jid);
+    default:
+      return false;
+  }
+}
+
+/** What clients have read that contradicts a fate.
+ *  @param unread the ids of messages that a dead socket had accepted */
+function contradictionOf(world: World, message: Message, fate: Fate, unread: Set<string>): string | undefined {
+  const conditions = (world.bounces.get(message.id) ?? []).map((error) => conditionOf(error.getChild('error')));
+  const readings = readingsOf(world, message).filter(({ how }) => how !== 'archive');
+  const live = readings.filter(({ how }) => how === 'live');
+  // An occupant's client may refuse what a room has accepted.
+  if (fate.fate === 'routed') return undefined;
+  const other = conditions.find((condition) => fate.fate !== 'bounced' || condition !== fate.condition);
+  if (other !== undefined) return `its sender has read the error ${other}`;
+  const sessionsOf = (code: 'returned' | 'sent-from-store'): string[] =>
+    reportsOf(world, message).flatMap((each) =>
+      'event' in each && each.event.code === code ? each.event.session : [],
+    );
+  if (fate.reason?.code === 'deferred') return undefined;
+  if (fate.fate === 'delivered') {
+    const isReturned = sessionsOf('returned').some((jid) => fate.routes?.includes(jid));
+    const isRead = readings.some(({ session }) => isReturned || fate.routes?.includes(session.jid));
+    const mayBeUnread = fate.reason?.code === 'written' && unread.has(message.id);
+    return isRead || mayBeUnread ? undefined : `${fate.routes?.join(', ')} has not read it`;
+  }
+  // A client that acknowledges may read a message and go before it has said so.
+  const certain = live.filter(({ session }) => session.counts === undefined).map(({ session }) => session.jid);
+  const fromStore = sessionsOf('sent-from-store');
+  const reader = certain.find((jid) => fate.fate !== 'stored' || !fromStore.includes(jid));
+  return reader && `${reader} has read it`;
+}
+
+export const explanations: Theorem = {
+  number: 'T3',
+  name: 'every message has one explanation',
+  statement:
+    'At rest each accepted message has one fate with a reason, or else is listed as waiting. The history has given '
+    + 'cause for the reason, and the fate agrees with what clients have read, also in the condition of an error.',
+  exempt:
+    'a message that may be lost or repeated, after a crash, a failed link or a client sending it again, may have no '
+    + 'fate or several; its reasons still need a cause',
+  spec: ['DESIGN D7', 'RFC 6121 §8.5'],
+  judge: (world, check) => {
+    const open = new Set<Message>();
+    return {
+      sent: (message) => void open.add(message),
+      rested(phase) {
+        const waiting = open.size === 0 ? undefined : Map.groupBy(world.reports.waiting, ({ id }) => id);
+        for (const message of open) {
+          const isWaiting = waiting?.get(message.id)?.some((each) => isAbout(message, each)) === true;
+          const hasEnded = endsOf(world, message).length > 0;
+          if (hasEnded || isInDoubt(world, message)) open.delete(message);
+          if (!message.isAccepted || isInDoubt(world, message)) continue;
+          check(isWaiting === hasEnded && `${describe(message)} ${hasEnded ? 'has a fate and waits' : 'is nowhere'}`);
+        }
+        if (phase !== 'last login') return;
+        const unread = lostInSockets(world);
+        for (const message of world.messages.values()) {
+          const ends = endsOf(world, message);
+          const fates = ends.map(({ fate, reason }) => `${fate} (${reason?.code})`);
+          const said = `${describe(message)} is ${fates.join(', ')}`;
+          check(ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`);
+          const [fate] = ends;
+          if (fate === undefined || isInDoubt(world, message)) continue;
+          const contradiction = contradictionOf(world, message, fate, unread);
+          check(ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`);
+        }
+      },
+    };
+  },
+};
