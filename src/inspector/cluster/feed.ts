@@ -54,6 +54,8 @@ export class ClusterFeed {
       if (!this.#lines.has(line)) return;
       const { list, opened, concerned } = merged([...answers.values()], window);
       if (opened !== undefined) asked = { query: { ...asked.query, since: opened.last }, about: aboutOf(opened.row) };
+      // The error of the message that is open is among the messages of its sender.
+      if (list.message) asked = { ...asked, about: { name: list.message.from, kind: 'session' } };
       // What is not found may be on a node that is silent.
       const isGone = query.open !== undefined && silent.length === 0;
       const told = {

@@ -19,6 +19,7 @@ import type { TraceStep } from '../../core/traces/trace.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
 import { Fates } from '../record/fates.ts';
 import { statePath, takenOf } from '../data/sheets.ts';
+import { headOf } from '../views/message.ts';
 import { reasonsOf } from '../views/why.ts';
 import type { Act, Client, Line, Turn } from './acts.ts';
 import type { Taken } from './play.ts';
@@ -81,6 +82,7 @@ export class PlayServer {
     core.observe({
       onDecision: (decision) => this.#fates.decided(decision),
       onFate: (fate) => this.#fates.keep(fate, this.now),
+      onRefusal: (refusal) => this.#fates.refused(refusal, this.now),
     });
     this.#core = recorded(watched(core), (step) => this.#steps.push(step) > 0, { keepBodies: true });
   }
@@ -107,20 +109,18 @@ export class PlayServer {
   /** Plays an act, and waits for all its consequences.
    *  @throws Error when the act is not possible, such as for a client that is not there */
   async act(act: Act): Promise<Turn> {
-    const [steps, fates] = [this.#steps.length, this.#fates.ring.last];
+    const [steps, fates] = [this.#steps.length, this.#fates.last];
     await this.#do(act);
     const turn = {
       number: this.#number,
       act,
       taken: this.#steps.slice(steps).flatMap(({ transitions }) => transitions.map(takenBy)),
-      messages: this.#fates.ring.items
+      messages: this.#fates.entries
         .filter(({ n }) => n > fates)
-        .map(({ fate, decision }) => ({
-          from: fate.from ?? domain,
-          to: fate.to,
-          fate: fate.fate,
-          why: reasonsOf(fate, decision),
-        })),
+        .map((entry) => {
+          const { from, to, fate } = headOf(entry);
+          return { from: from || domain, to, fate, why: reasonsOf(entry) };
+        }),
     };
     this.turns.push(turn);
     return turn;

@@ -1,75 +1,201 @@
-/** The last messages: what became of each, and what was decided about it where that was known. Spec: DESIGN D7.
- *  Not here: which of them are kept in a rush (recorder.ts), how it is put into words (why.ts). @module */
-import type { Decision, Fate } from '../../core/kernel/observer.ts';
-import { detached } from '../../core/xml/detached.ts';
+/** The last messages: what became of each and why, and those that still wait. Failures and stored messages have lists
+ *  of their own, so that no flood of deliveries pushes them out. Spec: DESIGN D7. Not here: which deliveries are kept
+ *  (recorder.ts), how it is put into words (views/why.ts). @module */
+import type { Decision, Fate, FollowUp, FollowUpEvent, MessageName, Refusal } from '../../core/kernel/observer.ts';
+import type { FateReason } from '../../core/kernel/reason.ts';
+import type { WaitingMessage } from '../../core/kernel/wait.ts';
+import { Recent } from '../../core/recent.ts';
+import { clippedCopy, clippedName, isAnswerTo, isSameName, keyOf } from './message-entry.ts';
+import type { FateEntry, MessageEntry, TimedEvent, WaitingEntry } from './message-entry.ts';
 import { Ring } from './ring.ts';
-
-/** A message, what became of it, and what was decided about it where that was known. */
-export interface FateEntry {
-  readonly n: number;
-  readonly at: number;
-  readonly fate: Fate;
-  readonly decision: Decision | undefined;
-}
 
 /** How much is kept. */
 export interface FateLimits {
+  /** Messages in each list: all, failures, stored ones, waiting ones. */
   readonly fates: number;
   /** Characters of the id of a message, which whoever writes it makes. */
   readonly id: number;
 }
 
+/** Drops that happen all day on a healthy server. They are kept with the stored messages, away from failures. */
+const routine = new Set<FateReason['code'] | undefined>(['not-storable', 'session-ended', 'session-queue-full']);
+
+/** Follow-ups that are kept of one message. */
+const MOST_FOLLOW_UPS = 20;
+
+const none: readonly TimedEvent[] = [];
+
 export class Fates {
+  /** All messages that were recorded while somebody looked. */
   readonly ring: Ring<FateEntry>;
+  readonly failures: Ring<FateEntry>;
+  readonly stored: Ring<FateEntry>;
+  /** More messages wait than are listed. */
+  hasMoreWaiting = false;
   readonly #limits: FateLimits;
+  #last = 0;
   #latest: Decision | undefined;
   /** Of messages whose fate has not followed at once. */
-  readonly #decisions = new Map<string, Decision>();
+  #decisions: Recent<Decision>;
+  /** Of messages that have no fate yet. */
+  readonly #followUps: Recent<readonly TimedEvent[]>;
+  /** By key, in their order. */
+  #waiting = new Map<string, WaitingEntry[]>();
 
   constructor(limits: FateLimits) {
     this.#limits = limits;
     this.ring = new Ring(limits.fates);
+    this.failures = new Ring(limits.fates);
+    this.stored = new Ring(limits.fates);
+    this.#decisions = new Recent(limits.fates);
+    this.#followUps = new Recent(limits.fates);
   }
 
-  /** Nearly always the fate follows at once; a message that waits for the store keeps its decision here. */
+  /** The number of the newest entry. */
+  get last(): number {
+    return this.#last;
+  }
+
+  /** All that is kept, the oldest first. */
+  get entries(): readonly MessageEntry[] {
+    const settled = new Set([...this.failures.items, ...this.stored.items, ...this.ring.items]);
+    const all = [...[...settled].filter(({ isWithdrawn }) => !isWithdrawn), ...[...this.#waiting.values()].flat()];
+    return all.sort((a, b) => a.at - b.at || a.n - b.n);
+  }
+
+  /** Nearly always the fate follows at once; a message that waits keeps its decision here. */
   decided(decision: Decision): void {
     const waiting = this.#latest;
     this.#latest = decision;
-    if (waiting === undefined) return;
-    const key = this.#keyOf(waiting);
-    this.#decisions.delete(key);
-    this.#decisions.set(key, waiting);
-    if (this.#decisions.size <= this.#limits.fates) return;
-    const [oldest] = this.#decisions.keys();
-    if (oldest !== undefined) this.#decisions.delete(oldest);
+    if (waiting !== undefined) this.#decisions.set(keyOf(this.#nameOf(waiting)), waiting);
   }
 
-  keep(fate: Fate, at: number): void {
-    const decision = this.#decisionOf(fate);
-    const names = { id: fate.id === undefined ? undefined : this.#clipped(fate.id), from: fate.from === undefined ? undefined : detached(fate.from), to: detached(fate.to) };
-    this.ring.push((n) => ({ n, at, fate: { ...fate, ...names }, decision: decision && { ...decision, ...names } }));
+  /** Takes the fate of a message. An error becomes part of the message that it answers.
+   *  @param isRecorded whether it is kept even if it is an ordinary delivery */
+  keep(fate: Fate, at: number, isRecorded = true): void {
+    const isOrdinary = (fate.fate === 'delivered' || fate.fate === 'routed') && fate.type !== 'error';
+    // This is all that a server without a page does for a chat message.
+    if (isOrdinary && !isRecorded && (this.#followUps.size === 0 || !this.#followUps.has(keyOf(fate)))) return;
+    const name = this.#nameOf(fate);
+    const key = keyOf(name);
+    const followUps = this.#followUps.take(key) ?? none;
+    const kept = { ...fate, ...name, ...(!isOrdinary && fate.reason && { reason: clippedCopy(fate.reason) }) };
+    const decided = this.#takeDecision(fate, key);
+    const decision = decided && { ...decided, ...name };
+    const n = this.#waiting.get(key)?.shift()?.n;
+    if (fate.type === 'error' && this.#attachError(kept)) return;
+    const entry = { n: n ?? (this.#last += 1), at, fate: kept, decision, followUps };
+    if (isRecorded) this.ring.push(() => entry);
+    if (isOrdinary && isRecorded) return;
+    const isRoutine = isOrdinary || fate.fate === 'stored' || routine.has(fate.reason?.code);
+    (isRoutine && fate.type !== 'error' ? this.stored : this.failures).push(() => entry);
+  }
+
+  /** Takes a refused IQ request. */
+  refused({ type, namespace, condition, reason, ...name }: Refusal, at: number): void {
+    const fate = { ...this.#nameOf({ ...name, type: 'normal' }), fate: 'bounced', condition } as const;
+    const kept = clippedCopy({ fate: { ...fate, reason }, request: { type, namespace } });
+    this.failures.push(() => ({ n: (this.#last += 1), at, ...kept, decision: undefined, followUps: none }));
+  }
+
+  /** Adds an event to its message, or keeps it until the message has its fate. */
+  followUp({ event, ...of }: FollowUp, at: number): void {
+    const name = this.#nameOf(of);
+    const timed = { at, event: clippedCopy(event) };
+    if (event.code === 'returned' && event.isFateWithdrawn) return this.#withdraw(name, timed);
+    const text = JSON.stringify(timed.event);
+    const isOpen = ({ fate, followUps, isWithdrawn }: FateEntry): boolean => {
+      if (!isSameName(fate, name) || isWithdrawn) return false;
+      if (name.id !== undefined) return true;
+      // Without an id only the order tells: each stored message has an event once, and none after it has gone out.
+      const isEnd = (had: FollowUpEvent): boolean => had.code === 'sent-from-store' || JSON.stringify(had) === text;
+      return fate.fate === 'stored' && !followUps.some((each) => isEnd(each.event));
+    };
+    const isOfStore = event.code === 'sent-from-store' || event.code === 'blocked-in-store';
+    const isOldest = isOfStore && name.id === undefined;
+    const entry = isOldest ? this.stored.find(isOpen) : (this.stored.findLast(isOpen) ?? this.ring.findLast(isOpen));
+    if (entry !== undefined) entry.followUps = [...entry.followUps, timed].slice(-MOST_FOLLOW_UPS);
+    else if (event.code.startsWith('push')) this.#note(name, [timed]);
+  }
+
+  /** Replaces the list of waiting messages.
+   *  @returns whether it has changed */
+  refresh(messages: Iterable<WaitingMessage>, at: number): boolean {
+    const before = this.#waiting;
+    const now = new Map<string, WaitingEntry[]>();
+    /** How many messages of a key wait for the same thing: each wait beyond the first is that of another message. */
+    const seen = new Map<string, number>();
+    let left = this.#limits.fates;
+    this.hasMoreWaiting = false;
+    for (const message of messages) {
+      this.hasMoreWaiting = (left -= 1) < 0;
+      if (this.hasMoreWaiting) break;
+      const name = this.#nameOf(message);
+      const key = keyOf(name);
+      const { wait, since } = message;
+      const place = `${key}\n${'session' in wait ? wait.session : ''}`;
+      const index = seen.get(place) ?? 0;
+      seen.set(place, index + 1);
+      const entries = now.get(key) ?? [];
+      const known = before.get(key)?.[index];
+      const entry = (entries[index] ??= {
+        n: known?.n ?? (this.#last += 1),
+        at: since ?? known?.at ?? at,
+        name,
+        waits: [],
+        decision: this.#latest && isSameName(this.#latest, message) ? this.#latest : this.#decisions.get(key),
+        followUps: this.#followUps.get(key) ?? none,
+      });
+      entry.waits.push(wait);
+      now.set(key, entries);
+    }
+    this.#waiting = now;
+    return summaryOf(before) !== summaryOf(now);
+  }
+
+  /** Forgets what would be out of date when somebody looks again. */
+  rest(): void {
+    this.#latest = undefined;
+    this.#decisions = new Recent(this.#limits.fates);
+    this.#waiting = new Map();
+  }
+
+  #attachError(error: Fate): boolean {
+    const isAnswered = (entry: FateEntry): boolean => isAnswerTo(error, entry);
+    const failure = this.failures.findLast(isAnswered);
+    const entry = failure ?? this.ring.findLast(isAnswered) ?? this.stored.findLast(isAnswered);
+    if (entry === undefined) return false;
+    entry.error = error;
+    if (failure === undefined) this.failures.push(() => entry);
+    return true;
+  }
+
+  #withdraw(name: MessageName, returned: TimedEvent): void {
+    const entry = this.ring.findLast(({ fate, isWithdrawn }) => {
+      return isSameName(fate, name) && fate.fate === 'delivered' && !isWithdrawn;
+    });
+    if (entry !== undefined) entry.isWithdrawn = true;
+    this.#note(name, [...(entry?.followUps ?? []), returned]);
+  }
+
+  #note(name: MessageName, events: readonly TimedEvent[]): void {
+    const key = keyOf(name);
+    this.#followUps.set(key, [...(this.#followUps.get(key) ?? []), ...events].slice(-MOST_FOLLOW_UPS));
   }
 
   /** The last decision about a message; it has served when its fate is known. */
-  #decisionOf(fate: Fate): Decision | undefined {
+  #takeDecision(fate: Fate, key: string): Decision | undefined {
     const latest = this.#latest;
-    if (latest !== undefined && latest.id === fate.id && latest.from === fate.from && latest.to === fate.to && latest.type === fate.type) {
-      this.#latest = undefined;
-      return latest;
-    }
-    if (this.#decisions.size === 0) return undefined;
-    const key = this.#keyOf(fate);
-    const decision = this.#decisions.get(key);
-    this.#decisions.delete(key);
-    return decision;
+    const earlier = this.#decisions.take(key);
+    if (latest === undefined || !isSameName(latest, fate)) return earlier;
+    this.#latest = undefined;
+    return latest;
   }
 
-  #keyOf({ from = '', to, id = '', type }: Pick<Fate, 'from' | 'to' | 'id' | 'type'>): string {
-    return JSON.stringify([from, to, id.slice(0, this.#limits.id), type]);
-  }
-
-  /** No longer than an id need be, and nothing of the stanza that it came in. */
-  #clipped(id: string): string {
-    return detached(id.length > this.#limits.id ? `${id.slice(0, this.#limits.id)}…` : id);
+  #nameOf(name: MessageName): MessageName {
+    return clippedName(name, this.#limits.id);
   }
 }
+
+const summaryOf = (waiting: ReadonlyMap<string, readonly WaitingEntry[]>): string =>
+  JSON.stringify([...waiting.values()].flat().map(({ n, waits }) => [n, waits]));

@@ -1,22 +1,21 @@
 /** Sees what a page may ask for, while one does: the last transitions of everybody, the last messages with what
  *  was decided about them, the stanzas of the sessions that are open on a page. Redacted as it comes in, bounded
- *  everywhere; while nobody looks it is the core inside and nothing else. Not here: how it is kept (entries.ts, fates.ts),
- *  who may look (server.ts), what of it is sent (feed.ts). @module */
+ *  everywhere; while nobody looks it keeps only failures and stored messages. Not here: how it is kept (entries.ts,
+ *  fates.ts), who may look (server.ts), what of it is sent (feed.ts). @module */
 import type { Effect } from '../../core/effect.ts';
 import type { Input, Order } from '../../core/input.ts';
 import { tell } from '../../core/traces/recording.ts';
-import type { Fate, Transition } from '../../core/kernel/observer.ts';
+import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import { redacted } from '../../core/watching/redaction.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import type { Core } from '../../core/server.ts';
 import { Entries } from './entries.ts';
 import type { Listener, Step } from './entries.ts';
 import { Fates } from './fates.ts';
-import type { FateEntry, FateLimits } from './fates.ts';
+import type { FateLimits } from './fates.ts';
 import { Opened } from './opened.ts';
 import { Pace } from './pace.ts';
 import type { PaceLimits } from './pace.ts';
-import type { Ring } from './ring.ts';
 import { Roll } from './roll.ts';
 import type { Owner, RollLimits } from './roll.ts';
 import { statePath } from '../data/sheets.ts';
@@ -56,11 +55,18 @@ export class Recorder {
   /** Machines that are looked at beside those of the core.
    *  @internal */
   source: Source | undefined;
+  /** The last messages.
+   *  @internal */
+  readonly messages: Fates;
+  /** Since when it has kept failures, and since when it has looked; in milliseconds since the epoch.
+   *  @internal */
+  readonly since = { made: Date.now(), looking: 0 };
   readonly #inner: Core;
   readonly #redaction: Redaction;
   readonly #limits: RecorderLimits;
   readonly #entries: Entries;
-  #messages: Fates;
+  /** The time of the step at hand. */
+  #at = 0;
   readonly #pace: Pace;
   readonly #opened = new Opened();
   #leave: (() => void) | undefined;
@@ -78,12 +84,18 @@ export class Recorder {
     this.#redaction = redaction;
     this.#limits = limits;
     this.roll = new Roll(limits);
-    this.#messages = new Fates(limits);
+    this.messages = new Fates(limits);
     this.#pace = new Pace(limits);
     this.#entries = new Entries(redaction, limits, this.#pace);
     this.core = {
-      step: (input, at) => (this.#leave === undefined ? core.step(input, at) : this.#step(input, at)),
-      order: (order, at) => (this.#leave === undefined ? core.order?.(order, at) ?? [] : this.#step(order, at)),
+      step: (input, at) => {
+        this.#at = at;
+        return this.#leave === undefined ? core.step(input, at) : this.#step(input, at);
+      },
+      order: (order, at) => {
+        this.#at = at;
+        return this.#leave === undefined ? core.order?.(order, at) ?? [] : this.#step(order, at);
+      },
       observe: (observer) => core.observe(observer),
       standing: (stream) => core.standing(stream),
       places: () => core.places(),
@@ -92,15 +104,14 @@ export class Recorder {
       sight: (watcher, contact) => core.sight(watcher, contact),
       census: () => core.census(),
     };
+    core.observe({
+      onFate: (fate) => this.#noteFate(fate),
+      onFollowUp: (followUp) => this.#change(() => this.messages.followUp(followUp, this.#at)),
+      onRefusal: (refusal) => this.#change(() => this.messages.refused(refusal, this.#at)),
+    });
   }
 
-  /** The last messages.
-   *  @internal */
-  get fates(): Ring<FateEntry> {
-    return this.#messages.ring;
-  }
-
-  /** Whether somebody looks: until then it keeps nothing, and costs nothing. */
+  /** Whether somebody looks: until then it keeps only failures and stored messages. */
   get isLooking(): boolean {
     return this.#leave !== undefined;
   }
@@ -110,13 +121,12 @@ export class Recorder {
    *  @internal */
   begin(at: number): void {
     if (this.#leave !== undefined) return;
-    this.#entries.at = at;
+    this.#entries.at = this.#at = this.since.looking = at;
     for (const standing of this.#inner.standing()) this.roll.enter(standing, at);
     for (const place of this.#inner.places()) this.roll.place(place, at);
     this.count();
     const leave = this.#inner.observe({
       onTransition: (transition) => this.#safely(() => this.#noteTransition(transition)),
-      onFate: (fate) => this.#noteFate(fate),
     });
     const leaveSource = this.source?.watch((make) => this.#safely(() => this.#noteTold(make())));
     this.#leave = () => {
@@ -136,17 +146,20 @@ export class Recorder {
       if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + number);
     }
     this.waiting = waiting;
+    this.#safely(() => {
+      if (this.messages.refresh(this.#inner.waitingMessages?.() ?? [], this.#at)) this.version += 1;
+    });
     if (waiting.size !== before.size || [...waiting].some(([subject, number]) => before.get(subject) !== number)) this.version += 1;
   }
 
-  /** Looks no more, and forgets everything.
+  /** Looks no more, and forgets everything but the last messages.
    *  @internal */
   end(): void {
     this.#leave?.();
     this.#leave = undefined;
     this.#askDecisions(false);
     this.roll = new Roll(this.#limits);
-    this.#messages = new Fates(this.#limits);
+    this.messages.rest();
     this.waiting = new Map();
     this.#entries.clear();
   }
@@ -193,7 +206,8 @@ export class Recorder {
   #askDecisions(wanted: boolean): void {
     if (wanted === (this.#leaveDecisions !== undefined)) return;
     this.#leaveDecisions?.();
-    this.#leaveDecisions = wanted ? this.#inner.observe({ onDecision: (decision) => this.#safely(() => this.#messages.decided(decision)) }) : undefined;
+    const onDecision = (decision: Decision): void => this.#safely(() => this.messages.decided(decision));
+    this.#leaveDecisions = wanted ? this.#inner.observe({ onDecision }) : undefined;
   }
 
   /** A fault of the one who looks must not become one of the stream that is looked at. */
@@ -204,6 +218,11 @@ export class Recorder {
       this.faults += 1;
       this.version += 1;
     }
+  }
+
+  #change(note: () => void): void {
+    this.version += 1;
+    this.#safely(note);
   }
 
   #noteTransition({ machine, of, event, from, to, effects, ignored }: Transition): void {
@@ -254,9 +273,11 @@ export class Recorder {
   }
 
   #noteFate(fate: Fate): void {
-    this.version += 1;
-    for (const jid of [fate.from, ...(fate.routes ?? [])]) this.#countMessage(jid);
-    if (!this.#pace.take()) return this.fates.skip();
-    this.#safely(() => this.#messages.keep(fate, this.#entries.at));
+    const isRecorded = this.isLooking && this.#pace.take();
+    if (this.isLooking) {
+      for (const jid of [fate.from, ...(fate.routes ?? [])]) this.#countMessage(jid);
+      if (!isRecorded) this.messages.ring.skip();
+    }
+    this.#change(() => this.messages.keep(fate, this.#at, isRecorded));
   }
 }

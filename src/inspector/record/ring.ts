@@ -38,6 +38,16 @@ export class Ring<T extends { readonly n: number }> {
     return this.#items.slice(this.#first) as T[];
   }
 
+  /** The oldest item that passes a test. */
+  find(test: (item: T) => boolean): T | undefined {
+    return this.#items.find((item) => item !== undefined && test(item));
+  }
+
+  /** The newest item that passes a test. */
+  findLast(test: (item: T) => boolean): T | undefined {
+    return this.#items.findLast((item) => item !== undefined && test(item));
+  }
+
   /** Keeps what is made for the next number. */
   push(make: (n: number) => T): T {
     this.#last += 1;

@@ -1,19 +1,33 @@
 /** A message as a page sees it: its fate, why it had that, and where it went. Not here: the words of why (why.ts). @module */
-import type { FateEntry } from '../record/fates.ts';
+import type { Fate } from '../../core/kernel/observer.ts';
+import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
+import { reasonWording, waitWording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 import type { Roll } from '../record/roll.ts';
 import type { Subject } from '../record/subject.ts';
 import { reasonsOf } from './why.ts';
 
-/** A message, and why it went where it went. */
-export interface MessageRow {
-  readonly n: number;
-  readonly at: number;
+/** What a list shows of a message, and what it can be searched by. */
+export interface MessageHead {
   readonly type: string;
   readonly id: string;
   readonly from: string;
   readonly to: string;
+  /** Where it stands now: a fate or `waiting`. It is `bounced` whoever has answered with an error. */
   readonly fate: string;
+  /** The code of its reason or of what it waits for, and the same in a few words; no words where all went well. */
+  readonly reason: string;
+  readonly summary: string;
+  /** Of the error that its sender was sent. */
+  readonly condition?: string;
+}
+
+/** A message, and why it went where it went. */
+export interface MessageRow extends MessageHead {
+  readonly n: number;
+  readonly at: number;
+  /** The fate of its error, where nothing else is known of it. Another home of a cluster may know the rest. */
+  readonly onlyError?: Fate;
   readonly why: readonly Reason[];
   /** Who had a part in it and can be opened: the sender's session, those that it was delivered to, a room, a link. */
   readonly stops: readonly Stop[];
@@ -33,11 +47,52 @@ export interface Stop {
 /** So many are linked to. */
 const most = 10;
 
-export function messageOf({ n, at, fate, decision }: FateEntry, roll: Roll): MessageRow {
-  const { type, id = '', from = '', to, fate: outcome, routes = [] } = fate;
-  const receivers = routes.length > 0 ? routes.map((route) => roll.sessionAt(route)) : outcome === 'routed' ? [routedTo(roll, from, to)] : [];
+export function headOf(entry: MessageEntry): MessageHead {
+  if ('waits' in entry) {
+    const { type, id = '', from = '', to } = entry.name;
+    const [wait] = entry.waits;
+    return { type, id, from, to, fate: 'waiting', reason: wait?.code ?? '', summary: wait ? waitWording(wait)[0] : '' };
+  }
+  const { fate, error, request } = entry;
+  const { type, id = '', from = '', to } = fate;
+  if (type === 'error') return { type: 'message', id, from: to, to: from, ...answeredBy(fate) };
+  const name = { type: request ? `iq ${request.type} ${request.namespace ?? ''}`.trim() : type, id, from, to };
+  return { ...name, ...(error === undefined || fate.fate === 'bounced' ? statusOf(entry) : answeredBy(error)) };
+}
+
+type Status = Pick<MessageHead, 'fate' | 'reason' | 'summary' | 'condition'>;
+
+/** Where a message stands that somebody else than this server has answered with an error. */
+export const answeredBy = ({ condition = 'undefined-condition' }: Fate): Status =>
+  ({ fate: 'bounced', reason: 'answered', summary: 'answered with an error', condition });
+
+function statusOf({ fate: { fate, reason, condition, to }, followUps }: FateEntry): Status {
+  const has = (code: string): boolean => followUps.some(({ event }) => event.code === code);
+  if (fate === 'stored' && has('sent-from-store')) {
+    return { fate: 'delivered', reason: 'sent-from-store', summary: 'from the store' };
+  }
+  if (fate === 'stored' && has('blocked-in-store')) {
+    return { fate: 'dropped', reason: 'blocked-in-store', summary: 'blocked while stored' };
+  }
+  const summary = reason === undefined ? '' : reasonWording(reason, to)[0];
+  return { fate, reason: reason?.code ?? '', summary, ...(condition !== undefined && { condition }) };
+}
+
+/** The sessions that have got a message, or that it waits for. */
+export function sessionsOf(entry: MessageEntry): readonly string[] {
+  if ('waits' in entry) return entry.waits.flatMap((wait) => ('session' in wait ? wait.session : []));
+  const later = entry.followUps.flatMap(({ event }) => (event.code === 'sent-from-store' ? event.session : []));
+  return entry.fate.type === 'error' ? [] : [...(entry.fate.routes ?? []), ...later];
+}
+
+export function messageOf(entry: MessageEntry, roll: Roll): MessageRow {
+  const head = headOf(entry);
+  const { from, to } = head;
+  const sessions = sessionsOf(entry);
+  const receivers = sessions.length > 0 ? sessions.map((jid) => roll.sessionAt(jid)) : [routedTo(roll, from, to)];
   const stops = [...stopOf(roll.sessionAt(from) ?? roll.get(`room ${bareOf(from)}`), 'sender'), ...receivers.flatMap((subject) => stopOf(subject, 'receiver'))];
-  return { n, at, type, id, from, to, fate: outcome, why: reasonsOf(fate, decision), stops: stops.slice(0, most) };
+  const onlyError = 'fate' in entry && entry.fate.type === 'error' && { onlyError: entry.fate };
+  return { n: entry.n, at: entry.at, ...head, ...onlyError, why: reasonsOf(entry), stops: stops.slice(0, most) };
 }
 
 /** A room of this server, or the link to another. */
@@ -54,11 +109,12 @@ function stopOf(subject: Subject | undefined, part: Stop['part']): readonly Stop
 const bareOf = (jid: string): string => jid.split('/', 1)[0] ?? jid;
 const domainOf = (jid: string): string => bareOf(jid).split('@').at(-1) ?? '';
 
-/** Whether a message has all words: `from:`, `to:`, `id:`, `type:` and `fate:` ask of one field, other words of any.
+/** Whether a message has all words: `from:`, `to:`, `id:`, `type:`, `fate:`, `reason:` and `condition:` ask of one
+ *  field, other words of any.
  *  @param words in lower case */
-export function messageHas({ fate: { id = '', from = '', to, type, fate } }: FateEntry, words: readonly string[]): boolean {
+export function messageHas(head: MessageHead, words: readonly string[]): boolean {
   if (words.length === 0) return true;
-  const fields: Readonly<Record<string, string>> = { id, from, to, type, fate };
+  const fields: Readonly<Record<string, string>> = { condition: '', ...head };
   const all = Object.values(fields).join(' ').toLowerCase();
   return words.every((word) => {
     const colon = word.indexOf(':');

@@ -8,6 +8,8 @@ export interface Reason {
   readonly spec: string;
   /** Whether the step is met, where that is the question. */
   readonly verdict?: 'yes' | 'no' | 'unknown';
+  /** A time that belongs to it, which the page shows in the reader's zone, and the words before that. */
+  readonly time?: { readonly label: string; readonly at: number };
   /** The number of the entry that shows it, where one does. */
   readonly n?: number;
 }

@@ -3,9 +3,10 @@
 import { closingOf } from './closing.ts';
 import { Facets, inStates } from './facets.ts';
 import type { Facet } from './facets.ts';
-import type { FateEntry } from '../record/fates.ts';
+import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
+import type { Ring } from '../record/ring.ts';
 import { firstOf } from './first.ts';
-import { messageHas, messageOf } from './message.ts';
+import { headOf, messageHas, messageOf, sessionsOf } from './message.ts';
 import type { MessageRow } from './message.ts';
 import type { Reason } from './reason.ts';
 import type { Recorder } from '../record/recorder.ts';
@@ -57,6 +58,10 @@ export interface List {
   readonly facets: readonly Facet[];
   /** The message that is open, if one is; null when it is not kept any more. */
   readonly message?: MessageRow | null;
+  /** From when on all failures, all stored messages and all others are kept; in milliseconds since the epoch. */
+  readonly knownSince: { readonly failures: number; readonly stored: number; readonly others: number };
+  /** More messages wait than are listed. */
+  readonly hasMoreWaiting: boolean;
   /** What had to be forgotten. */
   readonly dropped: { readonly messages: number; readonly unlisted: number; readonly faults: number };
 }
@@ -101,9 +106,10 @@ export function queryOf(params: URLSearchParams): Query {
 
 /** The window on the list. */
 export function listOf(recorder: Recorder, query: Query): List {
-  const { roll, fates, faults } = recorder;
+  const { roll, messages: fates, since, faults } = recorder;
+  const { entries } = fates;
   const { kind, words, states, sort, offset, limit, open } = query;
-  const counts = { session: 0, room: 0, link: 0, account: 0, actor: 0, message: fates.length };
+  const counts = { session: 0, room: 0, link: 0, account: 0, actor: 0, message: entries.length };
   const facets = new Facets(kind);
   const isChosen = inStates(states);
   const found: Subject[] = [];
@@ -113,11 +119,12 @@ export function listOf(recorder: Recorder, query: Query): List {
     facets.add(subject.states);
     if (isChosen(subject.states)) found.push(subject);
   }
-  const messages: FateEntry[] = [];
+  const messages: MessageEntry[] = [];
   if (kind === 'message') {
-    for (const entry of fates.items) {
-      if (!messageHas(entry, words)) continue;
-      const fate = new Map([['fate', entry.fate.fate]]);
+    for (const entry of entries) {
+      const head = headOf(entry);
+      if (!messageHas(head, words)) continue;
+      const fate = new Map([['fate', head.fate]]);
       facets.add(fate);
       if (isChosen(fate)) messages.push(entry);
     }
@@ -129,15 +136,25 @@ export function listOf(recorder: Recorder, query: Query): List {
     messages: messages.toReversed().slice(offset, offset + limit).map((entry) => messageOf(entry, roll)),
     facets: facets.all,
     ...messageOpen(recorder, open),
-    dropped: { messages: fates.dropped, unlisted: roll.unlisted, faults },
+    knownSince: {
+      failures: knownSince(fates.failures, since.made),
+      stored: knownSince(fates.stored, since.made),
+      others: knownSince(fates.ring, since.looking),
+    },
+    hasMoreWaiting: fates.hasMoreWaiting,
+    dropped: { messages: fates.ring.dropped, unlisted: roll.unlisted, faults },
   };
 }
 
+/** @param begun when the list began to be filled */
+const knownSince = (ring: Ring<FateEntry>, begun: number): number =>
+  (ring.dropped === 0 ? begun : Math.max(begun, ring.find(() => true)?.at ?? begun));
+
 /** A message is opened as subjects are, by `message` and its number. */
-function messageOpen({ fates, roll }: Recorder, open = ''): Pick<List, 'message'> {
+function messageOpen({ messages, roll }: Recorder, open = ''): Pick<List, 'message'> {
   const number = /^message (\d{1,12})$/.exec(open)?.[1];
   if (number === undefined) return {};
-  const entry = fates.items.find(({ n }) => n === Number(number));
+  const entry = messages.entries.find(({ n }) => n === Number(number));
   return { message: entry === undefined ? null : messageOf(entry, roll) };
 }
 
@@ -155,8 +172,9 @@ export function openedOf(recorder: Recorder, key: string, since: number): Opened
 }
 
 /** The last messages that concern somebody, the newest first. */
-export function messagesOf({ roll, fates }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): readonly MessageRow[] {
-  return fates.items.filter(({ fate }) => concerns(subject, fate)).slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
+export function messagesOf({ roll, messages }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): MessageRow[] {
+  const concerned = messages.entries.filter((entry) => concerns(subject, entry));
+  return concerned.slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
 }
 
 function described(recorder: Recorder, key: string): { readonly described?: Described } {
@@ -184,15 +202,17 @@ function rowOf(subject: Subject, { waiting }: Recorder): Row {
 }
 
 /** Whether a message is from a session or a room, to it, or for its account; or goes between the two domains of a link. */
-function concerns({ name, kind }: Pick<Subject, 'name' | 'kind'>, { from, to, routes }: FateEntry['fate']): boolean {
+function concerns({ name, kind }: Pick<Subject, 'name' | 'kind'>, entry: MessageEntry): boolean {
   if (kind === 'actor') return false;
+  const { from, to } = headOf(entry);
   if (kind === 'link') {
     const ends = name.split(' → ');
-    const [near, far] = [from ?? '', to].map(domainOf);
+    const [near, far] = [from, to].map(domainOf);
     return ends.length === 2 ? ends[0] === near && ends[1] === far : name === near || name === far;
   }
   const bare = name.split('/', 1)[0] ?? name;
-  return from === name || to === name || to === bare || (routes?.includes(name) ?? false) || (kind !== 'session' && (from?.split('/', 1)[0] === name || to.split('/', 1)[0] === name));
+  return from === name || to === name || to === bare || sessionsOf(entry).includes(name)
+    || (kind !== 'session' && (from.split('/', 1)[0] === name || to.split('/', 1)[0] === name));
 }
 
 const domainOf = (jid: string): string => (jid.split('/', 1)[0] ?? jid).split('@').at(-1) ?? jid;

@@ -1,12 +1,79 @@
-/** Why a message had its fate, step by step, each with its section: who was eligible, who was chosen, what came of
- *  it. Spec: RFC 6121 §8.5, DESIGN D1-D7. Not here: the decision, which this only puts into words. @module */
+/** Why a message had its fate or still waits, step by step, each with its section. Every step puts a report of the core
+ *  into words, and none is inferred. Spec: RFC 6121 §8.5, DESIGN D1-D7. Not here: the words for each code
+ *  (reason-text.ts). @module */
 import type { Decision, RouteView, Fate } from '../../core/kernel/observer.ts';
+import type { Wait } from '../../core/kernel/wait.ts';
+import type { FateEntry, MessageEntry, TimedEvent, WaitingEntry } from '../record/message-entry.ts';
+import { followUpWording, itemText, reasonWording, waitWording } from './reason-text.ts';
 import type { Reason } from './reason.ts';
 
-/** The steps, in their order.
- *  @param decision undefined for a message about which no account had to decide */
-export function reasonsOf(fate: Fate, decision: Decision | undefined): readonly Reason[] {
-  return [...(decision === undefined ? [] : decided(decision)), outcome(fate), ...laterOf(fate)];
+/** The steps, in their order. */
+export function reasonsOf(entry: MessageEntry): readonly Reason[] {
+  if ('waits' in entry) return [...decided(entry.decision), ...entry.waits.flatMap(waited), ...pushedFor(entry)];
+  const { fate, decision, followUps, error } = entry;
+  if (fate.type === 'error') return [{ step: 'sent', text: unrecorded, spec: '' }, ...answerSteps(fate)];
+  const earlier = followUps.filter(({ event }) => event.code === 'returned' && event.isFateWithdrawn);
+  return [
+    ...earlier.map(followed),
+    ...decided(decision),
+    ...reasonOf(fate),
+    outcome(entry),
+    ...(error === undefined ? [] : fate.fate === 'bounced' ? [wayBack(error)] : answerSteps(error)),
+    ...followUps.filter((each) => !earlier.includes(each)).map(followed),
+    ...laterOf(fate),
+  ];
+}
+
+const unrecorded = 'Only the error that answers this message is known here, not the message itself.';
+
+function reasonOf({ reason, to }: Fate): readonly Reason[] {
+  if (reason === undefined) return [];
+  const [, text, spec] = reasonWording(reason, to);
+  return [{ step: 'reason', text, spec }];
+}
+
+/** An error that somebody else than this server has made: a client, a service or another server. */
+export function answerSteps(error: Fate): readonly Reason[] {
+  const { from = 'The recipient', condition = 'undefined-condition' } = error;
+  const text = `${from} has answered with the error ${condition}.`;
+  return [{ step: 'answer', text, spec: 'RFC 6120 §8.3' }, wayBack(error)];
+}
+
+/** Whether the sender has got an error. */
+export function wayBack({ fate, to, reason }: Fate): Reason {
+  const why = reason === undefined ? '' : ` ${reasonWording(reason, to)[1]}`;
+  const hasArrived = fate === 'delivered' || fate === 'routed';
+  const text = hasArrived ? `The error was ${fate} to ${to}.` : `The error did not reach ${to}.${why}`;
+  return { step: 'error', text, spec: '' };
+}
+
+function followed({ at, event }: TimedEvent): Reason {
+  const [step, text, spec] = followUpWording(event);
+  return { step, text, spec, time: { label: 'at', at } };
+}
+
+function waited(wait: Wait): readonly Reason[] {
+  const [, text, spec] = waitWording(wait);
+  if (wait.code !== 'resumption') return [{ step: 'waiting', text, spec }];
+  const otherwise = wait.otherwise === 'dropped' ? 'it is dropped' : 'it goes to another session, or is stored';
+  return [
+    { step: 'waiting', text, spec, time: { label: 'detached since', at: wait.detachedAt } },
+    {
+      step: 'next',
+      text: `If the client resumes the session, it gets the message. If the session expires, ${otherwise}.`,
+      spec,
+      time: { label: 'expires at', at: wait.expiresAt },
+    },
+  ];
+}
+
+/** The follow-ups of a waiting message. Where a detached session waits, it is also said if none was a push. */
+function pushedFor({ waits, followUps }: WaitingEntry): readonly Reason[] {
+  const steps = followUps.map(followed);
+  const detached = waits.filter((wait) => wait.code === 'resumption');
+  if (detached.length === 0 || steps.some(({ step }) => step === 'push')) return steps;
+  const why = detached.some(({ hasPush }) => hasPush) ? '' : ': the device has not registered for push';
+  return [...steps, { step: 'push', text: `No push notification was sent${why}.`, spec: 'XEP-0357 §7' }];
 }
 
 /** Who else can read it, and how. */
@@ -18,42 +85,46 @@ function laterOf({ to, archived, copies = [] }: Fate): readonly Reason[] {
   ];
 }
 
-function decided(decision: Decision): readonly Reason[] {
-  const { isToFull, type, to, routes, reach, eligible } = decision;
+/** @param decision undefined where no account had to decide, or nobody was looking */
+function decided(decision: Decision | undefined): readonly Reason[] {
+  if (decision === undefined) return [];
+  const { isToFull, type, to, routes, reach } = decision;
   const sent: Reason = { step: 'sent', text: `A message of type ${type} to the ${isToFull ? 'full' : 'bare'} JID ${to}.`, spec: isToFull ? 'RFC 6121 §8.5.3' : 'RFC 6121 §8.5.2' };
-  if (reach === 'route') return [sent, { step: 'whether', text: `${to} is connected, so exactly this route gets the message. Its presence does not matter.`, spec: 'RFC 6121 §8.5.3.1' }];
-  const whether: readonly Reason[] = routes.length === 0
-    ? [{ step: 'whether', text: 'The account has no connected resource.', spec: 'RFC 6121 §8.5.2.2' }]
-    : routes.map((route) => eligibility(route, eligible.includes(route.jid)));
-  return [sent, ...whether, ...(reach === 'eligible' ? [choice(decision)] : [])];
+  if (reach === 'bounce' || reach === 'drop') return [sent];
+  if (reach !== 'route') return [sent, ...routes.map(eligibility), ...(reach === 'eligible' ? [choice(decision)] : [])];
+  const text = `${to} has a session, so exactly this one gets the message. Its presence does not matter.`;
+  return [sent, { step: 'session', text, spec: 'RFC 6121 §8.5.3.1' }];
 }
 
-function eligibility({ jid, isDraining, hasOptedOut, isAvailable }: RouteView, isEligible: boolean): Reason {
-  const step = 'whether';
+function eligibility({ jid, isDraining, hasOptedOut, isAvailable, deniedBy }: RouteView): Reason {
+  const step = 'session';
   if (isDraining) return { step, text: `${jid} is not eligible: its stream is closing, and it accepts no new messages.`, spec: 'DESIGN D5' };
   if (hasOptedOut) return { step, text: `${jid} is not eligible: a negative priority opts out of messages to the bare JID.`, spec: 'RFC 6121 §8.5.2.1.1' };
-  if (!isEligible) return { step, text: `${jid} is not eligible: it gets no messages of this type, or its privacy list blocks the sender.`, spec: 'RFC 6121 §8.5.2, XEP-0016 §2.10' };
+  if (deniedBy) return { step, text: `${jid} is not eligible: ${itemText(deniedBy)}.`, spec: 'XEP-0016 §2.10' };
   return isAvailable
-    ? { step, text: `${jid} is eligible: it is connected.`, spec: 'DESIGN D2' }
-    : { step, text: `${jid} is eligible: it is connected. It has sent no presence, but that does not matter.`, spec: 'DESIGN D2' };
+    ? { step, text: `${jid} is eligible: it has a session.`, spec: 'DESIGN D2' }
+    : { step, text: `${jid} is eligible: it has a session. It has sent no presence, but that does not matter.`, spec: 'DESIGN D2' };
 }
 
 function choice({ type, routes, chosen }: Decision): Reason {
-  const spec = 'RFC 6121 §8.5.2.1.1';
+  const [step, spec] = ['choice', 'RFC 6121 §8.5.2.1.1'];
   const views = routes.filter(({ jid }) => chosen.includes(jid));
   const who = chosen.join(', ');
-  if (views.every(({ isAvailable }) => !isAvailable)) return { step: 'which', text: `No eligible resource is available, so all eligible resources get the message: ${who}.`, spec: 'DESIGN D3' };
-  if (type === 'headline') return { step: 'which', text: `A headline goes to every available resource: ${who}.`, spec };
-  return { step: 'which', text: `The message goes to the available resources with the highest priority, ${views[0]?.priority ?? 0}: ${who}.`, spec };
+  if (views.every(({ isAvailable }) => !isAvailable)) return { step, text: `No eligible resource is available, so all eligible resources get the message: ${who}.`, spec: 'DESIGN D3' };
+  if (type === 'headline') return { step, text: `A headline goes to every available resource: ${who}.`, spec };
+  return { step, text: `The message goes to the available resources with the highest priority, ${views[0]?.priority ?? 0}: ${who}.`, spec };
 }
 
-function outcome({ fate, routes = [], rule }: Fate): Reason {
+function outcome({ fate: { fate, routes = [], condition }, request }: FateEntry): Reason {
   const step = 'fate';
   switch (fate) {
-    case 'delivered': return { step, text: `Delivered to ${routes.join(', ')}.`, spec: 'DESIGN D7' };
-    case 'stored': return { step, text: 'Stored until a resource can receive it.', spec: 'RFC 6121 §8.5.2.2.1, XEP-0160 §2' };
-    case 'bounced': return { step, text: 'Answered with an error.', spec: 'RFC 6121 §8.5' };
-    case 'routed': return { step, text: 'Forwarded to a room, a component or another server.', spec: 'RFC 6120 §10' };
-    case 'dropped': return { step, text: `Dropped without an error: ${rule ?? 'by an unnamed rule'}.`, spec: rule?.split(':')[0] ?? 'DESIGN D7' };
+    case 'delivered': return { step, text: `Delivered to ${routes.join(', ')}.`, spec: '' };
+    case 'stored': return { step, text: 'Stored until a session can receive it.', spec: 'XEP-0160 §2' };
+    case 'routed': return { step, text: 'Handed on. This server does no more about it.', spec: '' };
+    case 'dropped': return { step, text: 'Dropped. Its sender gets no error.', spec: '' };
+    case 'bounced': {
+      const error = condition === undefined ? 'an error' : `the error ${condition}`;
+      return { step, text: `${request ? 'Refused' : 'Bounced'} with ${error}.`, spec: 'RFC 6120 §8.3' };
+    }
   }
 }

@@ -141,7 +141,7 @@ describe.runIf(isInstalled)('why, in a browser', () => {
     await page.goto(address);
     await side.getByText('wherefore').waitFor();
     await at('#/live/message/99999');
-    await side.getByText('The inspector has dropped this message').waitFor();
+    await side.getByText('The inspector no longer has this message').waitFor();
     expect(complaints).toEqual([]);
   });
 

@@ -47,15 +47,15 @@ function looking(): Recorder {
 beforeEach(() => void (core = new ToldCore()));
 
 describe('recorder: bounds', () => {
-  test('nothing is observed until somebody looks, nor afterwards', () => {
+  test('only fates are observed until somebody looks, and afterwards', () => {
     const recorder = new Recorder(core, { keepBodies: false });
-    expect(core.observers.size).toBe(0);
+    expect([...core.observers].map(Object.keys)).toEqual([['onFate', 'onFollowUp', 'onRefusal']]);
     recorder.begin(0);
     recorder.begin(0);
     expect([...core.observers].filter(({ onTransition }) => onTransition !== undefined).length).toBe(1);
     core.tell({});
     recorder.end();
-    expect([core.observers.size, [...recorder.roll.subjects].length]).toEqual([0, 0]);
+    expect([core.observers.size, [...recorder.roll.subjects].length]).toEqual([1, 0]);
   });
 
   test('of one subject the last entries are kept, and a page is told how many it missed', () => {
@@ -143,7 +143,7 @@ describe('recorder: what it makes of what it is told', () => {
     core.fate('b');
     core.fate('a');
     core.fate('c');
-    expect(recorder.fates.items.map(({ fate, decision }) => [fate.id, decision?.id])).toEqual([['b', 'b'], ['a', 'a'], ['c', undefined]]);
+    expect(recorder.messages.ring.items.map(({ fate, decision }) => [fate.id, decision?.id])).toEqual([['b', 'b'], ['a', 'a'], ['c', undefined]]);
   });
 
   test('a full JID may have spaces: the longest that is known is meant', () => {
@@ -231,6 +231,6 @@ describe('feed: a page that reads slowly', () => {
     vi.advanceTimersByTime(99);
     expect(recorder.isLooking).toBe(true);
     vi.advanceTimersByTime(1);
-    expect([recorder.isLooking, core.observers.size, vi.getTimerCount()]).toEqual([false, 0, 0]);
+    expect([recorder.isLooking, core.observers.size, vi.getTimerCount()]).toEqual([false, 1, 0]);
   });
 });

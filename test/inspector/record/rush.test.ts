@@ -27,12 +27,12 @@ describe('recorder: a rush', () => {
   test('so many messages are kept in one stretch of time, the others are counted, and not decided about in words', () => {
     const { recorder, crowd, asked, move } = rush();
     for (let n = 0; n < 50; n += 1) crowd.message();
-    expect([recorder.fates.length, recorder.fates.dropped, asked()]).toEqual([10, 40, 10]);
+    expect([recorder.messages.ring.length, recorder.messages.ring.dropped, asked()]).toEqual([10, 40, 10]);
     expect(listOf(recorder, queryOf(new URLSearchParams())).dropped.messages).toBe(40);
     move();
     crowd.message();
-    expect([recorder.fates.length, recorder.fates.dropped, asked()]).toEqual([11, 40, 11]);
-    expect(recorder.fates.items.at(-1)?.decision).toBeDefined();
+    expect([recorder.messages.ring.length, recorder.messages.ring.dropped, asked()]).toEqual([11, 40, 11]);
+    expect(recorder.messages.ring.items.at(-1)?.decision).toBeDefined();
     crowd.stop();
   });
 
@@ -42,7 +42,7 @@ describe('recorder: a rush', () => {
     recorder.open(`session ${session?.stream}`);
     move();
     for (let n = 0; n < 50; n += 1) crowd.message();
-    const kept = recorder.fates.items;
+    const kept = recorder.messages.ring.items;
     expect(kept.length).toBeGreaterThan(10);
     expect(kept.length).toBeLessThanOrEqual(15);
     const { jid = '', account = '' } = session ?? {};
@@ -73,8 +73,8 @@ describe('recorder: a rush', () => {
     const { recorder, crowd } = rush();
     const [from, to] = crowd.sessions;
     crowd.say(from, `<message to='${to?.jid}' id='${'x'.repeat(5000)}'><body>o</body></message>`);
-    expect(recorder.fates.items.at(-1)?.fate.id).toHaveLength(201);
-    expect(recorder.fates.items.at(-1)?.decision?.id).toHaveLength(201);
+    expect(recorder.messages.ring.items.at(-1)?.fate.id).toHaveLength(201);
+    expect(recorder.messages.ring.items.at(-1)?.decision?.id).toHaveLength(201);
     crowd.stop();
   });
 

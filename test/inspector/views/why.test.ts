@@ -328,7 +328,7 @@ describe('messages: found by their fields, with where they went', () => {
     expect(ids('from:romeo+to:nobody')).toEqual(['b nobody@localhost']);
     expect(ids('fate:bounced+id:b')).toEqual(['b nobody@localhost']);
     expect(ids('from:juliet')).toEqual([]);
-    expect(asked('kind=message&state=fate:bounced').facets).toEqual(expect.arrayContaining([{ state: 'fate:delivered', count: 2 }, { state: 'fate:bounced', count: 1 }]));
+    expect(asked('kind=message&state=fate:bounced').facets).toEqual(expect.arrayContaining([{ state: 'fate:delivered', count: 1 }, { state: 'fate:bounced', count: 1 }]));
     expect(asked('kind=message&state=fate:bounced').messages.map(({ fate }) => fate)).toEqual(['bounced']);
     const [message] = asked('kind=message&q=id:romeo').messages;
     expect(message?.stops.map(({ name, part }) => [part, name])).toEqual([['sender', 'romeo@localhost/orchard'], ['receiver', 'juliet@localhost/balcony']]);
@@ -350,8 +350,8 @@ test('a message says who has copies of it, and where it can be read later (XEP-0
   recorder?.begin(0);
   romeo.send('<message id="m" to="juliet@localhost/laptop" type="chat"><body>Lady</body></message>');
   await world.settle();
-  const [entry] = recorder?.fates.items.slice(-1) ?? [];
-  expect(entry && named(reasonsOf(entry.fate, entry.decision)).slice(-3)).toEqual([
+  const [entry] = recorder?.messages.ring.items.slice(-1) ?? [];
+  expect(entry && named(reasonsOf(entry)).slice(-3)).toEqual([
     'fate: Delivered to juliet@localhost/laptop.',
     'copies: Copied to romeo@localhost/orchard, juliet@localhost/phone: connected clients of both sides that asked for copies.',
     expect.stringMatching(/^archive: Archived for juliet@localhost as \w+-\w+: each client of this account can read it later\.$/),

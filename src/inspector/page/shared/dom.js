@@ -106,9 +106,10 @@ export function cites(spec) {
 /** @import { Citation } from './citation.js' */
 /** @param {Citation} citation */
 function citeButton(citation) {
-  const button = h('button.cite', {
+  const isRule = citation.document === 'DESIGN';
+  const button = h(isRule ? 'button.cite.rule' : 'button.cite', {
     type: 'button', title: 'Read the section', 'aria-haspopup': 'dialog', click: () => button.dispatchEvent(new CustomEvent('cite', { bubbles: true, detail: citation })),
-  }, citation.document === 'DESIGN' ? ruleTitle(citation.number) : citation.text);
+  }, isRule ? ruleTitle(citation.number) : citation.text);
   return button;
 }
 
@@ -128,3 +129,13 @@ export function clock(at) {
   const two = (/** @type {number} */ value) => String(value).padStart(2, '0');
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}.${String(date.getMilliseconds()).padStart(3, '0')}`;
 }
+
+/** A moment to the second, with its date unless that is today.
+ *  @param {number} at */
+export function moment(at) {
+  const time = clock(at).slice(0, -4);
+  return isToday(at) ? time : `${new Date(at).toLocaleDateString(undefined, { dateStyle: 'medium' })}, ${time}`;
+}
+
+/** @param {number} at */
+export const isToday = (at) => new Date(at).toDateString() === new Date().toDateString();

@@ -1,5 +1,5 @@
 /** The steps of an answer, each with its section, and a mark where a step is met or not. @module */
-import { cites, h } from './dom.js';
+import { cites, h, moment } from './dom.js';
 
 /** @import { Reason } from '../../views/reason.ts' */
 
@@ -9,8 +9,11 @@ const verdicts = { yes: 'holds', no: 'does not hold', unknown: 'not known' };
 /** Makes the list.
  *  @param {readonly Reason[]} steps */
 export function reasonList(steps) {
-  return h('ol.reasons', {}, ...steps.map(({ step, text, spec, verdict }) => h('li', { class: `reason${verdict === undefined ? '' : ` is-${verdict}`}` },
-    h('b', {}, verdict !== undefined && h('i.mark', { role: 'img', 'aria-label': verdicts[verdict] }), titleOf(step)), h('span', {}, text), cites(spec))));
+  return h('ol.reasons', {}, ...steps.map(({ step, text, spec, verdict, time }) => h('li',
+    { class: `reason${verdict === undefined ? '' : ` is-${verdict}`}` },
+    h('b', {}, verdict !== undefined && h('i.mark', { role: 'img', 'aria-label': verdicts[verdict] }), titleOf(step)),
+    h('span', {}, text, time && h('small.when', {}, ` ${titleOf(time.label)} `, h('time', {}, moment(time.at)), '.')),
+    cites(spec))));
 }
 
 /** @param {string} step */

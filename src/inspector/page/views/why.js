@@ -1,7 +1,8 @@
-/** The view of the three questions: why does one not see the other online, which is asked and answered here; why did a
- *  message go where it went, and why was a route closed, which are answered where these are. @module */
+/** The view of the three questions: why didn't a message arrive (undelivered.js); why does one not see the other
+ *  online, which is answered here; and why was a route closed, which is answered at its session. @module */
 import { h, keyed, setText } from '../shared/dom.js';
 import { reasonList } from '../shared/reasons.js';
+import { undeliveredSection } from './undelivered.js';
 
 /** @import { Tell, Shown } from '../shared/view.js' */
 /** @import { Visibility } from '../../views/sight.ts' */
@@ -9,6 +10,7 @@ import { reasonList } from '../shared/reasons.js';
 
 /** How often it is asked anew while it is shown. */
 const again = 2_000;
+const fates = ['Bounced', 'Dropped', 'Waiting', 'Stored'];
 const marks = { yes: 'sees', no: 'does not see', unknown: 'may see' };
 
 /** Shows the questions.
@@ -27,10 +29,16 @@ export function showWhy(main, part, _tell) {
   const form = h('form.pair', { submit: (/** @type {Event} */ event) => { event.preventDefault(); go(); } },
     h('label', {}, 'Why does', watcher), h('label', {}, 'not see', contact), h('span', {}, 'online? '),
     h('button', { type: 'submit' }, 'Ask'), h('button', { type: 'button', click: swap }, 'Swap'), offered);
-  main.append(h('div.why', {}, h('section', { 'aria-label': 'Who sees whom' }, h('h1', {}, 'Why does a contact look offline?'), form, headline, chain, watchers),
+  const hasServer = [undefined, 'cluster'].includes(document.documentElement.dataset['live']);
+  const undelivered = hasServer ? undeliveredSection() : undefined;
+  const sight = h('section.sight', { 'aria-label': 'Who sees whom' },
+    h('h1', {}, 'Why does a contact look offline?'), form, headline, chain, watchers);
+  const sections = [undelivered?.element, sight];
+  // A link that names two people asks about them, so their answer comes first.
+  main.append(h('div.why', {}, h('div', {}, ...(part === '' ? sections : sections.toReversed())),
     h('aside', {},
-      h('h2', {}, 'Where did a message go, and why?'), h('p', {}, 'Find the message by its id, sender or receiver, and open it.'),
-      listOf([['All messages', 'find/message/'], ['Dropped', 'find/message/fate:dropped'], ['Bounced', 'find/message/fate:bounced'], ['Stored', 'find/message/fate:stored']]),
+      h('h2', {}, 'Messages by their fate'),
+      listOf(fates.map((name) => [name, `find/message/fate:${name.toLowerCase()}`])),
       h('h2', {}, 'Why did a route close?'), h('p', {}, 'Open a session whose stream has ended. It shows what ended the stream, which answers the route still waited for, and when they came.'),
       listOf([['Closed routes', 'find/session/route:closed'], ['Draining routes', 'find/session/route:draining']]))));
   let shown = '';
@@ -107,6 +115,7 @@ export function showWhy(main, part, _tell) {
   const asking = setInterval(ask, again);
   return {
     leave: () => {
+      undelivered?.leave();
       clearInterval(asking);
       clearTimeout(typing);
     },

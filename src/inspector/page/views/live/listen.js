@@ -12,11 +12,23 @@
 let isThrough;
 const patienceMs = 3000;
 
+/** Ends the listening of {@link keepRecording}. */
+let stopKeeping = () => {};
+
+/** Has the server go on recording while the page shows another view, until something listens again. */
+export function keepRecording() {
+  const nothing = () => {};
+  const listener = { begun: nothing, told: nothing, failed: nothing, again: keepRecording };
+  stopKeeping = listen(new URLSearchParams({ kind: 'actor', limit: '0' }), listener);
+}
+
 /** Begins to listen.
  *  @param {URLSearchParams} params what is asked
  *  @param {Listener} listener
  *  @returns {() => void} ends it */
 export function listen(params, listener) {
+  stopKeeping();
+  stopKeeping = () => {};
   return isThrough === false ? byEvents(params, listener) : byWebSocket(params, listener);
 }
 

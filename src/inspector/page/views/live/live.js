@@ -3,8 +3,8 @@
 import { beginPanel } from './begin.js';
 import { empty, h, keyed, setText } from '../../shared/dom.js';
 import { facetRow } from './facets.js';
-import { listen } from './listen.js';
-import { messageItem, messagePanel } from './messages.js';
+import { keepRecording, listen } from './listen.js';
+import { horizonOf, messageItem, messagePanel } from './messages.js';
 import { openedView } from './opened.js';
 import { rowOf } from './row.js';
 
@@ -20,7 +20,7 @@ import { rowOf } from './row.js';
  *  @type {Readonly<Record<string, { readonly name: string, readonly nothing: string, readonly hint: string }>>} */
 const tabs = {
   session: { name: 'Sessions', nothing: 'No client is connected. Log in with a client to see its session here.', hint: 'Search: a name, or presence:available' },
-  message: { name: 'Messages', nothing: 'No messages since you opened this page.', hint: 'Search: from:juliet, to:romeo, id:a1, fate:dropped' },
+  message: { name: 'Messages', nothing: 'No messages.', hint: 'Search: from:juliet, to:romeo, id:a1, reason:blocked' },
   room: { name: 'Rooms', nothing: 'No rooms. Nobody has entered one since the server started.', hint: 'Search: a room, a nick, room:locked' },
   link: { name: 'Links', nothing: 'No links to other servers or components.', hint: 'Search: a domain, link:up, peer:established' },
   account: { name: 'Contacts', nothing: 'No contacts in memory. The server loads the roster of a user who is online.', hint: 'Search: a name, subscription:both' },
@@ -63,6 +63,7 @@ export function showLive(main, part, tell) {
   const facets = facetRow(() => { asked.offset = 0; again(); });
   const rows = h('ul.rows', {});
   const note = h('p.hint', {});
+  const horizon = h('p.hint.horizon', {});
   const missing = h('p.fault', { role: 'status', hidden: true });
   const earlier = h('button', { type: 'button', click: () => turn(-pageSize) }, 'Back');
   const later = h('button', { type: 'button', click: () => turn(pageSize) }, 'More');
@@ -75,7 +76,8 @@ export function showLive(main, part, tell) {
   const demo = h('p.hint.demo', { hidden: true }, demoText, ' ', demoButton);
   const begin = beginPanel(hasServer ? 'server' : live);
   const layout = h('div.live', {},
-    h('section.list', { 'aria-label': 'List' }, missing, demo, bar, h('div.tools', {}, search, sort, pause), facets.element, rows, note, h('p.turn', {}, earlier, later)), begin, opened.element, messageSide);
+    h('section.list', { 'aria-label': 'List' }, missing, demo, bar, h('div.tools', {}, search, sort, pause),
+      facets.element, rows, note, horizon, h('p.turn', {}, earlier, later)), begin, opened.element, messageSide);
   main.append(layout);
 
   function connect() {
@@ -142,6 +144,7 @@ export function showLive(main, part, tell) {
       list.dropped.faults > 0 ? `${list.dropped.faults} lost to a fault of the inspector` : '',
       skipped > 0 ? `${skipped} updates skipped: this page reads too slowly` : '',
     ].filter(Boolean).join(' · '));
+    setText(horizon, isMessages ? horizonOf(list) : '');
     earlier.hidden = asked.offset === 0;
     later.hidden = asked.offset + count >= list.matched;
     if (list.message !== undefined) showMessage(list.message);
@@ -228,6 +231,7 @@ export function showLive(main, part, tell) {
   return {
     leave: () => {
       unlisten();
+      keepRecording();
       clearInterval(ticking);
       clearTimeout(typing);
       removeEventListener('keydown', onKey);
