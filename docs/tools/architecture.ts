@@ -16,8 +16,11 @@ const rows: readonly (readonly (readonly [folder: string, about: string])[])[] =
 ];
 
 /** Without a box: the build scripts; the server for tests of clients, which builds on runtime and stores as the command line does; the few theorems that are held against a
- *  running core; and what only a cluster loads. */
-const aside: readonly string[] = ['src/build', 'src/testing', 'src/judges', 'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network'];
+ *  running core; the import and export of accounts; and what only a cluster loads. */
+const aside: readonly string[] = [
+  'src/build', 'src/testing', 'src/migration', 'src/judges',
+  'src/monitors', 'src/cluster/node', 'src/cluster/workers', 'src/cluster/network',
+];
 
 const width = 900;
 const box = { height: 62, gap: 16, between: 46, margin: 20 };

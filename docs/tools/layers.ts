@@ -32,6 +32,7 @@ export const mayImport: readonly (readonly [folder: string, ...others: string[]]
   ['src/inspector', 'src/core', 'src/cluster/node/admin-queries.ts', 'src/cluster/node/status.ts', 'src/stores/memory/memory.ts', 'machines', 'src/node-version.ts', 'src/node-http.ts'],
   ['src/export', 'src/core', 'machines'],
   ['src/testing', 'src/core', 'src/stores', 'src/runtime', 'machines'],
+  ['src/migration', 'src/core', 'src/runtime/sasl', 'src/runtime/saved-text.ts', 'machines'],
   ['src/build', 'src/cli/built.ts'],
   ['src/cli', 'src', 'machines', 'properties'],
   [

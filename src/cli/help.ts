@@ -127,6 +127,25 @@ Examples:
   waystate store copy /var/lib/waystate postgres://waystate@localhost/waystate
   waystate store copy postgres://waystate@localhost/waystate /var/lib/waystate`;
 
+/** Under the help of `import`. */
+export const importText = `
+Stop both servers first. The command detects the format: XEP-0227, Openfire's own export,
+Prosody's data directory, or a file from "ejabberdctl dump". It never changes an existing
+account, and a broken file imports nothing. See docs/guides/import.md.
+
+Examples:
+  waystate import /var/lib/prosody --domain example.org --data /var/lib/waystate --dry-run
+  waystate import dump.txt --config /etc/waystate.json`;
+
+/** Under the help of `store export`. */
+export const storeExportText = `
+Stop the server first. Each account becomes a file USER@DOMAIN.xml, which Prosody and
+"waystate import" can read. The format has no rooms; to keep everything, use store backup.
+
+Examples:
+  waystate store export accounts --config /etc/waystate.json
+  waystate store export juliet --account juliet@localhost`;
+
 /** Under the help of `store backup`. */
 export const backupText = `
 The server may be running. The backup has the store, from SQLite or PostgreSQL, the

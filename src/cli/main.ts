@@ -8,6 +8,7 @@ import { boundYoungGeneration, resetFlags } from './serve/young-generation.ts';
 const fault = nodeFault(process.versions.node);
 if (fault === undefined) {
   if (process.argv[2] === 'serve') boundYoungGeneration(() => servingFor(import.meta.filename));
+  if (process.argv[2] === 'import') boundYoungGeneration(() => import.meta.filename);
   resetFlags();
   hideExperiments();
   // Loaded only here: an older Node can't, and a server has begun anew before.

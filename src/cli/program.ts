@@ -23,6 +23,7 @@ import {
   copyText,
   exitCodesText,
   exportText,
+  importText,
   inspectText,
   inviteText,
   moveText,
@@ -32,6 +33,7 @@ import {
   restoreText,
   serveText,
   statusText,
+  storeExportText,
   verifyText,
 } from './help.ts';
 import type { InviteOptions } from './commands/invite.ts';
@@ -174,7 +176,7 @@ function daysOf(text: string): number {
 
 const store = program
   .command('store')
-  .summary('back up, restore and copy the stored data')
+  .summary('back up, restore, export and copy the stored data')
   .description('Manages the data that a server has stored.')
   .helpCommand(false);
 
@@ -209,6 +211,20 @@ addConfigOptions(
     },
   );
 
+addConfigOptions(
+  store
+    .command('export')
+    .description('Write accounts as XEP-0227, for another server.')
+    .argument('<folder>', 'a new or empty directory'),
+  storeKeys,
+)
+  .option('--account <jid>', 'Export only this account.')
+  .addHelpText('after', storeExportText)
+  .action(async (folder: string, { account: only }: { readonly account?: string }, command: Command) => {
+    const { exportStore } = await import('./commands/store-export.ts');
+    return report(exportStore(loadConfig(configArguments(command)), folder, only, process.stderr));
+  });
+
 store
   .command('copy')
   .description('Copy all stored data into an empty store.')
@@ -217,6 +233,21 @@ store
   .option('--store-password-file <file>', 'The file with the password of the database.')
   .addHelpText('after', copyText)
   .action((from: string, to: string, options: CopyOptions) => report(copyStore(from, to, options)));
+
+addConfigOptions(
+  program
+    .command('import')
+    .summary('bring accounts from Openfire, Prosody or ejabberd')
+    .description('Imports the accounts and rooms of another server, with their passwords, contacts and messages.')
+    .argument('<path>', "the export: a file, a folder of XML files, or Prosody's data directory"),
+  ['domain', 'rooms.domain', ...storeKeys],
+)
+  .option('--dry-run', 'Check the export, print the report, and change nothing.')
+  .addHelpText('after', importText)
+  .action(async (path: string, { dryRun = false }: { readonly dryRun?: boolean }, command: Command) => {
+    const { runImport } = await import('./commands/import.ts');
+    return report(runImport(loadConfig(configArguments(command)), path, dryRun, process.stderr));
+  });
 
 program
   .command('replay')

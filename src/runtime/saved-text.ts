@@ -12,7 +12,7 @@ export function savedText(bytes: Uint8Array): string {
 export const isDamaged = (text: string): boolean => text.includes('\ufffd');
 
 /** Without a mark the zeros tell: whatever is read here begins with a letter of ASCII, or is a password. */
-function encodingOf([first, second]: Uint8Array): string {
+export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8';
 }

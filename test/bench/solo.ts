@@ -9,6 +9,7 @@ const solo: Readonly<Record<string, string>> = {
   files: '',
   growth: '[--curves LIST] [--most SIZE] [--seconds S] [--profile]',
   hub: '[--cuts N] [--restarts N] [--messages N]',
+  import: '[--messages N] [--users N] [--formats LIST]',
   inspector: '[--rounds N] [--turns N] [--seconds S] [--profile DIR]',
   lifecycle: '[--turns N] [--clients N]',
   micro: '[WORD]',

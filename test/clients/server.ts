@@ -53,9 +53,14 @@ const main = new URL('../../src/cli/main.ts', import.meta.url).pathname;
 const anyPort = ['--c2s-tls-port', '0', '--http-port', '0', '--https-port', '0'];
 
 /** Starts a server.
- *  @param accounts the localparts of the accounts that it has */
-export async function startServer(accounts: readonly string[], place: Place = { domain: 'localhost', host: '127.0.0.1', port: 0 }): Promise<TestServer> {
+ *  @param accounts the localparts of the accounts that it has
+ *  @param prepare fills the data directory before the start, and gives more of the configuration */
+export async function startServer(
+  accounts: readonly string[], given: Place = { domain: 'localhost', host: '127.0.0.1', port: 0 },
+  prepare?: (data: string) => Promise<object>,
+): Promise<TestServer> {
   const data = await mkdtemp(join(tmpdir(), 'waystate-clients-'));
+  const place = { ...given, settings: { ...given.settings, ...(await prepare?.(data)) } };
   await createAccounts(data, accounts.map((local) => `${local}@${place.domain}`));
   const log: Facts[] = [];
   let running = await run(data, place, log);

@@ -1,14 +1,16 @@
 /** ejabberd as a peer: its configuration. It runs in Erlang without `ejabberdctl`, which would change the
  *  user, and as no node of a cluster, so that there is no name to register and no port for that. @module */
-import { readFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { clientPort, hostsFile, serverPort, startPeer } from './peer.ts';
 import type { Peer, PeerOptions, Program } from './peer.ts';
 
 const domain = 'ejabberd.test';
 const rooms = 'rooms.ejabberd.test';
 
-const configuration = ({ address, auth, modules = [] }: PeerOptions, directory: string): string => `
+const configuration = ({ address, auth, modules = [], settings = {} }: PeerOptions, directory: string): string => `
 hosts: [${domain}]
 loglevel: debug
 certfiles: ["${directory}/server.pem"]
@@ -32,6 +34,7 @@ modules:
   mod_register: { ip_access: all, access: all }
   mod_roster: {}
 ${auth === 'dialback' ? '  mod_s2s_dialback: {}' : ''}
+${Object.entries(settings).map(([name, options]) => `  ${name}: ${JSON.stringify(options)}\n`).join('')}
 ${modules.map((name) => `  ${name}: {}\n`).join('')}`;
 
 /** It asks Erlang's own resolver for SRV records: without any nameserver that fails at once. Addresses it
@@ -72,4 +75,17 @@ function libraries(): string {
  *  @throws as {@link startPeer} */
 export function startEjabberd(options: PeerOptions): Promise<Peer> {
   return startPeer(ejabberd, options);
+}
+
+/** Exports an ejabberd that is halted, by the functions behind `ejabberdctl dump` and `ejabberdctl export_piefxis`.
+ *  @returns the dump, and the folder of XEP-0227 */
+export async function exportEjabberd({ directory }: Peer): Promise<{ whole: string; xep0227: string }> {
+  const [whole, xep0227] = [join(directory, 'dump.txt'), join(directory, 'xep0227')];
+  mkdirSync(xep0227);
+  const { file, args, env } = ejabberd.command(directory);
+  const dump = `{ok, _} = ejabberd_admin:dump_mnesia("${whole}")`;
+  const calls = `${dump}, ejabberd_piefxis:export_server("${xep0227}"), halt().`;
+  const options = { cwd: directory, env: { ...process.env, HOME: directory, ...env }, maxBuffer: Infinity };
+  await promisify(execFile)(file, [...args, '-eval', calls], options);
+  return { whole, xep0227 };
 }

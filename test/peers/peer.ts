@@ -29,6 +29,8 @@ export interface PeerOptions {
   readonly authority: Authority;
   /** What it is to do besides, by the names that it has for that. */
   readonly modules?: readonly string[];
+  /** For ejabberd: further modules, each with its options. */
+  readonly settings?: Readonly<Record<string, object>>;
 }
 
 export type { Endpoint };
@@ -48,6 +50,10 @@ export interface Peer {
   log(): string;
   /** Ends it in order, and starts it again with the data that it had. */
   restart(): Promise<void>;
+  /** Where its configuration and its data are. */
+  readonly directory: string;
+  /** Ends it in order, and keeps its directory. */
+  halt(): Promise<void>;
   /** Ends it in order, and removes its directory. */
   stop(): Promise<void>;
 }
@@ -132,6 +138,8 @@ export async function startPeer(program: Program, options: PeerOptions): Promise
       if (answer.attrs.type !== 'result') throw new Error(`no account: ${answer.toString()}`);
     },
     log: () => log,
+    directory,
+    halt: end,
     async restart() {
       await end();
       await start();

@@ -1,5 +1,8 @@
 /** Prosody as a peer: its configuration. @module */
+import { execFile } from 'node:child_process';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { clientPort, hostsFile, serverPort, startPeer } from './peer.ts';
 import type { Peer, PeerOptions, Program } from './peer.ts';
 
@@ -60,4 +63,31 @@ const prosody: Program = {
  *  @throws as {@link startPeer} */
 export function startProsody(options: PeerOptions): Promise<Peer> {
   return startPeer(prosody, options);
+}
+
+/** Exports a Prosody that is halted.
+ *  @returns its data directory, and the folder that prosody-migrator has written */
+export async function exportProsody(peer: Peer): Promise<{ whole: string; xep0227: string }> {
+  const xep0227 = join(peer.directory, 'xep0227');
+  await mkdir(xep0227);
+  await migrate(peer, xep0227, ['own', 'files']);
+  return { whole: join(peer.directory, 'data'), xep0227 };
+}
+
+/** Imports a folder of XEP-0227 into a Prosody that is halted. Without `--keep-going` the migrator stops when it looks
+ *  for an archive of the host itself. */
+export const importIntoProsody = (peer: Peer, folder: string): Promise<void> =>
+  migrate(peer, folder, ['--keep-going', 'files', 'own']);
+
+async function migrate({ directory }: Peer, folder: string, args: readonly string[]): Promise<void> {
+  const [program, settings] = [join(directory, 'migrator'), join(directory, 'migrator.cfg.lua')];
+  // The migrator has XEP-0227 in the directory that it was built with, and runs as the user of the system's Prosody.
+  const built = await readFile('/usr/bin/prosody-migrator', 'utf8');
+  const source = built.replace(/^CFG_DATADIR=.*/m, `CFG_DATADIR='${folder}'`).replace('startup.switch_user();', '');
+  await writeFile(program, source, { mode: 0o700 });
+  const stores = listOf(['accounts', 'roster', 'vcard', 'private', 'archive-archive', 'pep-pubsub']);
+  const hosts = `hosts = { ["${domain}"] = { ${stores} } }`;
+  const own = `own { type = "internal"; path = "${join(directory, 'data')}"; ${hosts} }`;
+  await writeFile(settings, `${own}\nfiles { type = "xep0227"; ${hosts} }`);
+  await promisify(execFile)(program, ['--config', settings, ...args]);
 }

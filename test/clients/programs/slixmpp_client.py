@@ -29,7 +29,8 @@ def saw(kind, **facts):
 
 class Client(ClientXMPP):
     def __init__(self, login):
-        super().__init__(f"{login['username']}@localhost/{login['resource']}", login["password"])
+        domain = login.get("domain", "localhost")
+        super().__init__(f"{login['username']}@{domain}/{login['resource']}", login["password"])
         self.service = urlsplit(login["service"])
         self.ca_certs = os.environ["SSL_CERT_FILE"]
         # Requests are the test's to answer.

@@ -1,0 +1,95 @@
+/** `waystate import`: brings the accounts and rooms of another server into the store, and reports on that. Not here:
+ *  reading and writing them (src/migration). @module */
+import { existsSync } from 'node:fs';
+import type { FullStore } from '../../core/store/operations.ts';
+import { formats } from '../../migration/formats/detect.ts';
+import { importFrom, type Imported } from '../../migration/import.ts';
+import { configurationOf } from '../../migration/settings.ts';
+import { InputError } from '../../migration/syntax/input.ts';
+import { nouns } from '../../migration/tally.ts';
+import { memoryStore } from '../../stores/memory/memory.ts';
+import type { ProgressOutput } from '../backup/progress.ts';
+import type { Config } from '../config/config.ts';
+import { explainStopped, hasStore, openStopped, secretOfServer } from '../data/stopped.ts';
+import { placeOf } from '../data/store.ts';
+import { counted, done, failed, misused, type Outcome } from '../terminal/outcome.ts';
+import { printable } from '../terminal/printable.ts';
+import { progressOn } from '../terminal/progress.ts';
+
+/** Imports a file or a folder, or with `isDryRun` reports what that would do. */
+export async function runImport(
+  config: Config,
+  path: string,
+  isDryRun: boolean,
+  output: ProgressOutput,
+): Promise<Outcome> {
+  if (config.memory) return misused('With the key memory, nothing is kept. Choose a data directory with --data.');
+  if (!existsSync(path)) return failed(`There is no file or folder ${printable(path)}.`);
+  const progress = progressOn(output);
+  let store: FullStore | undefined;
+  let stage: 'opening' | 'reading' | 'writing' = 'opening';
+  try {
+    // A server that runs is noticed before the long read, and a new store is made only after it.
+    if (hasStore(config)) store = await openStopped(config);
+    stage = 'reading';
+    const open = async () => {
+      stage = 'opening';
+      store ??= isDryRun ? memoryStore() : await openStopped(config);
+      if (isDryRun) return { store };
+      const secret = await secretOfServer(config);
+      stage = 'writing';
+      return { store, secret };
+    };
+    const imported = await importFrom(path, { config, now: Date.now(), open, onProgress: progress.show });
+    return done(reportOf(imported, config, isDryRun));
+  } catch (error) {
+    return failed(printable(explanations[stage](error as Error, config)));
+  } finally {
+    progress.end();
+    await store?.close();
+  }
+}
+
+const explanations = {
+  opening: explainStopped,
+  reading(error: NodeJS.ErrnoException): string {
+    if (error instanceof InputError) return `${error.message}. Nothing was imported.`;
+    if (error.path !== undefined) return `${error.path} can't be read (${error.code}). Nothing was imported.`;
+    if (!('errcode' in error)) throw error;
+    return `The temporary copy of the export can't be written (${error.message}). Set TMPDIR to a folder with room.`;
+  },
+  writing: (error: Error, config: Config): string =>
+    `${explainStopped(error, config)} The import is unfinished: run it again before you start the server.`,
+};
+
+const list = (lines: readonly string[]): string => lines.map((line) => `\n  ${printable(line)}`).join('');
+
+function reportOf(imported: Imported, config: Config, isDryRun: boolean): string {
+  const { tally, locked, coverage, settings } = imported;
+  const counts = nouns.flatMap((noun) =>
+    tally.imported.has(noun) ? [counted(tally.imported.get(noun) ?? 0, noun)] : [],
+  );
+  const skipped = tally.skipped.map(({ count, noun, reason, examples }) => {
+    const more = examples.size === 5 && count > 5 ? ', …' : '';
+    return `${counted(count, noun)}: ${reason} (${[...examples].join(', ')}${more})`;
+  });
+  const source = imported.formats.map((format) => formats[format]).join(' and ');
+  const sections = [
+    `${isDryRun ? 'This would import' : 'Imported'} from ${source}, for ${config.domain}, into ${placeOf(config)}:`
+      + list(counts.length > 0 ? counts : ['nothing']),
+    skipped.length > 0 && `Skipped:${list(skipped)}`,
+    ...[...locked].map(([reason, accounts]) => `Locked, because ${reason}:${list(accounts)}`),
+    locked.size > 0
+      && 'No password opens a locked account. Set one with `waystate account passwd`, or let the server check logins\n'
+        + 'against your LDAP directory.',
+    coverage.lacking.length > 0
+      && 'The accounts have no SCRAM hash in common, so the server offers only PLAIN. It offers '
+        + `${coverage.family}\nonce each of these has logged in with PLAIN, or has a new password:`
+        + list(coverage.lacking),
+    settings.length > 0
+      && "To keep the old server's behaviour, add this to the configuration before you start the server:\n"
+        + configurationOf(settings),
+    isDryRun && 'Nothing was changed.',
+  ];
+  return sections.filter((section) => section !== false).join('\n\n');
+}

@@ -1,0 +1,74 @@
+/** Finds out which format a path has, by content and not by name, and reads it. @module */
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Collector } from '../collect/collector.ts';
+import { byteChunksOf, InputError } from '../syntax/input.ts';
+import { readEjabberdDump } from './ejabberd.ts';
+import { readOpenfire } from './openfire.ts';
+import { prosodyHostsIn, readProsodyHost } from './prosody.ts';
+import { Xep0227Reader } from './xep0227.ts';
+
+/** The formats, named as a sentence of the report needs them. */
+export const formats = {
+  xep0227: 'XEP-0227',
+  openfire: "Openfire's own export",
+  prosody: "Prosody's data directory",
+  ejabberd: "ejabberd's dump",
+} as const;
+
+export type Format = keyof typeof formats;
+
+/** The roots of XML files in the order of reading. A host is read alone only if no file includes it. Openfire's own
+ *  format comes last, because its rosters are better than those of the same server's XEP-0227. */
+const roots = ['server-data', 'host', 'Openfire'];
+
+const expected = "XEP-0227, Openfire's own export, Prosody's data directory or a file from `ejabberdctl dump`";
+
+/** Reads a file, a folder of XML files, or Prosody's data directory.
+ *  @returns the formats that it had
+ *  @throws InputError for the first mistake, and Node's error for a file that can't be read */
+export function readExport(collector: Collector, path: string): Format[] {
+  if (!statSync(path).isDirectory()) {
+    const kind = kindOf(path);
+    if (kind === 'dump') readEjabberdDump(collector, path);
+    else if (kind === undefined || !roots.includes(kind)) throw new InputError(path, 1, `this is not ${expected}`);
+    return kind === 'dump' ? ['ejabberd'] : readXmlFiles(collector, dirname(path), [[path, kind]]);
+  }
+  const hosts = prosodyHostsIn(collector, path);
+  const files = readdirSync(path).filter((name) => /^(?!\._).*\.xml$/i.test(name));
+  // Prosody's migrator writes its files into the data directory, which has more than they do.
+  if (hosts.length > 0) {
+    for (const host of hosts) readProsodyHost(collector, host);
+    return ['prosody'];
+  }
+  if (files.length === 0) throw new InputError(path, undefined, `this folder has no XML file; expected is ${expected}`);
+  const kinds = files.sort().map((name) => [join(path, name), kindOf(join(path, name))] as const);
+  const [unknown] = kinds.find(([, kind]) => kind !== 'user' && !roots.includes(kind ?? '')) ?? [];
+  if (unknown !== undefined) throw new InputError(unknown, 1, "this is not XEP-0227 or Openfire's own export");
+  return readXmlFiles(collector, path, kinds);
+}
+
+function readXmlFiles(
+  collector: Collector,
+  folder: string,
+  files: readonly (readonly [file: string, root: string | undefined])[],
+): Format[] {
+  const reader = new Xep0227Reader(collector, folder);
+  const found = new Set<Format>();
+  for (const root of roots) {
+    for (const [file] of files.filter(([, kind]) => kind === root)) {
+      found.add(root === 'Openfire' ? 'openfire' : 'xep0227');
+      if (root === 'Openfire') readOpenfire(collector, file);
+      else reader.read(file);
+    }
+  }
+  return [...found];
+}
+
+/** `dump`, or the name of an XML file's root without its prefix. */
+function kindOf(file: string): string | undefined {
+  const [start = ''] = byteChunksOf(file);
+  if (/^(?:\s|%.*\n)*\{\s*tables\s*,/.test(start)) return 'dump';
+  const markup = start.replace(/<!--[^]*?(?:-->|$)/g, '').trimStart();
+  return markup.startsWith('<') ? /<(?:[\w.-]+:)?([\w-]+)[\s/>]/.exec(markup)?.[1] : undefined;
+}

@@ -1,0 +1,10 @@
+/** The namespaces of XEP-0227, the portable import and export format. @module */
+
+export const pie = {
+  data: 'urn:xmpp:pie:0',
+  scram: 'urn:xmpp:pie:0#scram',
+  archive: 'urn:xmpp:pie:0#mam',
+  include: 'http://www.w3.org/2001/XInclude',
+  /** Waystate's own extension, which other servers ignore (§4): the mark of a disabled account. */
+  disabled: 'urn:waystate:disabled',
+} as const;

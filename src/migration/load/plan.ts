@@ -1,0 +1,70 @@
+/** Decides which staged accounts and rooms are imported. What the store has is never overwritten, unless an interrupted
+ *  import has left it unfinished. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { ScramFamily } from '../../core/store/keys.ts';
+import type { RoomRecord, Store } from '../../core/store/store.ts';
+import type { Collector } from '../collect/collector.ts';
+import { familiesIn, familiesOf, isUnfinished } from './credentials.ts';
+import type { Hashing } from './credentials.ts';
+
+/** The option that marks a room until its archive is written. */
+export const unfinishedRoom = 'waystate#importing';
+
+export interface Plan {
+  /** The accounts and rooms in the export, each with the reason for which it is skipped, or undefined. */
+  readonly accounts: ReadonlyMap<BareJid, string | undefined>;
+  readonly rooms: ReadonlyMap<BareJid, string | undefined>;
+  /** Those that are imported in the place of what an interrupted import has left. */
+  readonly leftovers: ReadonlySet<BareJid>;
+  /** The hashes of each account of the domain after the import. */
+  readonly families: ReadonlyMap<BareJid, readonly ScramFamily[]>;
+  /** The domain that the rooms had; undefined if neither a room nor a bookmark tells. */
+  readonly roomDomain: string | undefined;
+}
+
+const domainOf = (jid: BareJid): string => jid.slice(jid.indexOf('@') + 1);
+
+export async function planOf(collector: Collector, store: Store, hashing: Hashing): Promise<Plan> {
+  const { staging, options } = collector;
+  const leftovers = new Set<BareJid>();
+  const families = new Map<BareJid, readonly ScramFamily[]>();
+  const accounts = new Map<BareJid, string | undefined>();
+  const existing = await store.perform({ op: 'account.list', domain: options.domain });
+  for (const account of existing) {
+    const credentials = await store.perform({ op: 'credentials.read', account });
+    if (credentials !== null && isUnfinished(credentials)) leftovers.add(account);
+    else families.set(account, credentials === null ? [] : familiesIn(credentials));
+  }
+  // A server that asks a directory such as LDAP has no accounts of its own, only their data.
+  const declared = new Set(staging.owners('account'));
+  const owners = staging.owners('account', 'contact', 'request', 'vcard', 'private', 'privacy', 'offline', 'node');
+  for (const account of new Set([...owners, ...collector.latest.keys()].sort())) {
+    if (domainOf(account) !== options.domain) continue;
+    if (families.has(account)) accounts.set(account, 'the account exists already');
+    else if (declared.size > 0 && !declared.has(account)) accounts.set(account, 'the old server has no such account');
+    else {
+      accounts.set(account, undefined);
+      families.set(account, familiesOf(staging, account, hashing));
+    }
+  }
+  const staged = staging.owners('room');
+  const roomDomain = roomDomainOf(collector, staged);
+  const rooms = new Map<BareJid, string | undefined>();
+  for (const room of staged) {
+    const record = await store.perform({ op: 'room.read', room });
+    if (domainOf(room) !== roomDomain) rooms.set(room, 'the server has one domain for rooms; choose it with --muc');
+    else rooms.set(room, record === null || isLeftover(record) ? undefined : 'the room exists already');
+    if (record !== null && isLeftover(record)) leftovers.add(room);
+  }
+  return { accounts, rooms, leftovers, families, roomDomain };
+}
+
+const isLeftover = ({ options }: RoomRecord): boolean => unfinishedRoom in options;
+
+/** The configured domain if it has rooms; otherwise the one with the most rooms, or else the most bookmarks. */
+function roomDomainOf({ options, bookmarkedDomains }: Collector, rooms: readonly BareJid[]): string | undefined {
+  const counts = new Map(rooms.length > 0 ? [] : bookmarkedDomains);
+  for (const domain of rooms.map(domainOf)) counts.set(domain, (counts.get(domain) ?? 0) + 1);
+  if (rooms.length > 0 && options.roomDomain !== false && counts.has(options.roomDomain)) return options.roomDomain;
+  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+}

@@ -1,0 +1,94 @@
+/** The settings with which this server behaves as the old one did, and keeps all that was imported. @module */
+import type { ScramFamily } from '../core/store/keys.ts';
+
+/** The limits that imported data may exceed, each with the highest value that the configuration accepts. */
+const ceilings = {
+  'accounts.rosterLimit': 1_000_000,
+  'accounts.documentLimit': 16_777_216,
+  'offline.limit': 1_000_000,
+  'privacy.lists': 10_000,
+  'privacy.items': 1_000_000,
+  'privacy.blocked': 1_000_000,
+  'pubsub.nodeLimit': 100_000,
+  'pubsub.itemLimit': 100_000,
+  'pubsub.itemLength': 10_485_760,
+  'rooms.limits.rooms': 10_000_000,
+  'rooms.limits.affiliations': 1_000_000,
+} as const;
+
+type Limit = keyof typeof ceilings;
+
+/** The most that one account, node or room of the export has of each limited thing. */
+export class Peaks {
+  readonly values = new Map<Limit, number>();
+
+  note(limit: Limit, value: number): void {
+    if (value > (this.values.get(limit) ?? 0)) this.values.set(limit, value);
+  }
+}
+
+/** A key of the configuration, with dots, and what it should be. */
+export interface Setting {
+  readonly key: string;
+  readonly value: unknown;
+  readonly reason: string;
+}
+
+/** What the advice depends on. */
+export interface Findings {
+  readonly peaks: Peaks;
+  /** The time of the oldest archived message, and of the import, in milliseconds since the epoch. */
+  readonly oldest: number | undefined;
+  readonly now: number;
+  readonly roomDomain: string | undefined;
+  /** The hash that most accounts have keys for. */
+  readonly family: ScramFamily;
+}
+
+/** The longest retention that the configuration accepts, in days. */
+const forEver = 36_500;
+
+/** The settings that differ from a configuration. */
+export function settingsFor({ peaks, oldest, now, roomDomain, family }: Findings, config: object): Setting[] {
+  const valueOf = (key: string): unknown =>
+    key.split('.').reduce<unknown>((group, name) => (group as Record<string, unknown> | undefined)?.[name], config);
+  const settings: Setting[] = [];
+  const advise = (key: string, value: unknown, reason: string): void => {
+    if (valueOf(key) !== value) settings.push({ key, value, reason });
+  };
+  const days = Number(valueOf('archive.days'));
+  if (oldest !== undefined && days < forEver) {
+    const when = oldest < now - days * 86_400_000 ? 'at its first start' : 'soon';
+    const date = new Date(oldest).toISOString().slice(0, 10);
+    advise(
+      'archive.days',
+      forEver,
+      `History begins on ${date}. With ${days} days the server deletes some of it ${when}.`,
+    );
+    if (valueOf('files.days') === undefined)
+      advise('files.days', days, 'Otherwise uploads are kept as long as messages.');
+  }
+  if (roomDomain !== undefined) advise('rooms.domain', roomDomain, 'Rooms and bookmarks have this domain.');
+  advise('strangersMayAsk', true, 'The old server delivers requests from people who are not contacts.');
+  const mechanisms = valueOf('auth.mechanisms') as readonly string[];
+  if (!mechanisms.includes(family)) {
+    const offered = [...new Set([`${family}-PLUS`, family, ...mechanisms])];
+    advise('auth.mechanisms', offered, `The accounts have keys for ${family}.`);
+  }
+  for (const [key, peak] of peaks.values)
+    if (peak > Number(valueOf(key))) advise(key, Math.min(2 * peak, ceilings[key]), `The export has up to ${peak}.`);
+  return settings;
+}
+
+/** Writes settings as a configuration file, with the reasons as comments. */
+export function configurationOf(settings: readonly Setting[], indent = ''): string {
+  const groups = Map.groupBy(settings, ({ key }) => key.split('.', 1)[0] ?? '');
+  const inner = `${indent}  `;
+  const members = [...groups].map(([name, group]) => {
+    const leaf = group.find(({ key }) => key === name);
+    if (leaf !== undefined) return `${inner}// ${leaf.reason}\n${inner}"${name}": ${JSON.stringify(leaf.value)}`;
+    const nested = group.map((setting) => ({ ...setting, key: setting.key.slice(name.length + 1) }));
+    return `${inner}"${name}": ${configurationOf(nested, inner)}`;
+  });
+  return `{\n${members.join(',\n')}\n${indent}}`;
+}

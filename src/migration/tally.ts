@@ -1,0 +1,58 @@
+/** Counts what an import takes and what it skips. Not here: how that is printed (report.ts). @module */
+import { detached } from '../core/xml/detached.ts';
+
+/** What is counted, in the order of the report. Each has its plural with `s`. */
+export const nouns = [
+  'account',
+  'contact',
+  'subscription request',
+  'vCard',
+  'private document',
+  'privacy list',
+  'privacy rule',
+  'offline message',
+  'archived message',
+  'PEP node',
+  'PEP item',
+  'room',
+  'room affiliation',
+  'room message',
+  'key set',
+  'node option',
+  'other record',
+] as const;
+
+export type Noun = (typeof nouns)[number];
+
+/** Things of one kind that were skipped for one reason. */
+export interface Skipped {
+  readonly noun: Noun;
+  readonly reason: string;
+  count: number;
+  /** The first few that differ. */
+  readonly examples: Set<string>;
+}
+
+const mostExamples = 5;
+
+export class Tally {
+  readonly imported = new Map<Noun, number>();
+  readonly #skipped = new Map<string, Skipped>();
+
+  get skipped(): readonly Skipped[] {
+    return [...this.#skipped.values()].sort((a, b) => nouns.indexOf(a.noun) - nouns.indexOf(b.noun));
+  }
+
+  add(noun: Noun, count = 1): void {
+    if (count > 0) this.imported.set(noun, (this.imported.get(noun) ?? 0) + count);
+  }
+
+  /** @param reason a fixed phrase; what varies belongs in `example`, so that the report stays short */
+  skip(noun: Noun, reason: string, example: string): undefined {
+    const key = `${noun} ${reason}`;
+    const skipped = this.#skipped.get(key) ?? { noun, reason, count: 0, examples: new Set() };
+    this.#skipped.set(key, skipped);
+    skipped.count += 1;
+    if (skipped.examples.size < mostExamples) skipped.examples.add(detached(example.slice(0, 200)));
+  }
+}
