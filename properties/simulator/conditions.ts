@@ -74,7 +74,7 @@ export class Conditions {
 
   /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
   get isWithinLimits(): boolean {
-    return this.#isWithin(/^(limits|accounts|resumption|offline)\.|TimeoutMs$/);
+    return this.#isWithin(/^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/);
   }
 
   /** Whether the server reads what a client sends at once. */

@@ -255,12 +255,12 @@ const performers: { readonly [K in Kind]: (world: World, act: ActOf<K>, id: stri
     if (aheadMs >= 86_400_000) note(world, 'clock', siteOf(world, server).domain);
     siteOf(world, server).clockSkewMs += aheadMs;
   },
-  restart: (world, { server, signal }) => {
+  restart: (world, { server, signal, step = 0 }) => {
     const site = siteOf(world, server);
-    if (site.server.state !== 'running') return;
-    note(world, signal === 'SIGKILL' ? 'crash' : 'stop', site.domain);
-    failLinks(world, 0);
-    site.restart(signal);
+    site.restart(signal, step, () => {
+      note(world, signal === 'SIGKILL' ? 'crash' : 'stop', site.domain);
+      failLinks(world, 0);
+    });
   },
   password: (world, { by, who }) => {
     const device = deviceOf(world, by);

@@ -71,12 +71,12 @@ export class World implements DeviceHost {
   readonly logins: Login[] = [];
   /** Every connection of a client or a scripted peer. */
   readonly streams: ClientStream[] = [];
-  /** By `id`: each message, each time that somebody has read it, and each error for it that its sender has read. */
+  /** By `id`: each message, each time that somebody has read it, and the reader of each error for it. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, Element[]>();
-  /** The ids of the messages that a server says it has bounced: the error may have found no sender to read it. */
-  readonly reportedBounces = new Set<string>();
+  readonly bounces = new Map<string, Session[]>();
+  /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
+  readonly reportedBounces = new Map<string, string>();
   readonly reports = new Reports();
   /** The stored rosters at the last rest, by owner and contact. */
   readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
@@ -119,7 +119,9 @@ export class World implements DeviceHost {
         observer: { ...(onTransition && { onTransition }) },
         wrapCore: (core, ...rest) => {
           if (onTransition !== undefined) core.observe({ onTransition });
-          core.observe({ onFate: ({ fate, id }) => void (fate === 'bounced' && this.reportedBounces.add(id ?? '')) });
+          core.observe({
+            onFate: ({ fate, id = '' }) => void (fate === 'bounced' && this.reportedBounces.set(id, domain)),
+          });
           return this.reports.watch(domain, wrapCore(core, ...rest));
         },
         onError: (source, sentence) => {
@@ -195,13 +197,19 @@ export class World implements DeviceHost {
   /** Whether a session can have no route any more. */
   hasEnded(session: Session): boolean {
     const { stream, counts, jid } = session;
-    if (stream.server.state === 'ended' || this.sessions.findLast((other) => other.jid === jid) !== session)
-      return true;
+    if (stream.server.state === 'ended' && !this.isSaved(session)) return true;
+    if (this.sessions.findLast((other) => other.jid === jid) !== session) return true;
     if (stream.releasedAt === undefined) return false;
     if (counts?.id !== undefined && this.conditions.isInDoubt(session.account)) return false;
     const isClosed = stream.hasClosingTag && (stream.closedAt !== undefined || stream.error !== undefined);
     if (counts === undefined || (counts.isEnabled && counts.id === undefined) || isClosed) return true;
     return this.loop.now > stream.releasedAt + this.longestAbsenceMs(session.account) + 10_000;
+  }
+
+  /** Whether a session has gone on through the end of its server's process (`resumption.acrossRestarts`). */
+  isSaved({ stream, counts, jid }: Session): boolean {
+    if (this.config.resumption?.acrossRestarts !== true || counts?.id === undefined) return false;
+    return this.conditions.happened(['crash'], jid, stream.openedAt) === undefined;
   }
 
   /** How long a session may be resumed. */
@@ -289,7 +297,7 @@ export class World implements DeviceHost {
     if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
       const wasAvailable = session.priority !== undefined && !session.hasOptedOut;
       append(this.readings, sent.id, { ...heard, session, at: this.loop.now, wasAvailable });
-    } else if (heard.how === 'live') append(this.bounces, sent.id, heard.message);
+    } else if (heard.how === 'live') append(this.bounces, sent.id, session);
   }
 }
 

@@ -168,6 +168,11 @@ export interface CoreConfig extends AccountLimits {
   readonly isRedacted?: boolean;
   /** Set by `waystate serve` for a core that is one home of a cluster: of which shard, among how many, in which epoch. */
   readonly home?: { readonly shards: number; readonly shard: number; readonly epoch: number };
+  /** The core keeps notes in the store, so that the next one delivers what this one has acknowledged (THEOREMS T15).
+   *  It needs one of the package's own stores, and a driver with `recovers`. `epoch` differs from that of every earlier
+   *  core, such as the time of the start. With `acrossRestarts`, a stop saves resumable sessions and rooms for the next
+   *  core. A home of a cluster keeps notes in any case. */
+  readonly recovery?: { readonly epoch: number; readonly acrossRestarts?: boolean };
   /** Who administers the server from a client (XEP-0133): bare JIDs of accounts of the domain, prepared and enforced. Nobody unless given. */
   readonly admins?: readonly string[];
   /** Whether administrators get commands that disable accounts. Set it only where logins of such accounts are refused,

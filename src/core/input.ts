@@ -131,12 +131,18 @@ export type Order =
   | { readonly type: 'config.changed'; readonly config: ReloadableConfig }
   /** Backend code asks for something. Observers are told the result under this `id` (`onCallResult`). */
   | { readonly type: 'call.made'; readonly id: number; readonly call: Call }
+  /** Only for a core with `recovery`, before any stream: it takes up what the former core has left. That is done when
+   *  the store has answered all its requests. */
+  | { readonly type: 'server.starting' }
+  /** Only for such a core, after `server.stopping`, when no connection is left: it writes its last notes. Nothing may
+   *  follow, not even their replies. */
+  | { readonly type: 'server.stopped' }
   /** Only for a core that is one home of a cluster: another home, or its node, asks something of it. */
   | { readonly type: 'errand.arrived'; readonly id: number; readonly errand: { readonly type: string } };
 
 const orders: ReadonlySet<string> = new Set<Order['type']>([
   'stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed',
-  'groups.changed', 'config.changed', 'call.made', 'errand.arrived',
+  'groups.changed', 'config.changed', 'call.made', 'server.starting', 'server.stopped', 'errand.arrived',
 ]);
 
 /** Whether what a core is told is no input. */

@@ -40,6 +40,8 @@ import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
 import { Federation } from './federation/federation.ts';
+import { detachClients } from './homes/leaving.ts';
+import { finish, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 
 /** The core as its surroundings see it. */
@@ -135,11 +137,11 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     const service = feature.service?.(kernel);
     if (service !== undefined) addService(kernel, feature.name, service);
   }
-  const requestQueue = kernel.home && new RequestQueue(kernel, kernel.home);
+  const requestQueue = kernel.home && kernel.notes && new RequestQueue(kernel, kernel.home, kernel.notes);
   const take = (told: Input | Order, at: number): readonly Effect[] => {
     kernel.at = at;
     kernel.startedAt ??= at;
-    kernel.effects = [];
+    kernel.beginStep();
     kernel.isBetweenSteps = false;
     kernel.concerned = 'stream' in told ? told.stream : undefined;
     try {
@@ -158,7 +160,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     } catch (error) {
       contain(kernel, error);
     }
-    kernel.home?.conclude();
+    kernel.notes?.conclude();
     kernel.isBetweenSteps = true;
     return kernel.effects;
   };
@@ -267,7 +269,16 @@ function dispatch(
       return takeCall(kernel, input.id, input.call);
     case 'errand.arrived': // only a home has a request queue
       return;
+    case 'server.starting':
+      return kernel.notes && start(kernel, kernel.notes);
+    case 'server.stopped':
+      return kernel.notes && finish(kernel, kernel.notes);
     case 'server.stopping':
+      // A home moves when its node says so; here it stops for good.
+      if (kernel.home === undefined && kernel.notes?.handsOver === true) {
+        kernel.isStopping = true;
+        return detachClients(kernel, kernel.notes);
+      }
       for (const service of kernel.services.values()) service.stop?.();
       // After what a stream has sent before, like everything else that ends one (RFC 6120 §4.4).
       kernel.isStopping = true;

@@ -12,7 +12,7 @@ import { networkText } from './address.ts';
 import { Authorities } from './tls/authorities.ts';
 import type { KeyAndCertificate } from './tls/certificate.ts';
 import { createDriver } from './driver/driver.ts';
-import type { Driver, DriverOptions } from './driver/driver.ts';
+import type { DriverOptions, StartableDriver } from './driver/driver.ts';
 import { FileHandler } from './files/handler.ts';
 import type { FilesOptions } from './files/handler.ts';
 import { defaultLimits, lingerOf } from './limits.ts';
@@ -137,7 +137,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   await authenticator.prepare?.(domain);
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
-  const driver: Driver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
+  const driver: StartableDriver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
   options.onDriver?.(driver);
   const outgoing = new Outgoing({ ...s2s, driver, authenticator, log, limits, domain, identity });
   const fileDoor = options.files && new FileHandler(options.files, options);
@@ -146,7 +146,12 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     unwatch?.();
     await fileDoor?.stop();
   };
+  const stopDriver = (): Promise<void> => driver.stop(options.stopTimeoutMs ?? stopGraceMs + lingerOf(limits));
+  await driver.start();
   const listeners = await startListeners({ ...options, driver, limits, identity, ...(fileDoor && { fileDoor }) }).catch(async (error: unknown) => {
+    // The core has taken up the sessions of the former one, and must leave them to the next.
+    if (options.recovers === true) await stopDriver();
+    outgoing.close();
     await stopFiles();
     throw error;
   });
@@ -157,7 +162,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     listeners.refuse();
-    await driver.stop(options.stopTimeoutMs ?? stopGraceMs + lingerOf(limits));
+    await stopDriver();
     removals.stop();
     stopAudit?.();
     outgoing.close();

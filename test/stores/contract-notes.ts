@@ -1,4 +1,4 @@
-/** What the package's stores do with the notes from which a server recovers. */
+/** What the package's stores do with the notes from which a server recovers. @module */
 import { expect, test } from 'vitest';
 import { shardOf } from '../../src/core/shards.ts';
 import type { Note, NoteStore } from '../../src/core/shards.ts';

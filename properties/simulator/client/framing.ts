@@ -22,16 +22,32 @@ export interface Framing {
 
 export function tcpFraming(): Framing {
   const reader = new StreamReader(limits);
+  let sasl: 'none' | 'begun' | 'succeeded' = 'none';
+  /** The server's next header can follow `<success/>` in one packet, if it ends the stream (RFC 6120 §4.9.1.2). */
+  function decode(bytes: Buffer): Decoded[] {
+    const end = sasl === 'begun' ? bytes.indexOf('>') + 1 : 0;
+    if (end === 0) return reader.push(bytes);
+    const events = reader.push(bytes.subarray(0, end));
+    if (events.some((event) => event.type === 'element' && event.element.name === 'success')) {
+      sasl = 'succeeded';
+      reader.restart();
+    }
+    return [...events, ...decode(bytes.subarray(end))];
+  }
   return {
     open(attributes, xmlns) {
-      reader.restart();
+      if (sasl === 'succeeded') sasl = 'none';
+      else reader.restart();
       return Buffer.from(`<stream:stream ${attributes} xmlns='${xmlns}' xmlns:stream='${NS.streams}'>`);
     },
-    element: (xml) => Buffer.from(xml),
+    element(xml) {
+      if (xml.startsWith('<auth ')) sasl = 'begun';
+      return Buffer.from(xml);
+    },
     close: Buffer.from('</stream:stream>'),
     keepalive: Buffer.from(' '),
     garbage: Buffer.from([0xff]),
-    decode: (bytes) => reader.push(bytes),
+    decode,
   };
 }
 

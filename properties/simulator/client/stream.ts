@@ -15,6 +15,7 @@ export type Heard = Element | 'closing tag' | 'disconnected';
 export class StreamEnded extends Error {}
 
 export class ClientStream {
+  readonly openedAt: number;
   readonly line: Line;
   readonly server: Server;
   /** `closing`: the client has sent its closing tag. `over`: it reads no more. */
@@ -43,6 +44,7 @@ export class ClientStream {
   /** @param onFault told when the server sends what is no stream */
   constructor(line: Line, server: Server, peer: Peer, onFault: (fault: string) => void) {
     this.line = line;
+    this.openedAt = line.loop.now;
     this.server = server;
     this.#end = line.initiator;
     this.#framing = peer.transport === 'websocket' ? webSocketFraming() : tcpFraming();

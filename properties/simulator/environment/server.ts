@@ -5,20 +5,22 @@ import type { IncomingMessage } from 'node:http';
 import { WebSocketServer } from 'ws';
 import type { Config } from '../../../src/cli/config/config.ts';
 import { Files } from '../../../src/cli/data/files.ts';
-import { coreConfigWith, featuresOf } from '../../../src/cli/serve/start-core.ts';
+import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/cli/serve/start-core.ts';
 import { saslOptionsOf, stopTimeoutOf } from '../../../src/cli/serve/start-runtime.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
-import type { PeerKind, StreamId } from '../../../src/core/input.ts';
+import type { Effect } from '../../../src/core/effect.ts';
+import type { Input, Order, PeerKind, StreamId } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
+import { tell } from '../../../src/core/traces/recording.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
 import { peerSecurity, plainSecurity, tlsSecurity } from '../../../src/runtime/channel.ts';
 import type { Security } from '../../../src/runtime/channel.ts';
 import type { Surroundings } from '../../../src/runtime/connection/connection.ts';
 import { createDriver } from '../../../src/runtime/driver/driver.ts';
-import type { Driver } from '../../../src/runtime/driver/driver.ts';
+import type { StartableDriver } from '../../../src/runtime/driver/driver.ts';
 import { surroundingsOf } from '../../../src/runtime/listeners/listener.ts';
 import { Liveness } from '../../../src/runtime/connection/liveness.ts';
 import type { Log } from '../../../src/runtime/log.ts';
@@ -74,6 +76,8 @@ export interface ServerParts {
   readonly timerLatenessMs: number;
   /** How far the time of day has jumped ahead. */
   readonly clockSkewMs: () => number;
+  /** May end the process. */
+  readonly beforeStep: () => void;
   readonly wrapCore: CoreWrapper;
   /** Watches the machines of the connections. */
   readonly observer: Pick<Surroundings, 'onTransition'>;
@@ -82,9 +86,9 @@ export interface ServerParts {
 }
 
 export class Server {
-  state: 'running' | 'stopping' | 'ended' = 'running';
+  state: 'starting' | 'running' | 'stopping' | 'ended' = 'starting';
   readonly core: Core;
-  readonly driver: Driver;
+  readonly driver: StartableDriver;
   readonly sockets = new Set<SimulatedSocket>();
   readonly #config: Config;
   readonly #clock: ProcessClock;
@@ -99,7 +103,13 @@ export class Server {
     const secret = `the secret of ${config.domain}`.padEnd(32, '.');
     const components = config.components.map(({ domain, secret: own = '' }) => ({ domain, secret: own }));
     const files = Files.of(config, log)?.core;
-    const coreConfig = coreConfigWith(config, { secret, components, startedAt: now(), ...(files && { files }) });
+    const coreConfig = coreConfigWith(config, {
+      secret,
+      components,
+      startedAt: now(),
+      recovery: recoveryOf(config, now()),
+      ...(files && { files }),
+    });
     const core = parts.wrapCore(createCore(coreConfig, featuresOf(config)), coreConfig, config);
     const store = parts.disk.open(() => this.state !== 'ended');
     const sasl = saslAuthenticator({ ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now });
@@ -110,13 +120,14 @@ export class Server {
       onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
     }).core;
     const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
-    const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect };
-    this.driver = createDriver({ ...options, core: this.#whileRunning(this.core) }, this.#clock);
+    const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers: true };
+    this.driver = createDriver({ ...options, core: this.#whileRunning(this.core, parts.beforeStep) }, this.#clock);
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
     this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
     const maxPayload = config.limits.maxStanzaBytes;
     this.#webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload });
+    void this.driver.start().then(() => this.state === 'starting' && (this.state = 'running'));
   }
 
   get timeouts(): number {
@@ -143,11 +154,14 @@ export class Server {
     return socket;
   }
 
-  /** SIGTERM. */
-  async stop(): Promise<void> {
+  /** SIGTERM.
+   *  @returns false if the process was killed meanwhile */
+  async stop(): Promise<boolean> {
     this.state = 'stopping';
     await this.driver.stop(stopTimeoutOf(this.#config));
+    const isAlive = this.state === 'stopping';
     this.kill();
+    return isAlive;
   }
 
   /** SIGKILL: the kernel closes the sockets. */
@@ -158,11 +172,12 @@ export class Server {
   }
 
   /** The sockets of a killed process still emit events here, which no core may see. */
-  #whileRunning(core: Core): Pick<Core, 'step' | 'order'> {
-    return {
-      step: (input, at) => (this.state === 'ended' ? [] : core.step(input, at)),
-      order: (order, at) => (this.state === 'ended' ? [] : (core.order?.(order, at) ?? [])),
+  #whileRunning(core: Core, beforeStep: () => void): Pick<Core, 'step' | 'order'> {
+    const step = (told: Input | Order, at: number): readonly Effect[] => {
+      if (this.state !== 'ended') beforeStep();
+      return this.state === 'ended' ? [] : tell(core, told, at);
     };
+    return { step, order: step };
   }
 }
 

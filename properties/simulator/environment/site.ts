@@ -10,6 +10,9 @@ import type { ServerParts } from './server.ts';
 /** How long a server is down between its end and its next start. */
 const RESTART_MS = 500;
 
+/** Longer than a restart, and than the core takes to ask for acknowledgements and note them. */
+const SIGNAL_MS = 2_000;
+
 const parsed = new Map<string, Config>();
 
 /** Reads a configuration as `waystate serve` reads its file.
@@ -36,9 +39,11 @@ export class Site {
   /** How far its time of day has jumped ahead. */
   clockSkewMs = 0;
   readonly #parts: ServerParts;
+  /** The signals that wait for their step. */
+  readonly #signals = new Set<{ steps: number; readonly send: () => void }>();
 
-  constructor(parts: Omit<ServerParts, 'clockSkewMs'>) {
-    this.#parts = { ...parts, clockSkewMs: () => this.clockSkewMs };
+  constructor(parts: Omit<ServerParts, 'clockSkewMs' | 'beforeStep'>) {
+    this.#parts = { ...parts, clockSkewMs: () => this.clockSkewMs, beforeStep: () => this.#beforeStep() };
     this.config = parts.config;
     this.disk = parts.disk;
     this.server = new Server(this.#parts);
@@ -61,10 +66,28 @@ export class Site {
     });
   }
 
-  restart(signal: 'SIGTERM' | 'SIGKILL'): void {
-    const start = (): void => this.#parts.loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
-    if (signal === 'SIGTERM') return void this.server.stop().then(start);
-    this.server.kill();
-    start();
+  /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.
+   *  @param step the signal comes before this step of a core, counted from now, or after `SIGNAL_MS`; at once with 0
+   *  @param onSignal called when the signal comes, unless it finds no process to end */
+  restart(signal: 'SIGTERM' | 'SIGKILL', step: number, onSignal: () => void): void {
+    const { loop } = this.#parts;
+    const send = (): void => {
+      const { server } = this;
+      if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
+      onSignal();
+      const start = (): void => loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
+      if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
+      server.kill();
+      start();
+    };
+    if (step === 0) return send();
+    const pending = { steps: step, send };
+    this.#signals.add(pending);
+    loop.io(SIGNAL_MS, () => this.#signals.delete(pending) && send());
+  }
+
+  #beforeStep(): void {
+    for (const pending of this.#signals)
+      if ((pending.steps -= 1) === 0 && this.#signals.delete(pending)) pending.send();
   }
 }

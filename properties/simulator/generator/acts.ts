@@ -92,7 +92,12 @@ const parameters = {
   link: { how: oneOf('reset', 'reset', 'silence', 'partition', 'unanswered'), forMs: oneOf(500, 8_000, 120_000) },
   disk: { server, how: oneOf('stall', 'stall', 'fail', 'flaky'), forMs: oneOf(100, 3_000, 8_000) },
   clock: { server, aheadMs: oneOf(3_600_000, 40 * 86_400_000) },
-  restart: { server, signal: oneOf('SIGTERM', 'SIGTERM', 'SIGKILL') },
+  /** The signal comes before that step of the core, counted from now; at once with 0. */
+  restart: {
+    server,
+    signal: oneOf('SIGTERM', 'SIGKILL'),
+    step: fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 60 })),
+  },
   password: { by: device, who: oneOf('operator', 'user') },
   remove: { by: device, who: oneOf('operator', 'user') },
   groups: { server, is: oneOf(true, true, false) },

@@ -39,6 +39,7 @@ const subjects: readonly Weights[] = [
   { link: 5, join: 6, close: 3 },
   { disk: 6, clock: 1, request: 5, abort: 3, cut: 3, peer: 3 },
   { restart: 2 },
+  { restart: 6, cut: 4, close: 2, link: 2, login: 3, misaddress: 1 },
   { password: 2, remove: 2, groups: 1, reload: 1 },
   { peer: 24 },
   { doze: 6, visit: 5, message: 6, read: 2, cut: 3, push: 2, password: 1 },
@@ -93,7 +94,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
         { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' },
       );
     });
-  return fc.record({ settings, acts }).map(withTelephones);
+  return fc.record({ settings, acts }).map(withTelephones).map(withSavedSessions);
 }
 
 /** A device that dozes is a telephone, and those can resume their sessions. */
@@ -103,6 +104,12 @@ function withTelephones({ settings: drawn, acts }: History): History {
     return dozes(device) ? { ...profile, management: 'resumption' } : profile;
   });
   return { settings: { ...drawn, profiles }, acts };
+}
+
+/** Half of the histories with a restart save their sessions: a key that is drawn by itself would seldom meet one. */
+function withSavedSessions({ settings: drawn, acts }: History): History {
+  if (drawn.seed % 2 === 0 || !acts.some((act) => act.do === 'restart')) return { settings: drawn, acts };
+  return { settings: { ...drawn, config: { ...drawn.config, 'resumption.acrossRestarts': true } }, acts };
 }
 
 /** The history of a seed. */

@@ -7,6 +7,7 @@ import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence
 import { lasting, notWoken, woken } from './push.ts';
 import { choice, copies, reach } from './reach.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
+import { survival } from './restarts.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
 
@@ -42,6 +43,7 @@ export const theorems: readonly Theorem[] = [
   woken,
   notWoken,
   lasting,
+  survival,
   // Last: where a server is wrong, the theorem about what clients read names the fault better.
   explanations,
 ];

@@ -18,7 +18,7 @@ function isErrorOwed(world: World, { id, from, to, sentAt }: Message): boolean {
 }
 
 /** The accepted messages that no client has read, and whose senders have read no error. */
-function unaccounted(world: World, messages: readonly Message[]): Set<string> {
+export function unaccounted(world: World, messages: readonly Message[]): Set<string> {
   const ledger = new Ledger();
   const lost = lostInSockets(world);
   for (const message of messages) {
@@ -39,7 +39,7 @@ export const conservation: Theorem = {
     + 'message, without asking the archive, or its sender has read an error.',
   exempt:
     'what a dead socket without stream management had accepted; an error whose sender has gone; a blocked sender; a '
-    + 'removed recipient; what a crash finds in memory, and what a stop finds on its way to another server',
+    + 'removed recipient; what is not archived, if a crash finds it in memory or a stop on its way to another server',
   spec: ['RFC 6121 §8.5', 'DESIGN D7', 'DESIGN D15'],
   judge: (world, check) => {
     // The senders leave before the last login, so whether one was there is noted before that.
@@ -104,9 +104,15 @@ export const once: Theorem = {
           const first = live.slice(0, index).find(isRepeat);
           check(first && `${describe(message)} is read by ${first.session.jid}, and again by ${again.session.jid}`);
         }
-        const bounces = world.bounces.get(id)?.length ?? 0;
-        if (bounces === 0 || target !== 'account' || !world.conditions.isReliable(from.jid, to, sentAt)) continue;
-        check(bounces > 1 && `${describe(message)} is bounced twice`);
+        const bounces = world.bounces.get(id) ?? [];
+        if (bounces.length === 0 || target !== 'account' || !world.conditions.isReliable(from.jid, to, sentAt))
+          continue;
+        // An error that its reader has not acknowledged is kept for the account, like a message.
+        const isTwice =
+          new Set(bounces).size < bounces.length
+          || bounces.slice(0, -1).some((each) => each === from && each.counts === undefined);
+        const hasCrashed = world.conditions.happened(['crash'], from.jid, sentAt) !== undefined;
+        check(isTwice && !hasCrashed && `${describe(message)} is bounced twice`);
         const isSure = world.conditions.isResponsive(bareOf(to), sentAt);
         const reader = live.find(({ session }) => session.counts === undefined)?.session;
         check(isSure && reader !== undefined && `${describe(message)} is bounced, and read by ${reader.jid}`);

@@ -51,16 +51,26 @@ export function lostInSockets(world: World): Set<string> {
   return ids;
 }
 
+/** The assumptions of T15: the message is of a kind that is archived, the archive is on, and the store has not failed. */
+export const survivesRestarts = ({ conditions, config }: World, message: Message): boolean =>
+  isDurable(message)
+  && contents[message.content].isArchived
+  && config.archive?.accounts === true
+  && conditions.diskFailedUntil < message.sentAt;
+
 /** Why a message may be lost whatever its clients do; undefined where it may not. */
-export function lossOf({ conditions, config }: World, { from, to, sentAt }: Message): string | undefined {
+export function lossOf(world: World, message: Message): string | undefined {
+  const { conditions, config } = world;
+  const { from, to, sentAt } = message;
   const account = bareOf(to);
   const isRemote = siteOf(to) !== siteOf(from.jid);
   if (conditions.mayBlock(account, from.account, sentAt)) return 'its sender is blocked';
   if (conditions.happened(['removal'], to, sentAt - REMOVAL_MS)) return 'its recipient is removed';
-  if (isRemote && [from.jid, to].some((jid) => conditions.happened(['crash', 'stop'], jid, sentAt)))
-    return 'a link ends';
   const isLinkCut = isRemote && conditions.linksFailedUntil >= sentAt;
   if (isLinkCut && config.streamManagement === false) return 'a link without stream management dies';
+  if (survivesRestarts(world, message)) return undefined;
+  if (isRemote && [from.jid, to].some((jid) => conditions.happened(['crash', 'stop'], jid, sentAt)))
+    return 'a link ends';
   const isInMemory = conditions.incidents.some(({ kind, of, at, online }) => {
     return kind === 'crash' && of === siteOf(to) && at >= sentAt && online.has(account);
   });

@@ -3,6 +3,7 @@
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../client/session.ts';
 import type { ClientStream } from '../client/stream.ts';
+import type { Incident } from '../conditions.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 
@@ -10,13 +11,19 @@ import type { World } from '../world.ts';
 export const AFTERMATH_MS = 30_000;
 
 /** Whether the operator, the user or a failure has given the server a reason to end a session. */
-export const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
-  conditions.happened(['crash', 'stop', 'password', 'removal'], jid, since - AFTERMATH_MS) !== undefined;
+export const hasCause = (
+  { conditions }: World,
+  jid: string,
+  since: number,
+  kinds: readonly Incident['kind'][] = ['crash', 'stop', 'password', 'removal'],
+): boolean => conditions.happened(kinds, jid, since - AFTERMATH_MS) !== undefined;
 
 export const resumption: Theorem = {
   number: 'T9',
   name: 'a client that comes back goes on where it was',
-  statement: 'A client that asks for its session in time gets it, and the server’s counts of stanzas are right.',
+  statement:
+    'A client that asks for its session in time gets it, with `resumption.acrossRestarts` also after a stop, and the '
+    + 'server’s counts of stanzas are right.',
   exempt: 'a session that something else has ended; limits below the defaults',
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, check) => ({
@@ -25,7 +32,9 @@ export const resumption: Theorem = {
       if (world.conditions.isInDoubt(resuming.account)) return;
       const { jid, stream, begunAt } = resuming;
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
-      const isDue = awayMs < world.resumptionMs - 1_000 && !hasCause(world, jid, begunAt) && !stream.hasClosingTag;
+      const causes = world.isSaved(resuming) ? (['crash', 'password', 'removal'] as const) : undefined;
+      const isDue =
+        awayMs < world.resumptionMs - 1_000 && !hasCause(world, jid, begunAt, causes) && !stream.hasClosingTag;
       if (isDue) check(session !== resuming && `${jid} can't resume its session after ${awayMs} ms`);
     },
     rested: () => check(world.errors.find(({ source }) => source === 'count')?.sentence),

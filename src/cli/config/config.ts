@@ -89,7 +89,10 @@ export interface Config extends OtherDomains {
   };
   readonly streamManagement?: boolean;
   /** How long clients may be away and come back, and how much is kept for them. */
-  readonly resumption?: { readonly seconds: number; readonly longestSeconds: number; readonly pushSeconds: number; readonly sessions: number; readonly queueBytes: number; readonly waitingBytes: number };
+  readonly resumption?: {
+    readonly seconds: number; readonly longestSeconds: number; readonly pushSeconds: number; readonly sessions: number;
+    readonly queueBytes: number; readonly waitingBytes: number; readonly acrossRestarts?: boolean;
+  };
   readonly privacy: PrivacyLimits;
   readonly limits: Limits;
   readonly drainTimeoutMs: number;

@@ -19,7 +19,7 @@ import type { CallsSettings, Config } from '../config/config.ts';
 import { keptSecret, makeSecret, readSecret } from '../data/secret.ts';
 
 /** What a core's configuration needs from outside the process: secrets, the time, the addresses of files. */
-export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedAt' | 'calls' | 'files'>;
+export type CoreExternals = Pick<CoreConfig, 'secret' | 'components' | 'startedAt' | 'calls' | 'files' | 'recovery'>;
 
 /** Reads the secrets that a configuration names, and makes the core's configuration.
  *  @param sharedSecret what all processes of a cluster have in the place of a secret of their own */
@@ -81,6 +81,13 @@ function invitationsOf({ invitations }: Config): Pick<CoreConfig, 'invitations'>
   const { days, users, landingPage } = invitations;
   return { invitations: { time: days * 86_400_000, users, ...(landingPage !== undefined && { landingPage }) } };
 }
+
+/** How a server that is one process recovers.
+ *  @param epoch the time of its start, in milliseconds since the epoch */
+export const recoveryOf = ({ resumption }: Config, epoch: number): NonNullable<CoreConfig['recovery']> => ({
+  epoch,
+  acrossRestarts: resumption?.acrossRestarts === true,
+});
 
 const pubsubOf = (
   { domain, nodeLimit, itemLimit, itemLength }: PubsubSettings,

@@ -45,7 +45,7 @@ export async function startMember(
     inspectors.set(recorder.core, new HomeInspector(recorder, home, nodeOf(member.node.snapshot().name)));
     return recorder.core;
   };
-  const member = new RunningMember(cluster, coreOf, stopTimeoutOf(config));
+  const member = new RunningMember(cluster, coreOf, stopTimeoutOf(config), config.resumption?.acrossRestarts);
   const { node, adminQueries } = member;
 
   const failed = (error: unknown): void => log.error({ err: error }, 'a question of an operator could not be answered');

@@ -2,12 +2,15 @@
 import type { Cluster } from '../../cluster/node/cluster.ts';
 import type { Feature } from '../../core/kernel/feature.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
+import type { Groups } from '../../core/groups.ts';
+import { keepsNotes } from '../../core/shards.ts';
 import type { Driver } from '../../runtime/driver/driver.ts';
 import type { KeyAndCertificate } from '../../runtime/tls/certificate.ts';
 import type { FileStorage } from '../../runtime/files/storage.ts';
 import type { Log } from '../../runtime/log.ts';
 import type { CountAttempt } from '../../runtime/logins/throttle.ts';
 import { startServer as startRuntime } from '../../runtime/server.ts';
+import { reshardNotes } from '../../stores/reshard.ts';
 import { startOperatorServices } from './operator-services.ts';
 import { authoritiesOf, Certificates } from './certificates.ts';
 import type { Config } from '../config/config.ts';
@@ -22,7 +25,7 @@ import type { Program } from './program-parts.ts';
 import { reloadableOf } from './reload.ts';
 import type { RunningServer } from './serve.ts';
 import { startAlone } from './start-alone.ts';
-import { coreConfigOf, featuresOf } from './start-core.ts';
+import { coreConfigOf, featuresOf, recoveryOf } from './start-core.ts';
 import { addressesOf, runtimeOptionsOf } from './start-runtime.ts';
 import { openStore, type OpenedStore } from '../data/store.ts';
 import { collectAfterStart } from './young-generation.ts';
@@ -74,7 +77,13 @@ export async function startServer(config: Config, surroundings: Surroundings): P
 async function startParts(config: Config, surroundings: Surroundings, store: OpenedStore, { phase, atStop }: Pick<EngineParts, 'phase' | 'atStop'>): Promise<Omit<RunningServer, 'stop'>> {
   const { log, observer, cluster, servesOperators = true, fileStorage, ownCertificate, program } = surroundings;
   const files = Files.of(config, log, program?.http);
-  const coreConfig = { ...(await coreConfigOf(config, cluster?.secret)), ...(files && { files: files.core }) };
+  const recovers = cluster === undefined && !config.memory && keepsNotes(store);
+  if (recovers) await reshardNotes(store, 1);
+  const coreConfig = {
+    ...(await coreConfigOf(config, cluster?.secret)),
+    ...(files && { files: files.core }),
+    ...(recovers && { recovery: recoveryOf(config, Date.now()) }),
+  };
   if (servesOperators && !config.memory && await isExposed(config.data)) log.warn({ directory: config.data }, 'the file system of the data directory has no permissions: every user who can open the directory can read the keys of the server');
   // The core takes asynchronous extensions; to the recorder, which needs only names, they are like others.
   const extensions = (program?.extensions ?? []) as readonly Feature[];
@@ -89,9 +98,15 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   const { secret } = coreConfig;
   const certificates = new Certificates(config, log, ownCertificate);
   let feed: Driver['feed'] = () => {};
+  let members: Groups | undefined;
+  const setGroups = (read: Groups): void => feed({ type: 'groups.changed', groups: (members = read) });
+  const groups = new GroupsKeeper(config, log, setGroups, servesOperators ? store : undefined);
+  // Before the core recovers: restored sessions have their groups' members as contacts already.
+  await groups.read();
   const onDriver: Engine['driven']['onDriver'] = (driver) => {
     feed = (input) => driver.feed(input);
     engine.driven.onDriver?.(driver);
+    if (members !== undefined) feed({ type: 'groups.changed', groups: members });
   };
   const add: Accounts['add'] = (account, credentials) => {
     const own = accountsOf(store, server);
@@ -105,15 +120,12 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
     ...(program?.http && { sharedHttp: program.http.kind }),
   };
   const server = await startRuntime({
-    ...engine.driven, onDriver, log, tls: await certificates.read(), ...options,
+    ...engine.driven, onDriver, recovers, log, tls: await certificates.read(), ...options,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());
   files?.listen(server.addresses);
 
-  const accountsStore = servesOperators ? store : undefined;
-  const groups = new GroupsKeeper(config, log, (members) => server.setGroups(members), accountsStore);
-  await groups.read();
   await engine.begin?.();
   atStop(groups.keep());
   atStop(certificates.keep((pair) => server.renew(pair)));

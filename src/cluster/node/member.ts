@@ -25,12 +25,15 @@ export class RunningMember implements Member {
   feed: (input: Input) => void = () => {};
   readonly #cluster: Cluster;
   readonly #drainMs: number;
+  readonly #savesSessions: boolean;
   readonly #told: NodeOrder[] = [];
   readonly #waiting = new Set<() => void>();
   #isFlushDue = false;
 
-  /** @param drainMs how long clients may take to leave */
-  constructor(cluster: Cluster, coreOf: NodeOptions['coreOf'], drainMs: number) {
+  /** @param drainMs how long clients may take to leave
+   *  @param savesSessions a home that stops leaves its sessions and rooms to the next start, as if it moved */
+  constructor(cluster: Cluster, coreOf: NodeOptions['coreOf'], drainMs: number, savesSessions = false) {
+    this.#savesSessions = savesSessions;
     this.#cluster = cluster;
     this.#drainMs = drainMs;
     this.node = new Node({
@@ -79,7 +82,7 @@ export class RunningMember implements Member {
   }
 
   drain(shard: number, isMoving: boolean): Promise<void> {
-    this.#tell({ type: 'shard.draining', shard, isMoving });
+    this.#tell({ type: 'shard.draining', shard, isMoving: isMoving || this.#savesSessions });
     return this.#until(() => this.node.stateOf(shard) !== 'draining', this.#drainMs);
   }
 

@@ -9,6 +9,7 @@ import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
 import { REDACTED } from '../watching/redaction.ts';
 import { mayFederate } from '../kernel/destination.ts';
+import type { Task } from '../store/task.ts';
 import { Answers } from './answers.ts';
 import { ComponentService, ComponentStream } from './component.ts';
 import { dialbackKey } from './dialback.ts';
@@ -16,7 +17,7 @@ import type { Pair } from './dialback.ts';
 import { Inbound } from './inbound/inbound.ts';
 import { Lanes } from './lanes.ts';
 import { Link } from './link/link.ts';
-import { refuse } from './outbound-stanza.ts';
+import { isDurable, noteOutbound, refuse } from './outbound-stanza.ts';
 import { Resumptions } from './resumptions.ts';
 
 /** What is beyond the accounts of this server. */
@@ -64,22 +65,28 @@ export class Federation {
     else this.#kernel.effects.push({ type: 'disconnect', stream });
   }
 
-  /** Takes a stanza for another server; what can't be carried goes back (RFC 6120 §10.4). */
-  transmit(stanza: Element, from: Jid, to: Jid): void {
-    const { federation, secret } = this.#kernel.config;
+  /** Takes a stanza for another server; what can't be carried goes back (RFC 6120 §10.4).
+   *  @returns a task that ends when a message, or its error, will outlive a crash */
+  transmit(stanza: Element, from: Jid, to: Jid): Task | undefined {
+    const kernel = this.#kernel;
+    const { federation, secret } = kernel.config;
     const { domain } = to;
     if (federation === undefined || secret === undefined || !mayFederate(federation, domain)) {
       const code = federation === undefined || secret === undefined ? 'federation-off' : 'server-denied';
-      return refuse(this.#kernel, { stanza, to }, 'remote-server-not-found', { code, domain });
+      refuse(kernel, { stanza, to }, 'remote-server-not-found', { code, domain });
+    } else {
+      const link = this.#linkOf({ from: from.domain, to: domain }, federation, secret);
+      const reason = { code: 'too-many-links', domain, limit: federation.linkLimit } as const;
+      noteOutbound(kernel, stanza, from);
+      if (link === undefined) refuse(kernel, { stanza, to }, 'resource-constraint', reason);
+      else link.carry(stanza, to);
     }
-    const link = this.#linkOf({ from: from.domain, to: domain }, federation, secret);
-    if (link !== undefined) return link.carry(stanza, to);
-    const reason = { code: 'too-many-links', domain, limit: federation.linkLimit } as const;
-    refuse(this.#kernel, { stanza, to }, 'resource-constraint', reason);
+    return isDurable(kernel, stanza, from) ? kernel.untilStored() : undefined;
   }
 
   /** Says goodbye to other servers and to components: no client is left. */
   stop(): void {
+    if (this.#kernel.notes !== undefined) this.#kernel.notes.hasLeftLinks = true;
     this.#resumptions.stop();
     for (const stream of [...this.#streams.values()]) stream.stop();
     for (const link of [...this.#links.values()]) link.stop();

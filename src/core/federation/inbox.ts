@@ -3,6 +3,7 @@
  *  keeps their order. Spec: RFC 6120 §10.1. Not here: the order of what a domain sends over several streams (lanes.ts). @module */
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
+import { keepsOrderFor } from '../kernel/destination.ts';
 import type { StreamId } from '../input.ts';
 import { isForStore } from '../messages/reach.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
@@ -11,10 +12,10 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import type { Lanes } from './lanes.ts';
 
-/** Whether a stanza goes straight to the store, or in a cluster to a room or another home: all keep the order of what they are given. */
+/** Whether a stanza goes straight to the store, a room or another home: all keep its order. */
 export function keepsItsOrder(kernel: Kernel, stanza: Element): boolean {
-  const to = kernel.home !== undefined && kernel.interceptors.length === 0 ? parseJid(stanza.attrs.to ?? '') : undefined;
-  return (to !== undefined && kernel.home?.keepsOrderFor(to) === true) || isForStore(kernel, stanza);
+  const to = kernel.notes && kernel.interceptors.length === 0 ? parseJid(stanza.attrs.to ?? '') : undefined;
+  return (to !== undefined && keepsOrderFor(kernel, to)) || isForStore(kernel, stanza);
 }
 
 /** Something to be processed in its turn. */
@@ -95,7 +96,9 @@ export class Inbox implements QueueState<Turn> {
 
   #leave({ domain, handled }: Turn): void {
     if (domain !== undefined) this.#lanes.leave(domain);
-    handled?.();
+    // The error that answers a message must be durable before the other server forgets that message.
+    if (handled !== undefined && this.#kernel.notes !== undefined) this.#kernel.whenStored(handled);
+    else handled?.();
   }
 
   #begin(turn: Turn): void {

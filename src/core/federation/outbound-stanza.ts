@@ -2,14 +2,16 @@
  *  (link-queue.ts), what is on its way over a stream (acknowledgements.ts). @module */
 import type { Element } from 'ltx';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
-import { isOwnProbe } from '../kernel/destination.ts';
+import { isOfDomain, isOwnProbe } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import type { Wait, WaitingMessage } from '../kernel/wait.ts';
+import { isLasting } from '../messages/content.ts';
 import { bounce, reject, settle } from '../messages/fate.ts';
 import { messageNameOf } from '../messages/report.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { serialize } from '../xml/writer.ts';
 
 /** A stanza, and where it goes. */
 export interface OutboundStanza {
@@ -26,8 +28,23 @@ export interface Sender {
   takeBack(stanzas: readonly OutboundStanza[]): void;
 }
 
+/** Whether a stanza has a note until the other server has it (THEOREMS T15). What a room says to all is in its archive. */
+export function isDurable(kernel: Kernel, stanza: Element, from: Jid): boolean {
+  const { type } = stanza.attrs;
+  if (kernel.notes === undefined || stanza.name !== 'message' || type === 'headline') return false;
+  return (type !== 'groupchat' || isOfDomain(kernel, from)) && isLasting(stanza);
+}
+
+/** Notes a message for the next core. The note is its sender's, so that the store removes it only after it has kept an
+ *  error for that sender. */
+export function noteOutbound(kernel: Kernel, stanza: Element, from: Jid): void {
+  if (isDurable(kernel, stanza, from))
+    kernel.notes?.owe(stanza, from.bare, '', { type: 'outbound', xml: serialize(stanza), at: kernel.at });
+}
+
 /** Reports a message as routed: the other server has it, as far as is known. */
 export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza, isAcknowledged = true): void {
+  kernel.notes?.release(stanza);
   if (stanza.name !== 'message' || kernel.onFate === undefined) return;
   settle(kernel, stanza, to, { fate: 'routed', reason: { code: 'to-server', domain: to.domain, isAcknowledged } });
 }
@@ -39,13 +56,16 @@ export function* waitingAmong(stanzas: Iterable<OutboundStanza>, wait: Wait): Ge
   }
 }
 
-/** Bounces a stanza that can't be sent (RFC 6120 §10.4.3). */
+/** Bounces a stanza that can't be sent (RFC 6120 §10.4.3), unless the next core will try again. */
 export function refuse(
   kernel: Kernel,
   { stanza, to, isRepeated }: OutboundStanza,
   condition: StanzaErrorCondition,
   reason: FateReason,
 ): void {
+  const { notes } = kernel;
+  if (notes?.hasLeftLinks === true && notes.owedBy(stanza).length > 0) return;
+  notes?.release(stanza);
   if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
     if (stanza.name === 'message')
       settle(kernel, stanza, to, {

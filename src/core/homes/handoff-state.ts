@@ -1,21 +1,21 @@
-/** The handoff state, which a home that moves writes for the next one: a note for each account with sessions, for each
- *  room, and for the rest. Each note is valid by itself, since the home does nothing after writing them. The notes of
+/** The handoff state, which a core writes at a move or a restart: a note for each account with sessions, for each
+ *  room, and for the rest. Each note is valid by itself, since the core does nothing after writing them. The notes of
  *  goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add fields
  *  that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading
  *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
-import { askNode } from '../kernel/home.ts';
-import type { Home } from '../kernel/home.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { askNotes } from '../kernel/notes.ts';
+import type { Notes } from '../kernel/notes.ts';
 import { noteReceived } from '../messages/unreceived.ts';
 import type { Account } from '../state/resources.ts';
 import { packRoom, unpackRoom } from '../rooms/moved-room.ts';
 import type { MovedRoom } from '../rooms/moved-room.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
-import type { Note } from '../shards.ts';
+import type { HomeConfig, Note } from '../shards.ts';
 import type { Task } from '../store/task.ts';
 import { packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
@@ -47,12 +47,12 @@ interface OwnedState extends HandoffState {
 }
 
 /** Writes the handoff state. This is the last thing that a home does. */
-export function writeHandoffState(kernel: Kernel, home: Home): void {
-  const { shard, shards } = home.config;
+export function writeHandoffState(kernel: Kernel, notes: Notes): void {
+  const { shard, shards } = notes.config;
   const write = (owner: BareJid, contents: () => Contents): void =>
     attempt(kernel, owner, () => {
       kernel.run(
-        askNode({
+        askNotes({
           op: 'note.write',
           shard,
           owner,
@@ -61,7 +61,7 @@ export function writeHandoffState(kernel: Kernel, home: Home): void {
         }),
       );
     });
-  noteReceived(kernel, home);
+  noteReceived(kernel, notes);
   write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
   for (const account of kernel.accounts.values())
     if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
@@ -70,8 +70,8 @@ export function writeHandoffState(kernel: Kernel, home: Home): void {
 
 /** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are
  *  out of date. */
-export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly Note[]): Task {
-  const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(home, note)) ?? []);
+export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: readonly Note[]): Task {
+  const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(config, note)) ?? []);
   const accounts: Account[] = [];
   function* load({ owner, account: moved }: OwnedState): Task {
     const account = yield* acquire(kernel, owner);
@@ -83,19 +83,17 @@ export function* restoreHandoffState(kernel: Kernel, home: Home, notes: readonly
     const rooms = roomsOf(kernel);
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
-    yield* kernel.all(
-      notes.map(({ owner, key }) => askNode({ op: 'note.remove', shard: home.config.shard, owner, key })),
-    );
+    yield* kernel.all(notes.map(({ owner, key }) => askNotes({ op: 'note.remove', shard: config.shard, owner, key })));
     restore(kernel, states);
   } finally {
     for (const account of accounts) release(kernel, account);
   }
 }
 
-function read(home: Home, { owner, text }: Note): OwnedState {
+function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {
   const state = JSON.parse(text) as HandoffState;
   invariant(
-    state.version === version && state.shards === home.config.shards && Number.isFinite(state.at),
+    state.version === version && state.shards === shards && Number.isFinite(state.at),
     'the handoff state is for this release and these shards',
   );
   return { ...state, owner };

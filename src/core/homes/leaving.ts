@@ -1,14 +1,15 @@
-/** A home that moves ends its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5, RFC 6120
- *  §4.9.3.20. Not here: the order of these steps (machines/home.ts), what it hands over (handoff-state.ts). @module */
-import type { Home } from '../kernel/home.ts';
+/** A core that hands over to the next ends its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5,
+ *  RFC 6120 §4.9.3.20. Not here: the order of these steps (machines/home.ts, restart.ts), what it hands over
+ *  (handoff-state.ts). @module */
 import type { Kernel } from '../kernel/kernel.ts';
+import type { Notes } from '../kernel/notes.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';
 
 /** Ends the clients' streams. A client that has a resumable session, or may be about to resume one, gets no stream
  *  error: at an error it would forget the session. */
-export function detachClients(kernel: Kernel, home: Home): void {
-  home.isMoving = true;
+export function detachClients(kernel: Kernel, notes: Notes): void {
+  notes.isMoving = true;
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;

@@ -191,7 +191,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   const resource = new Resource(
     `${account.jid}/${moved.resourcepart}` as FullJid,
     account,
-    lostStream(`moved-${kernel.config.home?.shard}-${generation}`, account, moved),
+    lostStream(`moved-${kernel.notes?.config.shard}-${generation}`, account, moved),
     generation,
   );
   resource.stream.resource = resource;

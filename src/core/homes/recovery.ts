@@ -1,14 +1,16 @@
-/** Recovery: before it serves anybody, a new home reads the former home's notes and restores the sessions and rooms
+/** Recovery: before it serves anybody, a core reads the notes of the former one and restores the sessions and rooms
  *  that were handed over. For the others it stores the messages that may not have been received, and sends their
- *  goodbyes. Spec: RFC 6121 §4.5.2, §4.6.3, XEP-0045 §7.14, THEOREMS T11. Not here: who writes the notes
- *  (../kernel/home.ts). @module */
+ *  goodbyes. Last, it sends the messages that may not have reached other servers. Spec: RFC 6121 §4.5.2, §4.6.3,
+ *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts). @module */
+import { parse } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { subscribersOf } from '../accounts/contacts.ts';
 import { deliver } from '../kernel/destination.ts';
-import { askNode } from '../kernel/home.ts';
-import type { Home, RecoveryNote } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { askNotes } from '../kernel/notes.ts';
+import type { Notes, RecoveryNote } from '../kernel/notes.ts';
+import { stamp } from '../messages/offline.ts';
 import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -21,38 +23,52 @@ import { presence } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
 import { restoreHandoffState } from './handoff-state.ts';
 
-export function* recover(kernel: Kernel, home: Home): Task {
+export function* recover(kernel: Kernel, notes: Notes): Task {
   const byOwner = new Map<BareJid, Note[]>();
-  const all = yield* askNode({ op: 'note.list', shard: home.config.shard });
+  const outbound: Note[] = [];
+  const all = yield* askNotes({ op: 'note.list', shard: notes.config.shard });
   yield* restoreHandoffState(
     kernel,
-    home,
+    notes,
     all.filter(({ key }) => key === HANDOFF_KEY),
   );
   for (const note of all) {
-    if (note.key === HANDOFF_KEY || inherit(kernel, home, note)) continue;
-    const notes = byOwner.get(note.owner) ?? [];
-    byOwner.set(note.owner, notes);
-    notes.push(note);
+    if (note.key === HANDOFF_KEY) continue;
+    const content = contentOf(note);
+    const [debtor, name = ''] = debtorOf(kernel, notes, note.owner, content) ?? [];
+    const others = byOwner.get(note.owner) ?? [];
+    if (debtor !== undefined) notes.inherit(debtor, name, note);
+    else if (content.type === 'outbound') outbound.push(note);
+    else if (others.push(note) === 1) byOwner.set(note.owner, others);
   }
-  yield* kernel.all([...byOwner].map(([owner, notes]) => settle(kernel, home, owner, notes)));
+  yield* kernel.all([...byOwner].map(([owner, owed]) => settle(kernel, notes, owner, owed)));
+  // The other server may dial back at once, so this comes last.
+  for (const note of outbound.sort((a, b) => numberOf(a) - numberOf(b))) sendAgain(kernel, notes, note);
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
     if ((resource.outbox?.expiresAt ?? 0) <= kernel.at)
       kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
 }
 
-/** @returns false when the note's debtor was not handed over */
-function inherit(kernel: Kernel, home: Home, note: Note): boolean {
-  const [debtor, name = ''] = debtorOf(kernel, home, note.owner, JSON.parse(note.text) as RecoveryNote) ?? [];
-  if (debtor !== undefined) home.inherit(debtor, name, note);
-  return debtor !== undefined;
+const contentOf = ({ text }: Note): RecoveryNote => JSON.parse(text) as RecoveryNote;
+
+/** The place of a note among those that its core has written. */
+const numberOf = ({ key }: Note): number => Number(key.slice(key.lastIndexOf(' ')));
+
+/** The message gets a new note before the old one is removed. */
+function sendAgain(kernel: Kernel, notes: Notes, note: Note): void {
+  const { xml, at } = contentOf(note) as Extract<RecoveryNote, { type: 'outbound' }>;
+  const message = parse(xml);
+  const to = parseJid(message.attrs.to ?? '');
+  stamp(kernel, message, at);
+  if (to !== undefined) deliver(kernel, message, to);
+  notes.settle(note);
 }
 
 /** The restored resource, room or account that owes a note, and its name for the note. */
 function debtorOf(
   kernel: Kernel,
-  home: Home,
+  notes: Notes,
   owner: BareJid,
   content: RecoveryNote,
 ): readonly [object, string] | undefined {
@@ -69,12 +85,14 @@ function debtorOf(
         ? [room, `${content.to}\n${content.nick}`]
         : undefined;
     case 'unreceived':
-      return (resources?.size ?? 0) > 0 ? [watchOn(kernel, home, owner, content), ''] : undefined;
+      return (resources?.size ?? 0) > 0 ? [watchOn(kernel, notes, owner, content), ''] : undefined;
+    case 'outbound':
+      return undefined;
   }
 }
 
-function* settle(kernel: Kernel, home: Home, owner: BareJid, notes: readonly Note[]): Task {
-  const contents = notes.map(({ text }) => JSON.parse(text) as RecoveryNote);
+function* settle(kernel: Kernel, notes: Notes, owner: BareJid, owed: readonly Note[]): Task {
+  const contents = owed.map(contentOf);
   const said = new Set<string>();
   const sayGone = (from: string, to: Jid | undefined): void => {
     if (to === undefined || said.has(`${to.full ?? to.bare}\n${from}`)) return;
@@ -91,7 +109,7 @@ function* settle(kernel: Kernel, home: Home, owner: BareJid, notes: readonly Not
     else if (content.type === 'occupant' && to !== undefined)
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
   }
-  for (const note of notes) home.settle(note);
+  for (const note of owed) notes.settle(note);
 }
 
 /** The subscribers who have seen a resource with this active privacy list. */

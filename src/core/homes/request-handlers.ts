@@ -4,9 +4,9 @@ import { exists } from '../accounts/account.ts';
 import { runCall } from '../backend/calls.ts';
 import { route } from '../kernel/destination.ts';
 import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
-import type { Home } from '../kernel/home.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { Notes } from '../kernel/notes.ts';
 import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
@@ -65,12 +65,12 @@ export const handlers: {
   readonly [K in Exclude<keyof ShardRequests, Copying['type']>]: (
     kernel: Kernel,
     request: ShardRequest<K>,
-    home: Home,
+    notes: Notes,
   ) => Result<ShardRequests[K]['reply']>;
 } = {
-  'stanza.route'(kernel, { stanza, to: address, doubtedSince }, home) {
+  'stanza.route'(kernel, { stanza, to: address, doubtedSince }) {
     const to = parseJid(address);
-    invariant(to !== undefined && home.has(to), 'homes agree on who has an address');
+    invariant(to !== undefined && kernel.home?.has(to) === true, 'homes agree on who has an address');
     return doubtedSince === undefined
       ? route(kernel, unpack(stanza), to)
       : routeAgain(kernel, unpack(stanza), to, doubtedSince);
@@ -81,7 +81,7 @@ export const handlers: {
   'presence.show': showNeighbours,
   'presence.believed': (kernel, { to, from }) => mayBelieve(kernel, parseJid(to), from),
   'presence.gone': (kernel, { addresses }) => addresses.filter((address) => hasGone(kernel, address)),
-  'rooms.survey': (_, { creator }, { rooms }) => rooms?.survey(creator) ?? noRooms,
+  'rooms.survey': ({ rooms }, { creator }) => rooms?.survey(creator) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {
     // The former home may have died between the store's removal and telling the other homes.
@@ -121,12 +121,12 @@ export const handlers: {
   'stranger.admit': (kernel, { account, sender }) => admitMessage(kernel, account, jidOf(sender)),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
-  'home.open': (kernel, _, home) => recover(kernel, home),
-  'home.close': (kernel, _, home) => noteReceived(kernel, home),
-  'home.part': (kernel, _, home) => detachClients(kernel, home),
+  'home.open': (kernel, _, notes) => recover(kernel, notes),
+  'home.close': (kernel, _, notes) => noteReceived(kernel, notes),
+  'home.part': (kernel, _, notes) => detachClients(kernel, notes),
   'home.settle': closePeers,
   'home.hurry': expireDrains,
-  'home.pack': (kernel, _, home) => writeHandoffState(kernel, home),
+  'home.pack': (kernel, _, notes) => writeHandoffState(kernel, notes),
   'stream.admit': (kernel, { stream, newcomer }) => admitStream(kernel, stream, newcomer),
   'stream.evict': (kernel, { stream }) => evict(kernel, stream),
   'messages.unsent': (kernel, { account, stanzas }) => takeBackOrphaned(kernel, account, stanzas),

@@ -5,6 +5,7 @@ import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Input, Order } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { Notes } from '../kernel/notes.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
 import { PRE_AUTH, FIRST_SHARD, shardOf } from '../shards.ts';
@@ -40,6 +41,7 @@ interface Lane extends QueueState<Job> {
 export class RequestQueue {
   readonly #kernel: Kernel;
   readonly #home: Home;
+  readonly #notes: Notes;
   readonly #lanes = new Map<string, Lane>();
   /** A waiting job is not answered, so its sender's stream fills its own backlog and is paused there. The link
    *  between the nodes is never paused for a lane: it also carries the answers that running jobs wait for. */
@@ -48,7 +50,8 @@ export class RequestQueue {
     begin: (_, lane, job) => this.#beginInLane(lane, job),
   });
 
-  constructor(kernel: Kernel, home: Home) {
+  constructor(kernel: Kernel, home: Home, notes: Notes) {
+    this.#notes = notes;
     this.#kernel = kernel;
     this.#home = home;
   }
@@ -59,8 +62,8 @@ export class RequestQueue {
     const { id, errand: request } = input as Arrival;
     const answer = (reply?: unknown): void => this.#home.tell({ op: 'home.answer', errand: id, reply });
     const work = handlers[request.type as keyof typeof handlers] as
-      ((kernel: Kernel, request: ShardRequest, home: Home) => unknown) | undefined;
-    const job = { request, answer, work: () => work?.(this.#kernel, request, this.#home) };
+      ((kernel: Kernel, request: ShardRequest, notes: Notes) => unknown) | undefined;
+    const job = { request, answer, work: () => work?.(this.#kernel, request, this.#notes) };
     if ('recipients' in request && request.type in copiers) this.#fanOut(request, answer);
     // An unknown kind of request comes from a later release, and fails.
     else if (work === undefined) answer();

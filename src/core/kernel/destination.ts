@@ -42,10 +42,23 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
   const service = kernel.services.get(to.domain);
   const from = nearest(stanza.attrs.from);
   if (from === undefined) return undefined;
-  if (kernel.home?.rooms !== undefined && to.domain === kernel.config.rooms?.domain) return kernel.home.rooms.accept(stanza, from, to);
-  if (service === undefined) kernel.wiring.transmit(stanza, from, to);
-  else service.receive(stanza, from, to);
+  if (service === undefined) return kernel.wiring.transmit(stanza, from, to);
+  // A room answers for a message only once it is archived; the requests of other homes wait for every kind of stanza.
+  const isAwaited = to.domain === kernel.config.rooms?.domain && (stanza.name === 'message' || kernel.home !== undefined);
+  if (isAwaited && kernel.rooms !== undefined) return kernel.rooms.accept(stanza, from, to);
+  service.receive(stanza, from, to);
   return undefined;
+}
+
+/** Whether an address is of another server. */
+export const isRemote = (kernel: Kernel, to: Jid): boolean => !isOfDomain(kernel, to) && !kernel.services.has(to.domain);
+
+/** Whether stanzas for an address may follow each other while the first is not yet durable: a room keeps their order,
+ *  and so do a link and another home. */
+export function keepsOrderFor(kernel: Kernel, to: Jid): boolean {
+  if (kernel.notes === undefined) return false;
+  return to.domain === kernel.config.rooms?.domain || kernel.home?.has(to) === false
+    || (isRemote(kernel, to) && canReach(kernel, to));
 }
 
 /** Has the home of an address take a stanza, and waits until it answers for it.

@@ -15,6 +15,8 @@ import type {
 import { SharedGroups } from '../groups.ts';
 import { invariant } from '../invariant.ts';
 import { Home } from './home.ts';
+import type { RoomsAtHome } from './home.ts';
+import { Notes } from './notes.ts';
 import { Extensions } from './extensions.ts';
 import type { Feature, Host, Question } from './feature.ts';
 import { Reading } from './reading.ts';
@@ -23,6 +25,7 @@ import type { Account, Resource, Stream } from '../state/resources.ts';
 import type { Farewell } from '../state/presence-records.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
+import { FIRST_SHARD } from '../shards.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Wiring } from './wiring.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -42,6 +45,10 @@ export class Kernel extends TaskRunner implements Host {
   push: Push | undefined;
   /** Absent where this core is the whole server. */
   readonly home: Home | undefined;
+  /** Absent where no later core recovers what this one leaves. */
+  readonly notes: Notes | undefined;
+  /** With notes: a stanza for a room counts as handled only when the room is done with it. */
+  rooms: RoomsAtHome | undefined;
   /** What the server has asked, by whom it has asked and the request's `id`. `isAnswered` tells an empty result from
    *  no answer. */
   readonly questions = new Map<string, (result: Element | undefined, error?: Element, isAnswered?: true) => void>();
@@ -124,6 +131,9 @@ export class Kernel extends TaskRunner implements Host {
     super();
     this.config = config;
     this.home = config.home && new Home(this, config.home);
+    const { home, recovery } = config;
+    const shard = home ?? (recovery && { shards: 1, shard: FIRST_SHARD, epoch: recovery.epoch });
+    this.notes = shard && new Notes(this, shard, home !== undefined || recovery?.acrossRestarts === true, this.home);
     this.startedAt = config.startedAt;
     this.resumptionLimits = { ...defaultResumption, ...config.resumption };
     this.wiring = wiring(this);
@@ -217,6 +227,10 @@ export class Kernel extends TaskRunner implements Host {
   startTimer(timer: string, delay: string, fired: () => void, delayMs = this.config.delays[delay as keyof Delays] ?? defaultDelays[delay as keyof Delays]): void {
     this.#timers.set(timer, fired);
     this.effects.push({ type: 'startTimer', timer, delayMs });
+  }
+
+  hasTimer(timer: string): boolean {
+    return this.#timers.has(timer);
   }
 
   cancelTimer(timer: string): void {

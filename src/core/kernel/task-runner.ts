@@ -11,6 +11,10 @@ import type { Derivation, Task } from '../store/task.ts';
 interface Pending {
   readonly stream: StreamId | undefined;
   operation?: StoreRequest | undefined;
+  /** The stream whose socket it waits for. */
+  readonly after?: StreamId | undefined;
+  /** Called behind `replied` or `failed`. */
+  waiters?: (() => void)[];
   replied: (reply: StoreReply | Credentials) => void;
   failed: () => void;
 }
@@ -38,6 +42,7 @@ export class TaskRunner {
   concerned: StreamId | undefined;
   readonly departures = new Departures();
   #lastRequest = 0;
+  #lastBeforeStep = 0;
   readonly #pending = new Map<number, Pending>();
 
   /** How many requests to the store are not answered yet. */
@@ -55,6 +60,34 @@ export class TaskRunner {
     return this.#lastRequest;
   }
 
+  beginStep(): void {
+    this.effects = [];
+    this.#lastBeforeStep = this.#lastRequest;
+  }
+
+  /** Calls back once the store has answered the requests that this step has made so far; at once without any. */
+  whenStored(done: () => void): void {
+    let open = 1;
+    const answered = (): void => void ((open -= 1) === 0 && done());
+    for (let number = this.#lastBeforeStep + 1; number <= this.#lastRequest; number += 1) {
+      const pending = this.#pending.get(number);
+      // A socket may never drain, and another home may be waiting for this one.
+      if (pending === undefined || pending.after !== undefined || String(pending.operation?.op) === 'home.ask')
+        continue;
+      open += 1;
+      (pending.waiters ??= []).push(answered);
+    }
+    answered();
+  }
+
+  /** The same as a task; undefined when there is nothing to wait for. */
+  untilStored(): Task | undefined {
+    let isDone = false;
+    let done = (): void => void (isDone = true);
+    this.whenStored(() => done());
+    return isDone ? undefined : this.until((resume) => (isDone ? resume() : void (done = resume)));
+  }
+
   /** Asks the store, and goes on with its reply.
    *  @param after ask only once all that was sent over this stream has left the process */
   ask<O extends keyof AllOperations>(
@@ -64,7 +97,13 @@ export class TaskRunner {
     after?: StreamId,
   ): void {
     const operation = request as unknown as StoreRequest;
-    const number = this.#await({ stream: this.concerned, operation, replied: replied as Pending['replied'], failed });
+    const number = this.#await({
+      stream: this.concerned,
+      operation,
+      after,
+      replied: replied as Pending['replied'],
+      failed,
+    });
     this.effects.push(
       after === undefined
         ? { type: 'store', request: number, operation }
@@ -92,12 +131,22 @@ export class TaskRunner {
 
   /** Goes on where a reply was awaited. */
   settle(request: number, reply: StoreReply | Credentials): void {
-    this.#take(request)?.replied(reply);
+    const pending = this.#take(request);
+    try {
+      pending?.replied(reply);
+    } finally {
+      pending?.waiters?.forEach((next) => next());
+    }
   }
 
   /** Goes on where a reply was awaited and will not come. */
   fail(request: number): void {
-    this.#take(request)?.failed();
+    const pending = this.#take(request);
+    try {
+      pending?.failed();
+    } finally {
+      pending?.waiters?.forEach((next) => next());
+    }
   }
 
   #resume<R>(work: Work<R>, advance: () => IteratorResult<StoreRequest | Derivation | Wait, R>): void {

@@ -48,7 +48,7 @@ export interface Wiring {
   /** Asks somebody in the server's name, or an account's (routing/questions.ts). */
   request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
   /** Takes a stanza for an address of a domain that is not of this server. */
-  transmit(stanza: Element, from: Jid, to: Jid): void;
+  transmit(stanza: Element, from: Jid, to: Jid): Task | undefined;
 }
 
 /** Whom a message is for. */

@@ -87,6 +87,17 @@ export function whenReceived(resource: Resource, receipt: Receipt): void {
   last.receipt.message = before?.message;
 }
 
+/** Tells whether all that was written so far has left the process. The only effect that waits for a socket is a
+ *  request to the store, so the core makes a cheap one. */
+export function whenSent(kernel: Kernel, { account, stream }: Resource, receipt: Receipt): void {
+  kernel.ask(
+    { op: 'account.read', account: account.jid },
+    () => receipt(true),
+    () => receipt(false),
+    stream.id,
+  );
+}
+
 /** Counts what the stream of a client has brought and is done with: nothing before a stanza that is still at work
  *  (XEP-0198 §4). */
 export function countHandled(kernel: Kernel, resource: Resource, tasks: number): void {

@@ -25,6 +25,7 @@ import { decisionOf } from './decision.ts';
 import { deliverArchived, deliverMessage, forwardMessage, hasBeenStored, wait } from './deliver.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
+import { hasSent, isSigned, mayBeReturn, needsArchive } from './returned.ts';
 import { behindOf, isAwaited, noteArrival, sendersOf } from './held.ts';
 import { watchOver } from './unreceived.ts';
 
@@ -35,6 +36,8 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
   const isHere = isLocal(kernel, to);
   if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
+  if (author === undefined && isHere && mayBeReturn(kernel, message, to) && needsArchive(kernel, message, to))
+    return acceptError(kernel, message, to);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
     return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
@@ -65,6 +68,21 @@ type Onward = (kernel: Kernel, message: Element, to: Jid, xml: string, turn?: nu
 function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
   const reach = reachOf(kernel, message, to);
   return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
+}
+
+/** Archives an error that returns a message to its sender (returned.ts). */
+function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
+  const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
+  const xml = flat(serialize(error));
+  const theirs = isReturn ? entryFor(kernel, error, to, xml) : undefined;
+  if (theirs === undefined) return yield* refuseOrDeliver(kernel, error, to, xml) ?? [];
+  yield* archive(kernel, error, to, { author: undefined, own: undefined, theirs, xml, onward: refuseOrDeliver });
+}
+
+/** An error that the archive has not taken gets no second attempt. */
+function refuseOrDeliver(kernel: Kernel, error: Element, to: Jid, xml: string, turn?: number): Task | undefined {
+  const reach = reachOf(kernel, error, to);
+  return isRefusal(reach) ? refuse(kernel, error, to, reach) : deliverArchived(kernel, error, to, xml, turn);
 }
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;
@@ -120,7 +138,7 @@ function acceptPrivate(kernel: Kernel, message: Element, to: Jid, theirs: Archiv
 function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): ArchiveEntry | undefined {
   const account = kernel.accounts.get(to.bare);
   const entry = { owner: to.bare, peer: message.attrs.from ?? '', at: kernel.at, xml };
-  const { reach } = reachOf(kernel, message, to);
+  const { reach } = reachOf(kernel, message, to, message.attrs.type === 'error');
   if (reach === 'bounce' || reach === 'drop') return undefined;
   // What is held back is decided about later; so is what comes behind a message of which nobody knows yet whether it
   // will be stored.
@@ -160,7 +178,7 @@ function* archive(
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
   const turn = recipient?.accepted;
   const kept = theirs?.offline === undefined ? undefined : (kernel.kept += 1);
-  const watched = kernel.home && theirs && kept === undefined ? watchOver(kernel, kernel.home, theirs) : undefined;
+  const watched = kernel.notes && theirs && kept === undefined ? watchOver(kernel, kernel.notes, theirs) : undefined;
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     outcomes = yield* ask({ op: 'archive.append', entries: [own, theirs].filter((entry) => entry !== undefined) });

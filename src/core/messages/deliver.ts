@@ -21,10 +21,11 @@ import type { Outcome, UnderWay } from './recipients.ts';
 import { copyFor, keep, noteCopied, stamp } from './offline.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf, readdressed } from '../stanzas/stanza.ts';
-import { route } from '../kernel/destination.ts';
+import { deliver, route } from '../kernel/destination.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
-import { reachOf } from './reach.ts';
+import { isKeptError, reachOf } from './reach.ts';
+import { mayBeReturn } from './returned.ts';
 import { aboutOf, bounce, bounceOverLimit, bounceUnstored, refuseUnknown, settle } from './fate.ts';
 import { deliveredTo, followUp, lostOn, writtenTo } from './report.ts';
 
@@ -69,6 +70,8 @@ function decide(kernel: Kernel, message: Element, to: Jid, xml?: string): Task |
       }
       return bounce(kernel, message, to, reach.reason);
     case 'drop':
+      // Its session has ended while it was held back.
+      if (reach.reason.code === 'no-such-session' && mayBeReturn(kernel, message, to)) return route(kernel, message, to);
       return settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason: reach.reason });
   }
 }
@@ -186,7 +189,8 @@ function decideUnlessAwaited(kernel: Kernel, message: Element, to: Jid): Task | 
 
 function decideOwed(kernel: Kernel, { xml, to, at, notice }: OwedMessage, how: typeof decide): void {
   const message = parse(xml);
-  if (isForTheMoment(messageTypeOf(message), () => message)) {
+  if (mayBeReturn(kernel, message, to)) return deliver(kernel, message, to);
+  if (isForTheMoment(messageTypeOf(message), () => message) && !isKeptError(message, to)) {
     const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
     return settle(kernel, message, to, lostOn(kernel, route, message));
   }

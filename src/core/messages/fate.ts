@@ -6,6 +6,7 @@ import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { decisionOf } from './decision.ts';
 import type { Refusing } from './reach.ts';
+import { signError } from './returned.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Fate } from '../kernel/observer.ts';
@@ -55,7 +56,9 @@ export function bounce(
   const answer = bounceOf(message, new StanzaError(condition));
   settle(kernel, message, to, refusalOf(message, condition, reason));
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
-  if (answer !== undefined && sender !== undefined) deliver(kernel, answer, sender);
+  if (answer === undefined || sender === undefined) return;
+  signError(kernel, answer, message, sender);
+  deliver(kernel, answer, sender);
 }
 
 const refusalOf = ({ attrs: { type } }: Element, condition: StanzaErrorCondition, reason: FateReason): Ending =>

@@ -13,7 +13,7 @@ import type { FateReason } from '../kernel/reason.ts';
 import { admits, admitsSender, itemAgainst } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
-import { isLocal, isOfDomain } from '../kernel/destination.ts';
+import { isLocal, isOfDomain, keepsOrderFor } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 type Refusal = Extract<Reach<never>, { reach: 'bounce' | 'drop' }>;
@@ -31,9 +31,14 @@ export const isRefusal = (reach: Reach<Resource>): reach is Refusal =>
 const because = (reach: Reach<Resource>, reason: FateReason): Verdict =>
   isRefusal(reach) ? { ...reach, reason } : reach;
 
-/** Whether a message reaches a local address as things stand. */
-export function reachOf(kernel: Kernel, message: Element, to: Jid): Verdict {
-  const type = messageTypeOf(message);
+/** Whether a message is an error that the archive of its recipient has: that goes the way of a normal message. */
+export const isKeptError = (message: Element, to: Jid): boolean =>
+  message.attrs.type === 'error' && idIn(message, to.bare) !== undefined;
+
+/** Whether a message reaches a local address as things stand.
+ *  @param willBeArchived it is judged as if the recipient's archive had it already */
+export function reachOf(kernel: Kernel, message: Element, to: Jid, willBeArchived = false): Verdict {
+  const type = willBeArchived || isKeptError(message, to) ? 'normal' : messageTypeOf(message);
   const account = kernel.accounts.get(to.bare);
   if (account?.isLeaving === true) return because(toNobody[type], { code: 'no-such-account' });
   const routes = account?.resources.values() ?? [];
@@ -44,7 +49,7 @@ export function reachOf(kernel: Kernel, message: Element, to: Jid): Verdict {
     type === 'normal'
     && to.resource !== undefined
     && match?.isDraining !== false
-    && idIn(message, to.bare) !== undefined;
+    && (willBeArchived || idIn(message, to.bare) !== undefined);
   const found = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
   const reach = isRefusal(found) ? { ...found, reason: tableReasonOf(type, to) } : found;
   return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
@@ -120,13 +125,12 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
   return reachOf(kernel, element, to).reach === 'store';
 }
 
-/** Whether a first-level element is a message that goes straight to a room or to another home of a cluster. These keep
+/** Whether a first-level element is a message that goes straight to a room, a link or another home. These keep
  *  the order as the store does; but a message that the sender's archive takes first would be overtaken on the way
  *  there. */
 export function isHandedOver(kernel: Kernel, element: Element): boolean {
-  const { home } = kernel;
   if (
-    home === undefined
+    kernel.notes === undefined
     || kernel.interceptors.length > 0
     || element.name !== 'message'
     || element.attrs.xmlns !== undefined
@@ -135,5 +139,7 @@ export function isHandedOver(kernel: Kernel, element: Element): boolean {
     return false;
   const to = parseJid(element.attrs.to ?? '');
   // An account refuses what is meant for a room, and that error is to come in its turn.
-  return to !== undefined && home.keepsOrderFor(to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to));
+  return (
+    to !== undefined && keepsOrderFor(kernel, to) && !(element.attrs.type === 'groupchat' && isOfDomain(kernel, to))
+  );
 }

@@ -3,6 +3,7 @@
  *  what a dead socket gives back (congested.ts). @module */
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Fate } from '../kernel/observer.ts';
+import { whenSent } from '../kernel/write.ts';
 import type { Notice, OwedMessage, Receipt } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
@@ -105,18 +106,16 @@ export class Recipients {
   }
 }
 
-/** Forgets the records of a socket once their messages have left the process. The only effect that waits for a socket
- *  is a request to the store, so the core makes a cheap one. */
+/** Forgets the records of a socket once their messages have left the process. */
 function confirm(kernel: Kernel, route: Resource): void {
-  const { written, account, stream } = route;
+  const { written } = route;
   if (written === undefined || written.isConfirming) return;
   const count = written.records.length;
   written.isConfirming = true;
-  const hasLeft = (): void => {
+  whenSent(kernel, route, (isSent) => {
     written.isConfirming = false;
+    if (!isSent) return;
     for (const { xml } of written.records.splice(0, count)) written.length -= xml.length;
     if (written.records.length === 0) route.written = undefined;
-  };
-  const failed = (): void => void (written.isConfirming = false);
-  kernel.ask({ op: 'account.read', account: account.jid }, hasLeft, failed, stream.id);
+  });
 }

@@ -1,4 +1,4 @@
-/** When a home has died, other homes and clients send again what it had not acknowledged. The archive tells whether
+/** When a core has died, clients and other homes send again what it had not acknowledged. The archive tells whether
  *  such a message was accepted the first time: by its sender, its `id` and its text. One without an `id` is taken for
  *  new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
 import { parse } from 'ltx';

@@ -1,17 +1,18 @@
-/** A message on a route is in the memory of its home until a client has it. A note says from where on that may be so in
- *  the archive of an account, and the next home stores those messages for it. The note lags by up to a second or two,
- *  so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3. @module */
+/** A message on a route is only in the core's memory until a client has it. A note says from where on that may be so in
+ *  the archive of an account, and the next core stores those messages for it. The note lags by up to a second or two,
+ *  so some come twice, with the same identifier. Spec: XEP-0198 §4, XEP-0359 §3, THEOREMS T15. @module */
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome, ArchivePage } from '../store/archive-operations.ts';
 import { pageLengthOf } from '../config.ts';
-import type { Home, Unreceived } from '../kernel/home.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Account } from '../state/resources.ts';
+import type { Notes, Unreceived } from '../kernel/notes.ts';
+import type { Receipt } from '../state/outbox.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { whenReceived } from '../kernel/write.ts';
+import { whenReceived, whenSent } from '../kernel/write.ts';
 import { NO_LIMIT } from './offline.ts';
 
 const TIMER = 'unreceived';
@@ -22,15 +23,15 @@ const PAGE = 250;
  *  @returns to be called with the outcome, in the step in which it does */
 export function watchOver(
   kernel: Kernel,
-  home: Home,
+  notes: Notes,
   { owner, at }: ArchiveEntry,
 ): (outcome: ArchiveOutcome | undefined) => void {
   const first = { type: 'unreceived', since: at, after: 0 } as const;
-  const watch = home.unreceived.get(owner) ?? { pending: 0, asked: 0, last: first, received: first, noted: first };
-  if (watch.noted === first) {
-    if (home.unreceived.size === 0) lookLater(kernel, home);
-    home.unreceived.set(owner, watch);
-    home.owe(watch, owner, '', first);
+  const watch = notes.unreceived.get(owner) ?? { pending: 0, asked: 0, last: first, received: first };
+  if (watch.last === first) {
+    lookLater(kernel, notes);
+    notes.unreceived.set(owner, watch);
+    notes.owe(watch, owner, '', first);
   }
   watch.pending += 1;
   return (outcome) => {
@@ -39,51 +40,75 @@ export function watchOver(
   };
 }
 
-/** The sessions of an account have come from another home with all that they have not received: its note holds until
+/** The sessions of an account have come from another core with all that they have not received: its note holds until
  *  they have.
  *  @returns who owes the note */
-export function watchOn(kernel: Kernel, home: Home, owner: BareJid, noted: Unreceived['last']): Unreceived {
-  const watch = home.unreceived.get(owner) ?? { pending: 0, asked: 0, last: { ...noted }, received: noted, noted };
-  if (home.unreceived.size === 0) lookLater(kernel, home);
-  home.unreceived.set(owner, watch);
+export function watchOn(kernel: Kernel, notes: Notes, owner: BareJid, noted: Unreceived['last']): Unreceived {
+  const watch = notes.unreceived.get(owner) ?? { pending: 0, asked: 0, last: { ...noted }, received: noted };
+  lookLater(kernel, notes);
+  notes.unreceived.set(owner, watch);
   return watch;
 }
 
-const lookLater = (kernel: Kernel, home: Home): void =>
-  kernel.startTimer(TIMER, '', () => noteReceived(kernel, home), PAUSE);
-
-/** Brings the notes up to date. What was found the last time is written this time: by then it has left for a client
- *  that acknowledges nothing, too. */
-export function noteReceived(kernel: Kernel, home: Home): void {
-  kernel.cancelTimer(TIMER);
-  for (const [owner, watch] of home.unreceived) {
-    const account = kernel.accounts.get(owner);
-    const isOver = watch.pending === 0 && (watch.received === watch.last || account === undefined);
-    if (isOver || watch.noted !== watch.received)
-      home.owe(watch, owner, '', isOver ? undefined : (watch.noted = watch.received));
-    if (isOver) home.unreceived.delete(owner);
-    if (isOver || watch.asked > 0 || account === undefined || account.backlog !== undefined) continue;
-    askClients(home, account, watch);
-  }
-  if (home.unreceived.size > 0) lookLater(kernel, home);
+function lookLater(kernel: Kernel, notes: Notes): void {
+  if (!kernel.hasTimer(TIMER)) kernel.startTimer(TIMER, '', () => noteReceived(kernel, notes), PAUSE);
 }
 
-/** What all clients acknowledge is noted at once: whatever the note lags behind comes again if this home dies. */
-function askClients(home: Home, { jid, resources }: Account, watch: Unreceived): void {
+/** A client or a socket has answered. No timer runs while one is awaited: a session can be detached for days. */
+function noteAnswer(kernel: Kernel, notes: Notes, watch: Unreceived): void {
+  if ((watch.asked -= 1) === 0) lookLater(kernel, notes);
+}
+
+/** Brings the notes up to date. */
+export function noteReceived(kernel: Kernel, notes: Notes): void {
+  kernel.cancelTimer(TIMER);
+  for (const [owner, watch] of notes.unreceived) {
+    if (watch.asked > 0) continue;
+    const account = kernel.accounts.get(owner);
+    if (watch.pending === 0 && (watch.received === watch.last || account === undefined)) endWatch(notes, owner, watch);
+    else if (account === undefined || account.resources.size === 0) lookLater(kernel, notes);
+    else askClients(kernel, notes, account, watch);
+  }
+}
+
+function endWatch(notes: Notes, owner: BareJid, watch: Unreceived): void {
+  notes.release(watch);
+  notes.unreceived.delete(owner);
+}
+
+/** What all clients confirm is noted at once: whatever the note lags behind comes again if this core dies. */
+function askClients(kernel: Kernel, notes: Notes, { jid, resources, backlog }: Account, watch: Unreceived): void {
   const { last } = watch;
-  const isCertain = [...resources.values()].every(({ outbox }) => outbox !== undefined);
   let missing = (watch.asked = resources.size);
   for (const resource of resources.values()) {
-    whenReceived(resource, (isReceived) => {
-      watch.asked -= 1;
-      if (!isReceived || (missing -= 1) > 0) return;
+    whenConfirmed(kernel, resource, (isReceived) => {
+      noteAnswer(kernel, notes, watch);
+      // What was held back then has not been written, whatever the clients confirm.
+      if (!isReceived || (missing -= 1) > 0 || backlog !== undefined) return;
       watch.received = last;
-      if (isCertain && home.unreceived.get(jid) === watch) home.owe(watch, jid, '', (watch.noted = last));
+      if (watch.pending > 0 || watch.last !== last) notes.owe(watch, jid, '', last);
+      else if (watch.asked === 0) endWatch(notes, jid, watch);
     });
   }
 }
 
-/** Stores what a former home may not have delivered. */
+/** Of a client that doesn't acknowledge, no more can be known than that its stanzas have left the process. */
+function whenConfirmed(kernel: Kernel, resource: Resource, receipt: Receipt): void {
+  if (resource.outbox === undefined) whenSent(kernel, resource, receipt);
+  else whenReceived(resource, receipt);
+}
+
+/** A route closes while its socket may still hold messages: the note stays until they have left, or are taken back. */
+export function watchSocket(kernel: Kernel, resource: Resource): void {
+  const { notes } = kernel;
+  const watch = notes?.unreceived.get(resource.account.jid);
+  if (notes === undefined || watch === undefined) return;
+  if (resource.outbox !== undefined || !kernel.sockets.has(resource.stream.id)) return;
+  watch.asked += 1;
+  whenSent(kernel, resource, () => noteAnswer(kernel, notes, watch));
+}
+
+/** Stores what a former core may not have delivered. */
 export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, after }: Unreceived['last']): Task {
   const { config } = kernel;
   const stored = yield* storedFor(kernel, account);

@@ -82,7 +82,7 @@ export function probeHomes(home: Home, { jid: from, neighbours: known }: Resourc
 
 /** Answers another home's probe. A resource that has only sent directed presence to the asker is shown as available,
  *  without details. */
-export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'presence.probe'>, home: Home): void {
+export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'presence.probe'>): void {
   const seer = parseJid(from);
   if (seer === undefined) return;
   const stanzas: Packed[] = [];
@@ -95,7 +95,8 @@ export function answerHome(kernel: Kernel, { from, contacts }: ShardRequest<'pre
         stanzas.push(pack(presence({ from: full, to: from })));
     }
   }
-  if (stanzas.length > 0) home.send(home.shardOf(seer), { type: 'presence.show', to: from, stanzas });
+  const { home } = kernel;
+  if (stanzas.length > 0) home?.send(home.shardOf(seer), { type: 'presence.show', to: from, stanzas });
 }
 
 /** Delivers the answers to a probe, unless the resource has become unavailable meanwhile and would miss their

@@ -8,6 +8,7 @@ import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import type { Notes } from '../kernel/notes.ts';
 import type { Resource } from '../state/resources.ts';
 
 /** Notes what an entity has been told; says nothing to it.
@@ -29,7 +30,7 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
     || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
-  kernel.home?.owe(
+  goodbyeNotesOf(kernel)?.owe(
     resource,
     resource.account.jid,
     peer,
@@ -38,9 +39,12 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
   return effects.length > 0;
 }
 
-/** In a cluster, notes whether subscribers have been told of a resource. */
-export function noteShown({ home }: Kernel, resource: Resource): void {
-  home?.owe(
+/** Goodbyes are noted only where a session may outlive its core: each note is a write. */
+const goodbyeNotesOf = ({ notes }: Kernel): Notes | undefined => (notes?.handsOver === true ? notes : undefined);
+
+/** Notes for the next core whether subscribers have been told of a resource. */
+export function noteShown(kernel: Kernel, resource: Resource): void {
+  goodbyeNotesOf(kernel)?.owe(
     resource,
     resource.account.jid,
     '',

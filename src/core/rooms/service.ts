@@ -75,7 +75,7 @@ class Rooms implements Service, RoomsAtHome {
     this.#kernel = kernel;
     this.domain = domain;
     this.#limits = limits;
-    if (kernel.home !== undefined) kernel.home.rooms = this;
+    if (kernel.notes !== undefined) kernel.rooms = this;
     this.#archiving = new Archiving(kernel, {
       send: (sent) => this.#inbox.send(sent),
       resume: (room) => this.#inbox.resume(room),
@@ -104,7 +104,10 @@ class Rooms implements Service, RoomsAtHome {
   accept(stanza: Element, from: Jid, to: Jid): Task | undefined {
     let isDone = false;
     let done = (): void => void (isDone = true);
-    this.#inbox.push({ stanza, from, to, at: this.#kernel.at, done: () => done() });
+    // A private message or an invitation is durable once the archive of its recipient has it.
+    const isForAccount = stanza.name === 'message' && stanza.attrs.type !== 'groupchat';
+    const finished = (): void => (isForAccount ? this.#kernel.whenStored(() => done()) : done());
+    this.#inbox.push({ stanza, from, to, at: this.#kernel.at, done: finished });
     return isDone ? undefined : this.#kernel.until((resume) => (isDone ? resume() : void (done = resume)));
   }
 
@@ -256,15 +259,18 @@ class Rooms implements Service, RoomsAtHome {
     this.#inbox.wait(key, received, start);
   }
 
-  /** In a cluster, whom the next home must tell that they are out, should this one die. */
+  /** Notes whom the next core must tell that they are out, should it not get the room. */
   #noteOccupants(room: Room): void {
-    const { home } = this.#kernel;
-    if (home === undefined) return;
-    const gone = new Set(home.owedBy(room));
+    const { notes } = this.#kernel;
+    if (notes?.handsOver !== true) return;
+    const gone = new Set(notes.owedBy(room));
     for (const { nick, sessions } of room.occupants.values()) {
-      for (const to of sessions.keys()) if (!gone.delete(`${to}\n${nick}`)) home.owe(room, room.jid.bare, `${to}\n${nick}`, { type: 'occupant', nick, to });
+      for (const to of sessions.keys()) {
+        const name = `${to}\n${nick}`;
+        if (!gone.delete(name)) notes.owe(room, room.jid.bare, name, { type: 'occupant', nick, to });
+      }
     }
-    for (const name of gone) home.owe(room, room.jid.bare, name, undefined);
+    for (const name of gone) notes.release(room, name);
   }
 
   /** What other homes have, as far as a stanza depends on it; undefined while it waits for that.

@@ -16,6 +16,7 @@ import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
 import { aheadOfBacklog, pace, releasePresence, SLICE } from '../messages/held.ts';
+import { watchSocket } from '../messages/unreceived.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import type { Resource } from '../state/resources.ts';
@@ -172,6 +173,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
     if (resource.stream.state.value === 'suspended') remember(kernel, resource);
   }
   releaseOutbox(kernel, resource);
+  watchSocket(kernel, resource);
   dropDeferred(resource);
   advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);

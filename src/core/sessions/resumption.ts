@@ -133,7 +133,7 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
 /** Limits the detached sessions of one account; the oldest is ended. Sessions that are being resumed don't count, and
  *  there is no limit during a handoff. */
 export function limitAway(kernel: Kernel, { resources }: Account): void {
-  if (kernel.home?.isMoving === true) return;
+  if (kernel.notes?.isMoving === true) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
   if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions)
     kernel.dismiss(away[0], {
@@ -164,7 +164,9 @@ function explain(kernel: Kernel, stream: Stream, id: string): void {
   stream.isBusy = true;
   const answer = (handled: number | undefined): void => {
     stream.handledBefore = handled;
-    if (kernel.home !== undefined) stream.repeatsUntil = kernel.at + repeatingMs;
+    // In a cluster, a stanza that is not counted may have reached another home all the same.
+    const mayRepeat = kernel.home !== undefined || (kernel.notes !== undefined && handled === undefined);
+    if (mayRepeat) stream.repeatsUntil = kernel.at + repeatingMs;
     refuse(kernel, stream, 'item-not-found');
   };
   kernel.run(endedAt(kernel, account, id), answer, () => answer(undefined));

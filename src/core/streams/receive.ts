@@ -96,7 +96,8 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
   const isStoring = !isRepeating(kernel, resource) && (isHandedOver(kernel, element) || isForStore(kernel, element) || isWrite(kernel, resource, element));
   stream.isBusy = true;
   stream.isStoring = isStoring;
-  stream.isHandingOver = kernel.home !== undefined && (stream.tasks === 0 || stream.isHandingOver) && !isForArchive(kernel, element);
+  stream.isHandingOver =
+    kernel.notes !== undefined && (stream.tasks === 0 || stream.isHandingOver) && !isForArchive(kernel, element);
   stream.isShowing = isShowing(element);
   stream.tasks += 1;
   // The account stays in memory for the task, should its last resource go meanwhile.

@@ -11,6 +11,8 @@ import { redacted } from '../watching/redaction.ts';
 import type { Redaction } from '../watching/redaction.ts';
 import { isSealed, REDACTED } from '../watching/sealed.ts';
 import type { Core } from '../server.ts';
+import { HANDOFF_KEY } from '../shards.ts';
+import type { Note } from '../shards.ts';
 import { TraceError } from './trace.ts';
 import type { TraceStep } from './trace.ts';
 
@@ -45,7 +47,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     if (isOver) return tell(core, told, at);
     // Before the step: the core stamps what it is given (RFC 6120 §8.1.2.1).
     const isReplySealed = 'request' in told && sealedRequests.delete(told.request) && 'reply' in told;
-    const before = redacted(isReplySealed ? { ...told, reply: REDACTED } : told, redaction);
+    const before = isReplySealed ? { ...told, reply: sealedReply(told.reply, redaction) } : redacted(told, redaction);
     const label = labelOf(told);
     const effects = tell(core, told, at);
     for (const effect of effects) if (effect.type === 'store' && isSealed(effect.operation)) sealedRequests.add(effect.request);
@@ -69,6 +71,14 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     sight: (watcher, contact) => core.sight(watcher, contact),
     census: () => core.census(),
   };
+}
+
+/** A replay recovers from the notes that its start has read. Saved sessions are left out: they are full of secrets. */
+function sealedReply(reply: unknown, redaction: Redaction): unknown {
+  const isNote = (item: unknown): item is Note => typeof item === 'object' && item !== null && 'key' in item;
+  if (!Array.isArray(reply) || !reply.every(isNote)) return REDACTED;
+  return reply.filter(({ key }) => key !== HANDOFF_KEY)
+    .map((note) => ({ ...note, text: JSON.stringify(redacted(JSON.parse(note.text), redaction)) }));
 }
 
 /** The machines of a resource that has just been bound: until they do something nothing else would tell of them. */
@@ -140,6 +150,8 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'config.changed': () => 'the operator reloads the configuration',
   'password.changed': ({ account, isDisabled }) =>
     (isDisabled === true ? `the operator disables ${account}` : `the operator gives ${account} another password`),
+  'server.starting': () => 'the server is starting',
+  'server.stopped': () => 'the server has stopped',
   'server.stopping': () => 'the server is stopping',
 };
 

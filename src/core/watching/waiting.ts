@@ -1,11 +1,14 @@
 /** The messages that have no fate yet, read from the places where they wait. Nothing is recorded for this, so it costs
  *  nothing until somebody asks, and can't be out of date. Not here: stored messages, which have their fate. @module */
 import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { MessageName } from '../kernel/observer.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Wait, WaitingMessage } from '../kernel/wait.ts';
 import { isForTheMoment } from '../messages/content.ts';
+import { isKeptError } from '../messages/reach.ts';
+import { mayBeReturn } from '../messages/returned.ts';
 import { messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/outbox.ts';
 import type { Account, Resource } from '../state/resources.ts';
@@ -18,7 +21,7 @@ type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardReq
 /** All waiting messages of a core. Those come first that may wait for long, since a caller may stop early.
  *  @param outbound those that wait for other servers */
 export function* waitingMessagesIn(kernel: Kernel, outbound: Iterable<WaitingMessage>): Generator<WaitingMessage> {
-  for (const resource of kernel.detached) yield* queuedFor(resource);
+  for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
   yield* outbound;
   for (const account of kernel.accounts.values()) if (account.backlog !== undefined) yield* heldFor(account);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
@@ -31,18 +34,21 @@ export function* waitingMessagesIn(kernel: Kernel, outbound: Iterable<WaitingMes
     }
   }
   for (const { resources } of kernel.accounts.values()) {
-    for (const resource of resources.values()) if (!kernel.detached.has(resource)) yield* queuedFor(resource);
+    for (const resource of resources.values()) if (!kernel.detached.has(resource)) yield* queuedFor(kernel, resource);
   }
 }
 
 /** What is in the outbox of a session, or deferred for it. */
-function* queuedFor(resource: Resource): Generator<WaitingMessage> {
+function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessage> {
   const { jid: session, outbox, deferred, push, isDetached } = resource;
   if (outbox === undefined && deferred === undefined) return;
   const expiresAt = isDetached ? Math.min(outbox?.expiresAt ?? 0, push?.endsAt ?? Infinity) : 0;
   const waitOf = (parcel: Parcel, { type }: MessageName, code: 'acknowledgement' | 'inactive-client'): Wait => {
     if (outbox === undefined || !isDetached) return { code, session };
-    const isDropped = isForTheMoment(type, () => parse(parcel.receipt?.message?.xml ?? parcel.xml));
+    const read = (): Element => parse(parcel.receipt?.message?.xml ?? parcel.xml);
+    const to = type === 'error' ? parcel.receipt?.message?.to : undefined;
+    const isKept = to !== undefined && (isKeptError(read(), to) || mayBeReturn(kernel, read(), to));
+    const isDropped = !isKept && isForTheMoment(type, read);
     const otherwise = isDropped ? 'dropped' : 'decided-again';
     return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
   };

@@ -54,6 +54,8 @@ export interface DriverOptions {
   readonly metrics?: Metrics;
   /** Makes connections to other servers; without it there are none to be had. */
   readonly connect?: Connect;
+  /** The core has `recovery` in its configuration, and is told of the start and of the end of the stop. */
+  readonly recovers?: boolean;
 }
 
 /** The driver, as connections and listeners see it.
@@ -76,11 +78,18 @@ export interface Driver {
   stop(graceMs: number): Promise<void>;
 }
 
+/** A driver as its owner sees it.
+ *  @public */
+export interface StartableDriver extends Driver {
+  /** With `recovers`, lets the core take up what the former one has left. Attach no connection before it settles. */
+  start(): Promise<void>;
+}
+
 /** Makes the one caller of `core.step`.
  *  @public
  *  @example
  *  const driver = createDriver({ core, store, authenticator, deriveCredentials, log }); */
-export function createDriver(options: DriverOptions, clock: Clock = systemClock): Driver {
+export function createDriver(options: DriverOptions, clock: Clock = systemClock): StartableDriver {
   return new CoreDriver(options, clock);
 }
 
@@ -93,7 +102,7 @@ interface Waiting {
   readonly cause: StreamId | undefined;
 }
 
-class CoreDriver implements Driver {
+class CoreDriver implements StartableDriver {
   readonly turn: Turn;
   readonly #options: DriverOptions;
   readonly #performer: Performer;
@@ -101,7 +110,8 @@ class CoreDriver implements Driver {
   #stepping = false;
   #stopped = false;
   #names = 0;
-  #onIdle: (() => void) | undefined;
+  /** Called after each input. */
+  #onStep: (() => void) | undefined;
 
   constructor(options: DriverOptions, clock: Clock) {
     const { store, authenticator, deriveCredentials, log, connect, timers = new Timers(clock) } = options;
@@ -140,30 +150,42 @@ class CoreDriver implements Driver {
     this.#feed(input, undefined);
   }
 
-  async stop(graceMs: number): Promise<void> {
-    this.feed({ type: 'server.stopping' });
-    await this.#untilIdle(graceMs);
-    this.#performer.destroy();
-    // Sockets report their end in a later turn; the core learns of it before it is left alone.
-    await this.#untilIdle(destroyedGraceMs);
-    this.#stopped = true;
-    this.#performer.cancelTimers();
+  async start(): Promise<void> {
+    if (this.#options.recovers !== true) return;
+    this.feed({ type: 'server.starting' });
+    await this.#until(() => this.#performer.isAnswered);
   }
 
-  async #untilIdle(graceMs: number): Promise<void> {
-    if (this.#performer.idle) return;
+  async stop(graceMs: number): Promise<void> {
+    const isIdle = (): boolean => this.#performer.idle;
+    this.feed({ type: 'server.stopping' });
+    await this.#until(isIdle, graceMs);
+    this.#performer.destroy();
+    // Sockets report their end in a later turn; the core learns of it before it is left alone.
+    await this.#until(isIdle, destroyedGraceMs);
+    const writesNotes = this.#options.recovers === true && isIdle();
+    if (writesNotes) this.feed({ type: 'server.stopped' });
+    this.#stopped = true;
+    this.#performer.cancelTimers();
+    if (writesNotes) await this.#until(() => this.#performer.isAnswered, graceMs);
+  }
+
+  /** @param graceMs without it, however long it takes */
+  async #until(isDone: () => boolean, graceMs?: number): Promise<void> {
+    if (isDone()) return;
     await new Promise<void>((resolve) => {
-      const deadline = this.turn.clock.setTimeout(resolve, graceMs);
-      this.#onIdle = () => {
-        this.turn.clock.clearTimeout(deadline);
+      const deadline = graceMs === undefined ? undefined : this.turn.clock.setTimeout(resolve, graceMs);
+      this.#onStep = () => {
+        if (!isDone()) return;
+        if (deadline !== undefined) this.turn.clock.clearTimeout(deadline);
         resolve();
       };
     });
-    this.#onIdle = undefined;
+    this.#onStep = undefined;
   }
 
   #feed(input: Input | Order, cause: StreamId | undefined): void {
-    if (this.#stopped) return;
+    if (this.#stopped) return this.#onStep?.();
     if (this.#stepping) {
       this.#waiting.push({ input, cause });
       return;
@@ -176,7 +198,7 @@ class CoreDriver implements Driver {
       for (const next of batch) this.#step(next.input, next.cause);
     }
     this.#stepping = false;
-    if (this.#onIdle !== undefined && this.#performer.idle) this.#onIdle();
+    this.#onStep?.();
   }
 
   #step(input: Input | Order, cause: StreamId | undefined): void {

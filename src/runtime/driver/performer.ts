@@ -71,6 +71,11 @@ export class Performer {
     return this.#attached.size === 0 && this.#connecting.size === 0 && this.#asked === 0;
   }
 
+  /** Whether no answer is owed. */
+  get isAnswered(): boolean {
+    return this.#asked === 0;
+  }
+
   /** From now on effects of this stream go to this transport. */
   attach(stream: StreamId, transport: Transport): void {
     this.#connecting.delete(stream);

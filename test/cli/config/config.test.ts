@@ -52,7 +52,7 @@ const byDefault: Config = {
   unauthenticatedTimeoutMs: 30_000,
   slowLoginTimeoutMs: 120_000,
   streamManagement: true,
-  resumption: { seconds: 600, pushSeconds: 259_200, longestSeconds: 3600, sessions: 10, queueBytes: 4_194_304, waitingBytes: 268_435_456 },
+  resumption: { seconds: 600, pushSeconds: 259_200, longestSeconds: 3600, acrossRestarts: false, sessions: 10, queueBytes: 4_194_304, waitingBytes: 268_435_456 },
   offline: { limit: 1000, asideDays: 30 },
   archive: { accounts: true, rooms: true, days: 30 },
   push: true,

@@ -46,6 +46,7 @@ async function fillAll(store: FullStore): Promise<void> {
     aside: { had: ['orchard'], at: 5, since: 0, limit: 9 },
   });
   await store.perform({ op: 'privacy.write', account: romeo, xml: '<lists/>' });
+  await store.perform({ op: 'note.write', shard: 0, owner: romeo, key: '1 0 1', text: '{}' } as never);
   await store.perform({ op: 'room.write', record: roomRecord(verona, 'Mantua'), listing: listing(verona, 'Verona') });
   await store.perform({
     op: 'archive.append',

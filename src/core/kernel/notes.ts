@@ -1,0 +1,131 @@
+/** The notes that a core keeps in the store, so that the next core can do what this one still owed when it ended:
+ *  after a restart, or on another node. Spec: THEOREMS T11, T15. Not here: what the next core does with them
+ *  (homes/recovery.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { HomeConfig, Note, NoteOperations, NoteRequest } from '../shards.ts';
+import type { StoreRequest } from '../store/store.ts';
+import type { Task } from '../store/task.ts';
+import type { Home } from './home.ts';
+import type { TaskRunner } from './task-runner.ts';
+
+/** The content of a note from which the next core recovers. */
+export type RecoveryNote =
+  /** A resource is shown to its subscribers, as far as this privacy list or the default allows. */
+  | { readonly type: 'shown'; readonly from: string; readonly list: string | undefined }
+  /** A resource has sent directed presence. */
+  | { readonly type: 'directed'; readonly from: string; readonly to: string }
+  /** A session is an occupant of the room. */
+  | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
+  /** The account's archived messages from this time on, and after this number, may not have been received. */
+  | { readonly type: 'unreceived'; readonly since: number; readonly after: number }
+  /** This message, accepted at this time, may not have reached another server. */
+  | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
+
+/** Messages that the archive has for an account, and that no client is known to have (messages/unreceived.ts). */
+export interface Unreceived {
+  /** The number of messages on their way to the archive. */
+  pending: number;
+  /** The last message that was put on a route, and the last that was received. */
+  last: Extract<RecoveryNote, { type: 'unreceived' }>;
+  received: Unreceived['last'];
+  /** The number of clients and sockets whose confirmation is awaited. */
+  asked: number;
+}
+
+type NoteName = Omit<Note, 'text'>;
+
+/** Asks the store about notes, inside a task. */
+export function* askNotes<O extends keyof NoteOperations>(
+  request: { readonly op: O } & NoteOperations[O]['request'],
+): Task<NoteOperations[O]['reply']> {
+  return (yield request as unknown as StoreRequest) as NoteOperations[O]['reply'];
+}
+
+export class Notes {
+  /** A core that is the whole server has the only shard. */
+  readonly config: HomeConfig;
+  /** Sessions and rooms may go on in the next core, which must then know the goodbyes that they are owed. */
+  readonly handsOver: boolean;
+  readonly unreceived = new Map<BareJid, Unreceived>();
+  /** The core has sent its clients to the next one. */
+  isMoving = false;
+  /** The core has ended its links, and leaves the messages that still wait for them to the next one. */
+  hasLeftLinks = false;
+  readonly #runner: TaskRunner;
+  readonly #home: Home | undefined;
+  #lastNote = 0;
+  readonly #owed = new WeakMap<object, Map<string, Note>>();
+  /** Notes that were settled in this step; below, those of earlier steps, each with the last request of its step. */
+  #settled: NoteName[] = [];
+  readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
+
+  constructor(runner: TaskRunner, config: HomeConfig, handsOver: boolean, home?: Home) {
+    this.#runner = runner;
+    this.config = config;
+    this.handsOver = handsOver;
+    this.#home = home;
+  }
+
+  /** Notes something that is owed; a node lets no request of this step go before the note is durable. Without
+   *  `content`, it is done in this step.
+   *  @param debtor a resource, a room or a message
+   *  @param name distinguishes the note from the debtor's other notes */
+  owe(debtor: object, owner: BareJid, name: string, content: RecoveryNote | undefined): void {
+    if (content === undefined) return this.release(debtor, name);
+    const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
+    const known = notes.get(name);
+    const text = JSON.stringify(content);
+    if (known?.text === text) return;
+    const { epoch, shard } = this.config;
+    // No key comes twice, so the end of one session never removes a note of the next.
+    const note = { owner, text, key: known?.key ?? `${epoch} ${shard} ${(this.#lastNote += 1)}` };
+    this.#owed.set(debtor, notes.set(name, note));
+    this.#keep({ op: 'note.write', shard, ...note });
+  }
+
+  /** Settles a debtor's note, if it has one: what was owed is done in this step. */
+  release(debtor: object, name = ''): void {
+    const notes = this.#owed.get(debtor);
+    const known = notes?.get(name);
+    if (known !== undefined && notes?.delete(name) === true) this.settle(known);
+  }
+
+  /** Takes over the note of a former core, for a debtor that has moved here. */
+  inherit(debtor: object, name: string, note: Note): void {
+    const notes = this.#owed.get(debtor) ?? new Map<string, Note>();
+    if ((notes.get(name) ?? note).key === note.key) this.#owed.set(debtor, notes.set(name, note));
+    else this.settle(note);
+  }
+
+  /** The names of a debtor's notes. */
+  owedBy(debtor: object): readonly string[] {
+    return [...(this.#owed.get(debtor)?.keys() ?? [])];
+  }
+
+  /** Removes a note at the end of this step, or once other homes have answered all requests up to then. */
+  settle(note: NoteName): void {
+    this.#settled.push(note);
+  }
+
+  /** Ends a step: removes the notes that are settled. */
+  conclude(): void {
+    if (this.#settled.length > 0) {
+      this.#underWay.add({ notes: this.#settled, behind: this.#home?.lastRequest ?? 0 });
+      this.#settled = [];
+    }
+    if (this.#underWay.size === 0) return;
+    const oldest = this.#home?.oldestRequest ?? Infinity;
+    for (const step of this.#underWay) {
+      if (step.behind >= oldest) return;
+      this.#underWay.delete(step);
+      for (const { owner, key } of step.notes) this.#keep({ op: 'note.remove', shard: this.config.shard, owner, key });
+    }
+  }
+
+  /** A failure is in the log, and changes nothing here: on a full disk people go on talking. */
+  #keep(request: NoteRequest): void {
+    this.#runner.ask(request as unknown as StoreRequest, ignore, ignore);
+  }
+}
+
+const ignore = (): void => {};

@@ -1,0 +1,61 @@
+/** Errors that return an archived message to its sender. The server has acknowledged that message, so its error must
+ *  not be dropped when the sender's session has ended, as RFC 6121 §8.5.3.2.1 has it for other errors: it is archived,
+ *  and then goes the way of a normal message. Spec: THEOREMS T15, RFC 6120 §8.3.2. Not here: the archiving (accept.ts).
+ *  @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import { idIn } from '../archive/marked.ts';
+import { pageLengthOf } from '../config.ts';
+import { isOfDomain, isRemote } from '../kernel/destination.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { parseJid } from '../stanzas/jid.ts';
+import type { Jid } from '../stanzas/jid.ts';
+import { ask } from '../store/task.ts';
+import type { Task } from '../store/task.ts';
+import { isArchived } from './content.ts';
+
+/** How many messages of a conversation are searched for the one that another server returns. */
+const SEARCHED = 100;
+
+const keepsErrors = ({ notes, config: { archive } }: Kernel): boolean =>
+  notes !== undefined && archive !== undefined && archive.accounts !== false;
+
+/** Names this server as the author of an error that is to be kept, so that the sender's home knows it for one. */
+export function signError(kernel: Kernel, error: Element, message: Element, sender: Jid): void {
+  const child = error.getChild('error');
+  const isForAccount = isOfDomain(kernel, sender) && sender.local !== undefined;
+  if (child !== undefined && isForAccount && keepsErrors(kernel) && isArchived(message))
+    child.attrs['by'] = kernel.config.domain;
+}
+
+export const isSigned = ({ config }: Kernel, error: Element): boolean =>
+  error.getChild('error')?.attrs['by'] === config.domain;
+
+function isFromRemote(kernel: Kernel, { attrs: { from = '' } }: Element): boolean {
+  const jid = parseJid(from);
+  return jid !== undefined && isRemote(kernel, jid);
+}
+
+/** Whether a message is an error that may return an archived message, and is not archived itself yet. */
+export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean {
+  if (message.attrs.type !== 'error' || !keepsErrors(kernel) || idIn(message, to.bare) !== undefined) return false;
+  return isSigned(kernel, message) || (message.attrs.id !== undefined && isFromRemote(kernel, message));
+}
+
+/** Whether such an error is archived before it goes on. One that can be written at once precedes the acknowledgement
+ *  of its message, and needs no archive, unless it comes from a link: then that acknowledgement is long past. */
+export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
+  const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
+  if (route === undefined || route.isDraining) return true;
+  return isSigned(kernel, error) && (route.isDetached || route.isHeldBack || isFromRemote(kernel, error));
+}
+
+/** Whether an account has lately sent the message that another server returns. Anybody can send an error. */
+export function* hasSent({ config }: Kernel, { attrs: { id, from = '' } }: Element, { bare }: Jid): Task<boolean> {
+  const conversation = { owner: bare, with: parseJid(from)?.bare ?? '' };
+  const range = { isLast: true, limit: SEARCHED, maxLength: pageLengthOf(config) };
+  const page = yield* ask({ op: 'archive.read', ...conversation, ...range });
+  const sameId = (page?.messages ?? []).map(({ xml }) => parse(xml).attrs).filter((attrs) => attrs.id === id);
+  // An error that the archive has already is not kept twice.
+  return parseJid(sameId.at(-1)?.from ?? '')?.bare === bare;
+}
