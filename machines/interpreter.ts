@@ -104,5 +104,11 @@ export function begin(machine: AnyStateMachine): Taken {
 /** The next state and what is ordered; undefined when no transition is enabled, or the machine is done. */
 export function interpret(machine: AnyStateMachine, state: Snapshot, event: EventObject): Taken | undefined {
   if (state.status === 'done' || machine.getTransitionData(state, event).length === 0) return undefined;
+  return macrostep(machine, state, event);
+}
+
+/** The next state and what is ordered, as in an actor: an event that no transition takes still lets `always`
+ *  transitions fire, and the unhandled error of an invoked actor fails the machine. */
+export function macrostep(machine: AnyStateMachine, state: Snapshot, event: EventObject): Taken {
   return collect(machine, () => machine.transition(state, event, scope));
 }

@@ -4,10 +4,10 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
 import { matrixOf } from '../../src/inspector/data/matrix.ts';
-import { draw } from './diagram/draw.ts';
-import { layoutOf } from './diagram/layout.ts';
+import { draw } from '../../src/export/diagram/draw.ts';
+import { layoutOf } from '../../src/export/diagram/layout.ts';
 import { modelOf } from '../../src/export/model.ts';
-import { styleSheet } from './diagram/style.ts';
+import { styleSheet } from '../../src/export/diagram/style.ts';
 
 const directory = join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'machines');
 

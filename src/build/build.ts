@@ -21,7 +21,7 @@ const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/'
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
 /** Large data that only the inspector's page reads. src/inspector/http/files.ts unpacks it. */
 const isCompressed = (file: string): boolean =>
-  /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$/.test(file);
+  /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');
@@ -44,6 +44,8 @@ export function build(out = dist): void {
     writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
     rmSync(file);
   }
+  const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
+  writeFileSync(join(out, 'src/inspector/play/bundle.json.gz'), play);
   execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
   writeFileSync(join(out, mark), made);
 }

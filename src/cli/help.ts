@@ -78,7 +78,9 @@ Examples:
 /** Under the help of `inspect`. */
 export const inspectText = `
 Examples:
-  waystate inspect                                      with three example traces
+  waystate inspect                                      Waystate's machines, and example traces
+  waystate inspect src/machines.ts                      your machines; reloads when they change
+  waystate inspect src/machines.ts --svg diagrams       one SVG file for each
   waystate inspect traces/session.jsonl
   waystate inspect traces/session.jsonl --html a.html   to share the trace
   waystate inspect --listen                             the actors of any program with XState 5`;

@@ -260,18 +260,19 @@ program
 
 program
   .command('inspect')
-  .summary('show a trace, or the machines, in a browser')
+  .summary('show machines, yours too, or a trace in a browser')
   .description(
     'Serves the inspector without a live server: a web page that shows traces and the machines. A signal ends it.',
   )
-  .argument('[file]', 'the trace to show first (docs/reference/trace.md)')
+  .argument('[file]', 'a .ts or .js module whose machines to show, or a trace (docs/reference/trace.md)')
   .addOption(new Option('--port <port>', 'The port on loopback; 0 means any free port.').default(0).argParser(portOf))
   .option(
     '--listen',
-    'Show the XState actors of other programs, which report them with @statelyai/inspect. '
+    'Show the XState actors of other programs, which report them with waystate/reporter or @statelyai/inspect. '
       + 'The default port is then 8080.',
   )
   .option('--html <out>', 'Write the trace into a self-contained HTML file instead of serving the page.')
+  .option('--svg <directory>', "Write the diagrams of the module's machines as SVG instead of serving the page.")
   .addHelpText('after', inspectText)
   .action(
     (
@@ -351,7 +352,11 @@ program
   .command('export')
   .summary('write the machines for other languages and tools')
   .description('Writes the machines into files for other languages and tools: docs/reference/export.md.')
-  .requiredOption('--format <name>', 'json, table, scxml, mermaid, dot, golden or promela; can be repeated.', oneMore)
+  .requiredOption(
+    '--format <name>',
+    'json, table, scxml, mermaid, dot, svg, golden or promela; can be repeated.',
+    oneMore,
+  )
   .option('--machine <name>', 'Only this machine; can be repeated.', oneMore)
   .requiredOption('--out <directory>', 'The directory for the files (required). Existing files are overwritten.')
   .addHelpText('after', exportText)

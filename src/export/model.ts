@@ -1,22 +1,26 @@
 /** What a diagram of a machine shows, read from the machine's definition: its states, and its transitions
  *  with event, guard, effects and section. Plain data. Not here: where anything stands and what it looks like
- *  (docs/tools/diagram). @module */
-import type { AnyStateNode } from 'xstate';
+ *  (diagram/). @module */
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 
 /** One state of a machine. */
 export interface MachineState {
-  /** Its path inside the machine, such as `negotiating.opened`. */
+  /** Its path inside the machine, such as `negotiating.opened`; see `escapeKey`. */
   readonly id: string;
   readonly name: string;
   /** The state around it; undefined on the machine's own level. */
   readonly parent: string | undefined;
-  readonly kind: 'atomic' | 'compound' | 'final';
+  readonly kind: 'atomic' | 'compound' | 'final' | 'parallel' | 'history';
   /** Whether its level begins here. */
   readonly isInitial: boolean;
   readonly description: string;
   /** The section that asks for it. */
   readonly spec: string;
+  /** Further lines under the name: entry and exit actions, invoked actors. */
+  readonly notes?: readonly string[];
+  /** Classes that the drawing gives the state, such as `region` or `collapsed`. */
+  readonly marks?: readonly string[];
 }
 
 /** One transition of a machine. */
@@ -32,6 +36,8 @@ export interface MachineTransition {
   readonly guard: string | undefined;
   /** Undefined when the state is left as it is. */
   readonly target: string | undefined;
+  /** The targets after the first, in other parallel regions. */
+  readonly moreTargets?: readonly string[];
   /** Named actions in order: effects, and what is noted in the context. */
   readonly effects: readonly string[];
   readonly spec: string;
@@ -45,6 +51,8 @@ export interface MachineModel {
   /** From the outside to the inside, in the order of the definition. */
   readonly states: readonly MachineState[];
   readonly transitions: readonly MachineTransition[];
+  /** Whether siblings are instead in the order in which transitions reach them. */
+  readonly isInOrderOfEntry?: boolean;
 }
 
 /** Reads a machine of the catalogue.
@@ -55,11 +63,56 @@ export function modelOf({ name, about, spec, step }: CatalogueEntry): MachineMod
   return { name, about, spec, states: nodes.map(stateOf), transitions: nodes.flatMap(transitionsOf) };
 }
 
-function below(node: AnyStateNode): AnyStateNode[] {
-  return Object.values(node.states as Record<string, AnyStateNode>).flatMap((child) => [child, ...below(child)]);
+/** The id of the machine itself, where it is drawn as a state around all others. */
+export const rootId = '(root)';
+
+/** Reads any machine whose guards and actions have names.
+ *  @param name the title of the drawing */
+export function modelOfMachine(name: string, machine: AnyStateMachine): MachineModel {
+  const root = machine.root as AnyStateNode;
+  const hasBox = root.type !== 'compound' || definedIn(root).length > 0 || notesOf(root).length > 0;
+  const nodes = [...(hasBox ? [root] : []), ...inOrderOfEntry(root)];
+  const states = nodes.map((node) => ({
+    ...stateOf(node),
+    ...(node === root && { name }),
+    ...(hasBox && node.parent === root && { parent: rootId }),
+    notes: notesOf(node),
+    marks: node.parent?.type === 'parallel' && node.type !== 'history' ? ['region'] : [],
+  }));
+  const about = root.description ?? '';
+  const transitions = nodes.flatMap(transitionsOf);
+  return { name, about, spec: sectionsOf(root.meta), states, transitions, isInOrderOfEntry: true };
 }
 
-const pathOf = (node: AnyStateNode): string => node.path.join('.');
+function below(node: AnyStateNode): AnyStateNode[] {
+  return childrenOf(node).flatMap((child) => [child, ...below(child)]);
+}
+
+const childrenOf = (node: AnyStateNode): AnyStateNode[] => Object.values(node.states as Record<string, AnyStateNode>);
+
+/** Like `below`, with siblings in the order in which transitions reach them. The layout lets edges run down in this
+ *  order, and a definition may list its states in any other. */
+function inOrderOfEntry(node: AnyStateNode): AnyStateNode[] {
+  const reached = new Set<AnyStateNode>(node.type === 'compound' ? node.initial.target : []);
+  const childAround = (inner: AnyStateNode | undefined): AnyStateNode | undefined =>
+    inner === undefined || inner.parent === node ? inner : childAround(inner.parent);
+  for (const child of reached) {
+    const targets = [child, ...below(child)].flatMap(definedIn).flatMap(({ target = [] }) => target);
+    for (const sibling of targets.map(childAround)) if (sibling !== undefined) reached.add(sibling);
+  }
+  return [...new Set([...reached, ...childrenOf(node)])].flatMap((child) => [child, ...inOrderOfEntry(child)]);
+}
+
+/** A state's key as a part of a path. As in XState's targets, a backslash keeps a dot in a key from separating levels;
+ *  it does the same for the `&` between parallel states.
+ *  @example
+ *  escapeKey('v1.2'); // 'v1\\.2' */
+export const escapeKey = (key: string): string =>
+  key === rootId ? `\\${key}` : /[.&\\]/.test(key) ? key.replaceAll(/[.\\]|(?<=^| )&/g, '\\$&') : key;
+
+/** The id of a state in models and drawings. */
+export const pathOf = (node: AnyStateNode): string =>
+  node.parent === undefined ? rootId : node.path.map(escapeKey).join('.');
 
 function stateOf(node: AnyStateNode): MachineState {
   const parent = node.parent;
@@ -67,33 +120,85 @@ function stateOf(node: AnyStateNode): MachineState {
     id: pathOf(node),
     name: node.key,
     parent: parent === undefined || parent.path.length === 0 ? undefined : pathOf(parent),
-    kind: node.type === 'compound' || node.type === 'final' ? node.type : 'atomic',
-    isInitial: parent?.initial.target[0] === node,
+    kind: node.type,
+    isInitial: parent?.type === 'compound' && parent.initial.target[0] === node,
     description: node.description ?? '',
     spec: sectionsOf(node.meta),
   };
 }
 
+function notesOf(node: AnyStateNode): readonly string[] {
+  // XState adds functions for the timers of `after`, which are drawn as transitions.
+  const named = (actions: readonly unknown[]): string[] => actions.filter((action) => typeof action === 'string');
+  const fallback = node.type === 'history' ? [node.config.target ?? []].flat() : [];
+  return [
+    ...(node.type === 'parallel' ? ['parallel'] : []),
+    ...(node.type === 'history' ? [`${node.history === 'deep' ? 'deep' : 'shallow'} history`] : []),
+    ...fallback.map((target) => `default: ${String(target)}`),
+    ...named(node.entry).map((action) => `entry / ${action}`),
+    ...named(node.exit).map((action) => `exit / ${action}`),
+    ...node.invoke.map((invoke, index) => `invoke / ${actorName(node, index)}${sourceNote(invoke, index)}`),
+  ];
+}
+
+type Invoke = AnyStateNode['invoke'][number];
+/** XState names an actor without an id after its index and its state. */
+const hasOwnId = ({ id }: Invoke, index: number): boolean => !id.startsWith(`${index}.`);
+const sourceNote = (invoke: Invoke, index: number): string =>
+  hasOwnId(invoke, index) && invoke.src !== invoke.id ? ` (${String(invoke.src)})` : '';
+
+function actorName(node: AnyStateNode, index: number): string {
+  const invoke = node.invoke[index];
+  return invoke === undefined ? '' : hasOwnId(invoke, index) ? invoke.id : String(invoke.src);
+}
+
+/** The transitions that a state itself defines, those without an event last. */
+export const definedIn = (node: AnyStateNode): readonly AnyTransitionDefinition[] =>
+  [...[...node.transitions.values()].flat(), ...(node.always ?? [])];
+
 function transitionsOf(node: AnyStateNode): MachineTransition[] {
-  return [...node.transitions.values()].flatMap((ofEvent) => ofEvent.map((transition, index) => {
-    const event = eventOf(transition.eventType);
-    const target = transition.target?.[0];
+  return definedIn(node).map((transition) => {
+    const [target, ...more] = (transition.target ?? []).map(pathOf);
     return {
-      id: `${pathOf(node)}/${event}/${index}`,
+      id: transitionId(transition),
       source: pathOf(node),
       type: transition.eventType,
-      event,
-      isTimer: event !== transition.eventType,
-      guard: transition.guard === undefined ? undefined : nameOf(transition.guard as Named),
-      target: target === undefined ? undefined : pathOf(target),
+      event: eventLabel(node, transition.eventType),
+      isTimer: delayOf(node, transition.eventType) !== undefined,
+      guard: guardOf(transition),
+      target,
+      ...(more.length > 0 && { moreTargets: more }),
       effects: (transition.actions as readonly Named[]).map(nameOf),
       spec: sectionsOf(transition.meta),
     };
-  }));
+  });
 }
 
-/** `after` gives an event that is named for its delay and its state: the delay says enough. */
-const eventOf = (type: string): string => (type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type);
+/** The name of a transition's guard, if it has one. */
+export const guardOf = ({ guard }: AnyTransitionDefinition): string | undefined =>
+  guard === undefined ? undefined : nameOf(guard as Named);
+
+/** The id of a transition in models and drawings. */
+export function transitionId(transition: AnyTransitionDefinition): string {
+  const { source, eventType } = transition;
+  const delay = delayOf(source, eventType);
+  const siblings = (eventType === '' ? source.always : source.transitions.get(eventType)) ?? [];
+  return `${pathOf(source)}/${delay === undefined ? eventType : `after ${delay}`}/${siblings.indexOf(transition)}`;
+}
+
+const delayOf = (node: AnyStateNode, type: string): unknown =>
+  node.after.find(({ eventType }) => eventType === type)?.delay;
+
+/** An event of a state as people read it. XState's own events have names that repeat the state's id. */
+export function eventLabel(node: AnyStateNode, type: string): string {
+  const delay = delayOf(node, type);
+  if (delay !== undefined) return `after ${String(delay)}`;
+  if (type === '') return 'always';
+  if (type === `xstate.done.state.${node.id}`) return 'done';
+  const [, result, id] = /^xstate\.(done|error|snapshot)\.(?:actor\.)?(.*)$/s.exec(type) ?? [];
+  const index = node.invoke.findIndex((invoke) => invoke.id === id);
+  return index === -1 ? type : `${result}: ${actorName(node, index)}`;
+}
 
 /** What XState knows of an action or a guard that has a name. */
 type Named = string | { readonly type: string; readonly params?: unknown };
@@ -106,5 +211,5 @@ function nameOf(named: Named): string {
 }
 
 function sectionsOf(meta: unknown): string {
-  return [(meta as { readonly spec: string | readonly string[] }).spec].flat().join(', ');
+  return [(meta as { readonly spec: string | readonly string[] } | undefined)?.spec ?? []].flat().join(', ');
 }

@@ -9,6 +9,8 @@ import type { LiveKind } from './http/files.ts';
 import { Door } from './http/door.ts';
 import type { Live } from './http/door.ts';
 import { Gate } from './http/gate.ts';
+import { givenMachines } from './http/own-machines.ts';
+import type { MachineSource } from './own/listing.ts';
 import { openPort } from './http/port.ts';
 import type { Inspector, SharedInspector } from './http/port.ts';
 import { Recorder } from './record/recorder.ts';
@@ -36,12 +38,15 @@ export interface SharedInspectorOptions {
   readonly monitors?: Monitored;
   /** Where traces come from, beside the examples and the sessions that are looked at. */
   readonly traces?: TraceSources;
-  /** Machines of your program, by the names that the page shows: in the view Play one sends them events by hand. Their functions stay here:
-   *  whoever plays answers for the guards.
+  /** Machines of your program, by the names that the page shows. The view Machines draws them, and in the view Play
+   *  one sends them events by hand. Their functions stay here: whoever plays answers for the guards.
    *  @example
    *  const inspector = createInspector({ machines: { route: routeMachine } });
    *  inspector.stop(); */
   readonly machines?: Readonly<Record<string, AnyStateMachine>>;
+  /** The machines of a file, for `waystate inspect FILE.ts`.
+   *  @internal */
+  readonly module?: MachineSource;
   /** Who may look, where your program knows: by its own session cookie, say. Then nobody needs the token, and the inspector is there for
    *  other machines too. Who rejects lets nobody in. Unless given: whoever has the token, on this machine.
    *  @example
@@ -80,12 +85,13 @@ export function createInspector(options: SharedInspectorOptions): SharedInspecto
 /** The same behind a gate that is there.
  *  @internal */
 export function inspectorBehind(gate: Gate, options: SharedInspectorOptions): SharedInspector {
-  const { traces, machines, path = '/inspector/', clock = Date.now, lingerMs, mayLook } = options;
+  const { traces, path = '/inspector/', clock = Date.now, lingerMs, mayLook } = options;
   if (!/^\/([\w.~-]+\/)*$/.test(path)) throw new Error(`${path} is not a path that starts and ends with a slash.`);
   const recorder = recorderOf(options);
   const { actors } = options;
   const live = recorder && { ...liveOf(recorder, clock, lingerMs), ...(actors instanceof Reported && { reported: actors }) };
-  const door = new Door(gate, new Site(recorder, traces, machines, kindOf(options), options.monitors), live, path, mayLook);
+  const site = new Site(recorder, traces, sourcesOf(options), kindOf(options), options.monitors);
+  const door = new Door(gate, site, live, path, mayLook);
   return {
     path: mayLook === undefined ? `${path}?token=${gate.token}` : path,
     answer: (request, response) => door.answer(request, response),
@@ -128,6 +134,12 @@ export function demoOnDemand(clock: () => number): Pick<Live, 'demo'> & { readon
     return demo.feed;
   };
   return { demo: demoFeed, stop: () => demo?.stop() };
+}
+
+/** The machines of running actors come first, because the live view asks for them by their names. */
+function sourcesOf({ actors, machines = {}, module }: SharedInspectorOptions): readonly MachineSource[] {
+  const given = Object.keys(machines).length === 0 ? undefined : givenMachines(machines);
+  return [actors, module, given].filter((source) => source !== undefined);
 }
 
 function kindOf({ recorder, actors }: SharedInspectorOptions): LiveKind {

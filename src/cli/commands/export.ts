@@ -3,11 +3,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { catalogue } from '../../../machines/catalogue.ts';
+import type { CatalogueEntry } from '../../../machines/catalogue.ts';
+import { Renderer } from '../../export/diagram/renderer.ts';
 import { formats } from '../../export/formats.ts';
+import { modelOf } from '../../export/model.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 
 /** Every format that there is; `promela` is one file for the composed system. */
-export const exportFormats: readonly string[] = [...Object.keys(formats), 'promela'];
+export const exportFormats: readonly string[] = [...Object.keys(formats), 'svg', 'promela'];
 
 /** What is to be written, and where. */
 export interface ExportOptions {
@@ -48,6 +51,14 @@ async function filesOf(format: string, wanted: readonly string[]): Promise<reado
     // Loaded only here: it brings the properties with it.
     const { composedInPromela } = await import('../../../properties/checker/promela/composed-model.ts');
     return [['composed.pml', composedInPromela]];
+  }
+  if (format === 'svg') {
+    const renderer = new Renderer();
+    const drawn = async (entry: CatalogueEntry): Promise<ExportFile> => {
+      const svg = await renderer.svgOf(modelOf(entry));
+      return [`${entry.name}.svg`, () => svg];
+    };
+    return Promise.all(catalogue.filter(({ name }) => wanted.includes(name)).map(drawn));
   }
   const { suffix, write } = formats[format as keyof typeof formats];
   return catalogue.filter(({ name }) => wanted.includes(name)).map((entry) => [`${entry.name}${suffix}`, () => write(entry)]);

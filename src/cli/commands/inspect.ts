@@ -2,12 +2,15 @@
  *  file of HTML, to be given to somebody. Not here: the page and its server (src/inspector), how one file is made
  *  of it (src/inspector/http/bundle.ts). @module */
 import type { EventEmitter } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace } from '../../core/traces/trace.ts';
 import { bundleOf } from '../../inspector/http/bundle.ts';
 import { Reported } from '../../inspector/record/reported.ts';
 import { startInspector } from '../../inspector/server.ts';
 import { counterexamples } from '../traces/counterexamples.ts';
+import { isModuleFile, ModuleFile } from '../modules/module-file.ts';
+import { warningsOf, writeDiagrams } from './inspect-module.ts';
+import { printable } from '../terminal/printable.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
 
@@ -19,6 +22,8 @@ export interface InspectContext {
   readonly listen?: boolean;
   /** Writes the trace into this file of HTML, and shows nothing. */
   readonly html?: string;
+  /** Writes the diagrams of a module's machines into this directory, and shows nothing. */
+  readonly svg?: string;
   readonly print: (text: string) => void;
   /** Takes warnings, which don't belong into the output. */
   readonly warn?: (sentence: string) => void;
@@ -26,11 +31,15 @@ export interface InspectContext {
   readonly signals: EventEmitter;
 }
 
-/** Shows a trace, or the examples, until a signal ends it.
- *  @returns 0 in the end, 1 when the port can't be had or the file not be written, 2 when the file is no trace
+/** Shows a trace, the machines of a module, or Waystate's machines, until a signal ends it.
+ *  @returns 0 in the end, 1 when the port can't be had or the file not be written, 2 when the file can't be read
  *  @example
  *  await inspect('traces/a.jsonl', { port: 0, print: console.log, signals: process }); */
 export async function inspect(file: string | undefined, context: InspectContext): Promise<Outcome> {
+  if (file !== undefined && isModuleFile(file)) return inspectModule(file, context);
+  if (context.svg !== undefined) {
+    return misused('--svg needs a module with machines: waystate inspect FILE.ts --svg DIRECTORY');
+  }
   if (context.html !== undefined && file === undefined) return misused('--html needs a trace to write: waystate inspect FILE --html OUT. See docs/reference/cli.md');
   try {
     const text = file === undefined ? undefined : traceTextOf(file, context.warn);
@@ -42,14 +51,29 @@ export async function inspect(file: string | undefined, context: InspectContext)
   }
 }
 
-async function show(file: string | undefined, { port, listen = false, print, signals }: InspectContext): Promise<Outcome> {
+async function inspectModule(file: string, context: InspectContext): Promise<Outcome> {
+  if (context.html !== undefined) return misused(`--html writes a trace, and ${file} is a module. Use --svg.`);
+  if (!existsSync(file)) return misused(`${file}: cannot read the file (ENOENT)`);
+  const module = new ModuleFile(file);
+  await module.read();
+  if (module.error !== undefined) return misused(printable(module.error));
+  if (context.svg !== undefined) return writeDiagrams(module.machines(), context.svg);
+  return show(undefined, context, module).finally(() => module.stop());
+}
+
+async function show(file: string | undefined, context: InspectContext, module?: ModuleFile): Promise<Outcome> {
+  const { port, listen = false, print, signals } = context;
   const ending = Promise.withResolvers<void>();
   signals.on('SIGINT', ending.resolve).on('SIGTERM', ending.resolve);
   try {
     const given = file === undefined ? {} : { given: async () => traceTextOf(file) };
-    const inspector = await startInspector({ host: '127.0.0.1', port, traces: { ...counterexamples(), ...given }, ...(listen && { actors: new Reported() }) });
-    print(`${inspector.address}${file === undefined ? '' : '#/traces/given'}\nOpen this address in a browser on this machine. Press Ctrl-C to stop.`);
+    const traces = { ...counterexamples(), ...given };
+    const sources = { ...(listen && { actors: new Reported() }), ...(module && { module }) };
+    const inspector = await startInspector({ host: '127.0.0.1', port, traces, ...sources });
+    const view = file !== undefined ? '#/traces/given' : module !== undefined ? '#/machines' : '';
+    print(`${inspector.address}${view}\nOpen this address in a browser on this machine. Press Ctrl-C to stop.`);
     if (listen) print(howToReport(new URL(inspector.address).port));
+    if (module !== undefined) follow(module, print);
     await ending.promise;
     await inspector.stop();
     return done();
@@ -62,12 +86,24 @@ async function show(file: string | undefined, { port, listen = false, print, sig
   }
 }
 
+/** Prints what was read of a module, now and after each change. */
+function follow(module: ModuleFile, print: InspectContext['print']): void {
+  const tell = (): void => {
+    const machines = module.machines();
+    const lines = [`Read ${[...machines.keys()].join(', ')}.`, ...warningsOf(machines)];
+    print((module.error === undefined ? lines : [module.error]).map(printable).join('\n'));
+  };
+  tell();
+  module.watch(tell);
+}
+
 /** What a program adds to be seen. */
 const howToReport = (port: string): string => `
-In your program (npm install @statelyai/inspect):
-  import { createWebSocketInspector } from '@statelyai/inspect';
-  const { inspect } = createWebSocketInspector({ url: 'ws://localhost:${port}' });
-  createActor(machine, { inspect }).start();`;
+In your program (npm install --save-dev waystate):
+  import { createReporter } from 'waystate/reporter';
+  const { inspect } = createReporter({ url: 'ws://localhost:${port}' });
+  createActor(machine, { inspect }).start();
+createWebSocketInspector of @statelyai/inspect works too, within its limits: docs/guides/inspect-actors.md`;
 
 function write(text: string, html: string): Outcome {
   try {

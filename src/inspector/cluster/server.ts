@@ -36,7 +36,7 @@ export function clusterInspector(gate: Gate, cluster: InspectedCluster): SharedI
   const site = new Site(
     undefined,
     { ...cluster.traces, session: async (key) => all(await cluster.ask('inspector.trace', key))[0] },
-    {},
+    [],
     'cluster',
   );
   const find = async (path: string, params: URLSearchParams): Promise<Found> =>

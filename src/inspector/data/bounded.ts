@@ -1,6 +1,5 @@
 /** A copy of any data that is small and can be written as JSON, whatever it was: what an embedding program keeps in
- *  its machines may be huge, cyclic, or fail to be read. Not here: secrets (src/core/watching/redaction.ts). @module */
-import { Element } from 'ltx';
+ *  its machines may be huge, cyclic, or fail to be read. Not here: secrets (guest-secrets.ts). @module */
 
 /** How much of it is kept. */
 const most = { depth: 6, items: 50, characters: 1_000, values: 400 };
@@ -24,21 +23,28 @@ function copy(value: unknown, depth: number, room: { left: number }): unknown {
   if (typeof value === 'number' || typeof value === 'boolean' || value === null || value === undefined) return value;
   if (typeof value === 'function') return cut(`function ${value.name}`, 64);
   if (typeof value !== 'object') return cut(String(value), 64);
-  // Only a whole element can be redacted.
-  if (value instanceof Element) return cut(String(value), 10 * most.characters);
+  // Only a whole element of ltx can be redacted. It is known by a method, so that a browser's bundle needs no ltx.
+  if ('getChildElements' in value) return cut(String(value), 10 * most.characters);
   if (isActor(value)) return cut(`actor ${value.id}`, 64);
   if (value instanceof Date) return String(value);
   if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return `${value.byteLength} bytes`;
   if (value instanceof Error) return cut(`${value.name}: ${value.message}`, most.characters);
   if (depth === 0 || room.left <= 0) return '…';
-  if (Array.isArray(value) || value instanceof Set || value instanceof Map) return some(value as Iterable<unknown>, (item) => copy(item, depth - 1, room));
-  return Object.fromEntries(some(Object.keys(value), (key) => [cut(key, 64), copy(fieldOf(value, key), depth - 1, room)]));
+  const inner = (item: unknown): unknown => copy(item, depth - 1, room);
+  if (Array.isArray(value)) return some(value, value.length, inner, (more) => `… ${more}`);
+  if (value instanceof Set || value instanceof Map) {
+    return some<unknown, unknown>(value, value.size, inner, (more) => `… ${more}`);
+  }
+  const keys = Object.keys(value);
+  const field = (key: string): [string, unknown] => [cut(key, 64), inner(fieldOf(value, key))];
+  return Object.fromEntries(some(keys, keys.length, field, (more): [string, unknown] => ['…', more]));
 }
 
-function some<T, R>(items: Iterable<T>, of: (item: T) => R): R[] {
+/** The first items, and in the last place how many more there are, so that a second copy cuts nothing. */
+function some<T, R>(items: Iterable<T>, count: number, of: (item: T) => R, rest: (more: string) => R): R[] {
   const made: R[] = [];
   for (const item of items) {
-    if (made.length === most.items) break;
+    if (count > most.items && made.length === most.items - 1) return [...made, rest(`${count - made.length} more`)];
     made.push(of(item));
   }
   return made;

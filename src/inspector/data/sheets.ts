@@ -5,6 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
+import { escapeKey, pathOf } from '../../export/model.ts';
 
 /** One state of a machine. */
 export interface StateSheet {
@@ -50,7 +51,6 @@ export interface WireSheet {
 type Named = string | { readonly type: string };
 const nameOf = (named: Named): string => (typeof named === 'string' ? named : named.type);
 const sectionsOf = (meta: unknown): readonly string[] => [(meta as { readonly spec: string | readonly string[] } | undefined)?.spec ?? []].flat();
-const pathOf = (node: AnyStateNode): string => node.path.join('.');
 
 /** A timer is named for its delay and its state: the delay says enough. */
 const eventName = (type: string): string => (type.startsWith('xstate.after.') ? `after ${type.split('.')[2]}` : type);
@@ -104,14 +104,15 @@ function transitionsOf(node: AnyStateNode): TransitionSheet[] {
  *  statePath({ negotiating: 'opened' }); // 'negotiating.opened'
  *  statePath({ lamp: 'on', door: 'shut' }); // 'lamp.on & door.shut' */
 export function statePath(value: unknown): string {
-  return typeof value === 'object' && value !== null ? pathsOf(value).join(between) : String(value);
+  return typeof value === 'object' && value !== null ? pathsOf(value).join(between) : escapeKey(String(value));
 }
 
 const between = ' & ';
 
 function pathsOf(value: object): string[] {
-  return Object.entries(value).flatMap(([key, inner]: [string, unknown]) => {
-    if (typeof inner !== 'object' || inner === null) return `${key}.${String(inner)}`;
+  return Object.entries(value).flatMap(([name, inner]: [string, unknown]) => {
+    const key = escapeKey(name);
+    if (typeof inner !== 'object' || inner === null) return `${key}.${escapeKey(String(inner))}`;
     const within = pathsOf(inner);
     return within.length === 0 ? key : within.map((path) => `${key}.${path}`);
   });
@@ -119,9 +120,12 @@ function pathsOf(value: object): string[] {
 
 /** The value of which it is the path. */
 export function stateValue(path: string): unknown {
-  if (!/[.&]/.test(path)) return path;
+  const keysOf = (each: string): string[] =>
+    (each.match(/(?:\\.|[^.\\])+/gs) ?? []).map((key) => key.replaceAll(/\\(.)/gs, '$1'));
+  const all = path.split(between).map(keysOf);
+  if (all.flat().length <= 1) return all[0]?.[0] ?? '';
   const value: Record<string, unknown> = {};
-  for (const keys of path.split(between).map((each) => each.split('.'))) {
+  for (const keys of all) {
     const last = keys.length > 1 ? keys.pop() : undefined;
     const key = keys.pop() ?? '';
     let at = value;

@@ -25,7 +25,7 @@ export type LiveKind = 'server' | 'cluster' | 'actors' | 'reports' | 'none';
 
 /** Reads the folder of the page, and the sources of the machines.
  *  @param live what is looked at: the page knows it from its first line
- *  @param hasOwn whether the embedding program has given machines to play with; the page then asks for them
+ *  @param hasOwn whether there are machines of the user, or may be later; the page then asks for them
  *  @returns by the path under which each is served, such as `/app.js` or `/machines/route.svg` */
 export function pageFiles({ live, hasOwn = false }: { readonly live: LiveKind; readonly hasOwn?: boolean }): ReadonlyMap<string, PageFile> {
   const folder = join(import.meta.dirname, '..', 'page');

@@ -1,12 +1,13 @@
 /** What stands at each address of the inspector: the page's files, the machines, traces, and answers about the server that is
  *  looked at. It reads and drives nothing. Not here: sockets, who may look (server.ts, gate.ts). @module */
 import { TraceError } from '../../core/traces/trace.ts';
-import type { AnyStateMachine } from 'xstate';
+import { DiagramError } from '../../export/diagram/renderer.ts';
 import { bundleWithout } from './bundle.ts';
-import { Code } from './code.ts';
+import { playCode } from './code.ts';
 import { pageFiles } from './files.ts';
 import type { LiveKind, PageFile } from './files.ts';
-import { ownMachines } from '../data/own.ts';
+import { OwnMachines } from './own-machines.ts';
+import type { MachineSource } from '../own/listing.ts';
 import { peopleLike, seenBy, watchersOf } from '../views/people.ts';
 import type { Recorder } from '../record/recorder.ts';
 import { scenarioOf } from '../views/scenario.ts';
@@ -39,30 +40,52 @@ type Answer = (params: URLSearchParams) => Found;
 
 export class Site {
   readonly #files: ReadonlyMap<string, PageFile>;
-  readonly #code = new Code();
+  readonly #own: OwnMachines;
   readonly #answers: ReadonlyMap<string, Answer>;
   readonly #traces: TraceSources;
 
   /** @param recorder of the server that is looked at, if there is one
    *  @param traces where traces come from, beside the examples and the sessions that are looked at
-   *  @param machines of the embedding program, to be played with
+   *  @param machines where the user's machines come from
    *  @param monitors of the theorems that are held against the server */
-  constructor(recorder: Recorder | undefined, traces: TraceSources = {}, machines: Readonly<Record<string, AnyStateMachine>> = {}, live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored) {
-    const own = ownMachines(machines);
-    this.#files = pageFiles({ live, hasOwn: own.length > 0 });
+  constructor(recorder: Recorder | undefined, traces: TraceSources = {}, machines: readonly MachineSource[] = [],
+    live: LiveKind = recorder === undefined ? 'none' : 'server', monitors?: Monitored) {
+    this.#own = new OwnMachines(machines);
+    this.#files = pageFiles({ live, hasOwn: machines.length > 0 });
     const session: TraceSource = async (key) => {
       const subject = recorder?.roll.get(key);
       return subject && watchedTrace(subject);
     };
     this.#traces = { example: exampleTrace, session, ...traces };
-    this.#answers = new Map([['/machines.json', () => houseMachines], ['/shared.html', shared], ['/own-machines.json', () => found(JSON.stringify(own), json)], ...(recorder === undefined ? [] : answersOf(recorder)), ...(monitors === undefined ? [] : [['/monitors', () => found(JSON.stringify({ lights: monitors.lights(), violations: monitors.violations }), json)] as const])]);
+    this.#answers = new Map([['/machines.json', () => houseMachines], ['/shared.html', shared],
+      ...(recorder === undefined ? [] : answersOf(recorder)), ...(monitors === undefined ? [] : [['/monitors',
+        () => found(JSON.stringify({ lights: monitors.lights(), violations: monitors.violations }), json)] as const])]);
   }
 
   /** @param path as it was asked for; no path of a file is ever made of it */
   find(path: string, params: URLSearchParams): Found | Promise<Found> {
     if (path.startsWith('/traces/')) return this.#trace(path.slice('/traces/'.length));
-    if (path.startsWith('/code/')) return this.#code.find(path) ?? nothing;
+    if (path.startsWith('/code/')) return this.#code(path);
+    if (path === '/diagram.svg') return this.#drawing(params);
+    if (path === '/own-machines.json') return found(JSON.stringify(this.#own.list()), json);
+    if (path === '/own-machine.json') return found(JSON.stringify(this.#own.details(params.get('name') ?? '')), json);
     return this.#answers.get(path)?.(params) ?? this.#files.get(path) ?? nothing;
+  }
+
+  async #code(path: string): Promise<Found> {
+    try {
+      return (await playCode()).get(path) ?? nothing;
+    } catch {
+      return { status: 500, sentence: "The server can't bundle the code of Play." };
+    }
+  }
+
+  async #drawing(params: URLSearchParams): Promise<Found> {
+    try {
+      return found(await this.#own.drawing(params.get('machine') ?? '', params.getAll('collapse')), 'image/svg+xml');
+    } catch (error) {
+      return { status: 422, sentence: error instanceof DiagramError ? error.message : "The server can't draw this." };
+    }
   }
 
   /** @param segment its ID, encoded as one segment of a path */

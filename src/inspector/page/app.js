@@ -35,7 +35,7 @@ const tell = (text, tone = '') => {
 
 async function show() {
   const [, wanted = '', ...rest] = location.hash.split('/');
-  const next = Object.hasOwn(views, wanted) ? wanted : hasLive ? 'live' : 'traces';
+  const next = Object.hasOwn(views, wanted) ? wanted : hasLive ? 'live' : 'machines';
   const part = decodeURIComponent(rest.join('/'));
   if (next === name && shown.follow !== undefined) return shown.follow(part);
   turn += 1;
@@ -58,4 +58,5 @@ addEventListener('hashchange', show);
 addEventListener('cite', async (event) => (await import('./shared/sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));
 addEventListener('error', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.message}`)));
 addEventListener('unhandledrejection', (event) => main.prepend(h('p.fault', {}, `The page has failed: ${event.reason}`)));
+if (document.documentElement.dataset['own'] !== undefined) import('./shared/own.js').then(({ ownList }) => ownList());
 show();

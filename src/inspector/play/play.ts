@@ -1,12 +1,14 @@
 /** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the
  *  others by the table of wires, and the way back. Runs in the browser. Not here: how it is shown
  *  (page/views/play/play-machines.js), a whole server (server.ts). @module */
-import type { AnyStateMachine, EventObject } from 'xstate';
+import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { Stepper } from '../../../machines/step.ts';
+import type { Step, Stepper } from '../../../machines/step.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
+import { definedIn, guardOf } from '../../export/model.ts';
 import { sheets, statePath, takenOf } from '../data/sheets.ts';
+import { recheck, senderOf, timersAfter } from './running.ts';
 import type { StateSheet, TransitionSheet } from '../data/sheets.ts';
 
 /** An event with its parameters. */
@@ -19,6 +21,8 @@ export interface Playable {
   readonly alphabet: readonly Sent[];
   /** The states of a machine that is not in the catalogue. */
   readonly states?: readonly StateSheet[];
+  /** How people read its events, by their types, where that differs. */
+  readonly labels?: ReadonlyMap<string, string>;
 }
 
 /** An effect that was ordered. */
@@ -40,6 +44,14 @@ export interface Taken {
   readonly context: unknown;
   /** The context, as the machine's definition has it; undefined where nothing is known of it. */
   readonly transition: TransitionSheet | undefined;
+  /** The ids of the transitions; a user's machine may take several in one step. */
+  readonly transitions?: readonly string[];
+  /** The guards that refused an event that was ignored. */
+  readonly refusedBy?: readonly string[];
+  /** The event as people read it. */
+  readonly label?: string;
+  /** Why the machine has failed in this step. */
+  readonly failure?: string;
   /** The machine and its effect that this event was; undefined for what the visitor has sent. */
   readonly by?: { readonly machine: string; readonly effect: string };
   /** How many machines the event came through. */
@@ -48,10 +60,14 @@ export interface Taken {
 
 type Snapshot = Stepper<AnyStateMachine>['initial'];
 
+/** A step, with what only that of a user's machine tells. */
+export type OwnStep = Step<AnyStateMachine> & Pick<Taken, 'transitions' | 'failure'>;
+
 /** The states of all machines, and the transitions that led there. */
 export interface Moment {
   readonly states: ReadonlyMap<string, Snapshot>;
-  /** Timers that run, by machine and event: `route xstate.after.drainTimeout.route.draining`. */
+  /** Timers and invoked actors that run, by machine and event or id: `route xstate.after.drainTimeout.route.draining`,
+   *  `door actor bell`. */
   readonly timers: ReadonlySet<string>;
   /** What the last event has done, in order; empty at the beginning. */
   readonly taken: readonly Taken[];
@@ -89,10 +105,7 @@ export class Play {
   constructor(machines: readonly Playable[], before: readonly Sent[] = []) {
     this.machines = new Map(machines.map((machine) => [machine.name, machine]));
     this.#isWired = machines.length > 1;
-    const timers = machines.flatMap(({ name, step }) => [...timersAfter(new Set(), name, step.initialEffects)]);
-    this.#moments = [
-      { states: new Map(machines.map(({ name, step }) => [name, step.initial])), timers: new Set(timers), taken: [] },
-    ];
+    this.#moments = [beginningOf(machines)];
     const [first] = machines;
     if (first === undefined || before.length === 0) return;
     for (const event of before) this.send(first.name, event);
@@ -132,16 +145,17 @@ export class Play {
 
   /** Whether an event means nothing in the state that its machine is in. */
   isIgnored(machine: string, event: Sent): boolean {
-    const [playable, state] = this.#at(machine);
-    return (
-      playable.step(state, event as never).ignored
-      || (isTimer(event) && !this.now.timers.has(`${machine} ${event.type}`))
-    );
+    return this.#take(machine, event, this.now, 0).taken.ignored;
   }
 
-  /** Which transition an event would take; undefined when it means nothing. */
-  wouldTake(machine: string, event: Sent): string | undefined {
-    return this.isIgnored(machine, event) ? undefined : this.#take(machine, event, this.now, 0).taken.transition?.id;
+  /** The guards that refuse an event in the state that its machine is in; none if it is taken, or means nothing. */
+  refusedBy(machine: string, event: Sent): readonly string[] {
+    return this.#take(machine, event, this.now, 0).taken.refusedBy ?? [];
+  }
+
+  /** The ids of the transitions that an event would take. */
+  wouldTake(machine: string, event: Sent): readonly string[] {
+    return this.#take(machine, event, this.now, 0).taken.transitions ?? [];
   }
 
   /** Sends an event, and lets everything follow that follows from it.
@@ -151,11 +165,13 @@ export class Play {
     const taken: Taken[] = [];
     let timers: ReadonlySet<string> = this.now.timers;
     const follow = (to: string, next: Sent, depth: number, by?: Taken['by']): void => {
-      const done = this.#take(to, next, { states }, depth, by);
+      const done = this.#take(to, next, { states, timers }, depth, by);
       states.set(to, done.state);
       taken.push(done.taken);
       timers = timersAfter(
-        isTimer(next) ? new Set([...timers].filter((timer) => timer !== `${to} ${next.type}`)) : timers,
+        next.type.startsWith('xstate.snapshot.')
+          ? timers
+          : new Set([...timers].filter((each) => each !== senderOf(to, next))),
         to,
         done.taken.effects,
       );
@@ -183,7 +199,8 @@ export class Play {
   }
 
   restart(): void {
-    this.#moments.length = 1;
+    // Where a user's machine begins depends on what its guards answer now.
+    this.#moments = this.#isWired ? this.#moments.slice(0, 1) : [beginningOf([...this.machines.values()])];
     this.#undone = [];
   }
 
@@ -196,12 +213,16 @@ export class Play {
   #take(
     machine: string,
     event: Sent,
-    moment: Pick<Moment, 'states'>,
+    moment: Pick<Moment, 'states' | 'timers'>,
     depth: number,
     by?: Taken['by'],
   ): { readonly state: Snapshot; readonly taken: Taken } {
-    const [{ step, states }, before] = this.#at(machine, moment);
-    const { state, effects, ignored } = step(before, event as never);
+    const [{ step, states, labels }, before] = this.#at(machine, moment);
+    const sender = senderOf(machine, event);
+    const canArrive = before.status === 'active' && (sender === undefined || moment.timers.has(sender));
+    const result: OwnStep = canArrive ? step(before, event as never) : { state: before, effects: [], ignored: true };
+    const { state, effects, ignored, failure } = result;
+    const label = labels?.get(event.type);
     const [from, to] = [statePath(before.value), statePath(state.value)];
     const ordered = effects as readonly Ordered[];
     const transition =
@@ -225,6 +246,10 @@ export class Play {
         ignored,
         context: state.context as unknown,
         transition,
+        transitions: result.transitions ?? (transition === undefined ? [] : [transition.id]),
+        ...(ignored && canArrive && { refusedBy: guardsOf(before, event) }),
+        ...(label !== undefined && { label }),
+        ...(failure !== undefined && { failure }),
         depth,
         ...(by && { by }),
       },
@@ -232,8 +257,26 @@ export class Play {
   }
 }
 
-/** Whether an event is a timer that has run out. */
-export const isTimer = ({ type }: EventObject): boolean => type.startsWith('xstate.after.');
+function beginningOf(machines: readonly Playable[]): Moment {
+  const timers = machines.flatMap(({ name, step }) => [...timersAfter(new Set(), name, step.initialEffects)]);
+  return {
+    states: new Map(machines.map(({ name, step }) => [name, step.initial])),
+    timers: new Set(timers),
+    taken: [],
+  };
+}
+
+/** The guards of the transitions that the active states have for an event. */
+function guardsOf(state: Snapshot, { type }: Sent): readonly string[] {
+  const matches = (descriptor: string): boolean =>
+    type === recheck
+      ? descriptor === ''
+      : descriptor === type
+        || descriptor === '*'
+        || (descriptor.endsWith('.*') && `${type}.`.startsWith(descriptor.slice(0, -1)));
+  const transitions = (state._nodes as AnyStateNode[]).flatMap(definedIn).filter(({ eventType }) => matches(eventType));
+  return [...new Set(transitions.flatMap((transition) => guardOf(transition) ?? []))];
+}
 
 /** The wire of an effect: `endSession` has one for each way in which a stream ends, and its parameter names it. */
 function wireOf(machine: string, { type, params }: Ordered): Wire | undefined {
@@ -242,14 +285,4 @@ function wireOf(machine: string, { type, params }: Ordered): Wire | undefined {
   ]?.[type];
   if (wire === undefined || typeof wire['to'] === 'string') return wire as Wire | undefined;
   return (wire as Readonly<Record<string, Wire>>)[(params as { readonly event: string }).event];
-}
-
-function timersAfter(timers: ReadonlySet<string>, machine: string, effects: readonly Ordered[]): ReadonlySet<string> {
-  const running = new Set(timers);
-  for (const { type, params } of effects) {
-    const { timer } = (params ?? {}) as { readonly timer?: string };
-    if (type === 'startTimer') running.add(`${machine} ${timer}`);
-    if (type === 'cancelTimer') running.delete(`${machine} ${timer}`);
-  }
-  return running;
 }

@@ -2,11 +2,15 @@
  *  looks nothing is kept but who there is, weakly; an actor that is not there any more is not held by it. Whatever an
  *  actor has in mind, its own run is none the worse for it.
  *  Spec: XState 5, `InspectionEvent`. Not here: how it is kept and redacted (recorder.ts). @module */
-import type { ActorRefLike, AnyActorLogic, AnyActorRef, AnyStateMachine, InspectionEvent } from 'xstate';
+import type { ActorRefLike, AnyActorLogic, AnyActorRef, InspectionEvent } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
+import { transitionId } from '../../export/model.ts';
 import { bounded, shortName } from '../data/bounded.ts';
-import { sheets, statePath, statesOf } from '../data/sheets.ts';
-import { upToSlash } from './source.ts';
+import { statePath } from '../data/sheets.ts';
+import { definitionOf, isMachine, outlineOf } from '../own/definition.ts';
+import { Registry, tooManyMachines } from '../own/registry.ts';
+import type { OwnMachine } from '../own/listing.ts';
+import { longestPath, notStarted, upToSlash } from './source.ts';
 import type { Described, GroupOf, Guest, Source, Told } from './source.ts';
 
 /** One root actor, with all that it has begun. Several of one group have one id. */
@@ -18,14 +22,19 @@ interface Root extends Guest {
 interface Running {
   path: string;
   effects: { readonly type: string }[];
-  hasMoved: boolean;
+  /** The ids of the transitions of this step so far. */
+  transitions: string[];
 }
 
-type Machined = Described['machines'][number];
 /** What an actor has beside what its interface says. */
-type Inner = AnyActorRef & { readonly logic?: AnyActorLogic; readonly _parent?: Inner };
+type Inner = AnyActorRef & {
+  readonly logic?: AnyActorLogic;
+  readonly _parent?: Inner;
+  /** 0 until it is started. */
+  readonly _processingStatus?: number;
+};
 
-const most = { effects: 20, depth: 8, children: 32, states: 300 };
+const most = { effects: 20, depth: 8, children: 32, transitions: 100 };
 const ours = new Map<unknown, string>(catalogue.map(({ name, step }) => [step.machine.config, name]));
 
 /** Tells an inspector of actors, by what they tell of themselves. Those whose ids have the same beginning, up to the last slash, are shown together.
@@ -46,6 +55,12 @@ export class Actors implements Source {
   readonly #bySystem = new WeakMap<object, Root>();
   readonly #gone = new FinalizationRegistry<Root>((root) => this.#roots.delete(root));
   #running = new WeakMap<ActorRefLike, Running>();
+  /** The transitions of each actor's last step that took any. */
+  #taken = new WeakMap<ActorRefLike, readonly string[]>();
+  /** A machine can't change while its program runs, so none gives up its name. */
+  readonly #registry = new Registry(() => true);
+  /** The names that the registry gave, by the machine's config. */
+  readonly #names = new WeakMap<object, string>();
   #tell: ((make: () => Told) => void) | undefined;
   #last = 0;
 
@@ -63,12 +78,14 @@ export class Actors implements Source {
     this.#tell = tell;
     for (const root of this.#roots) {
       for (const actor of familyOf(root)) {
-        if (actor.getSnapshot()?.status === 'active') tell(() => this.#told(root, actor, pathOf(actor.getSnapshot())));
+        if (actor.getSnapshot()?.status !== 'active') continue;
+        tell(() => this.#told(root, actor, actor._processingStatus === 0 ? notStarted : pathOf(actor.getSnapshot())));
       }
     }
     return () => {
       this.#tell = undefined;
       this.#running = new WeakMap();
+      this.#taken = new WeakMap();
     };
   }
 
@@ -76,14 +93,47 @@ export class Actors implements Source {
     const roots = [...this.#roots].filter(({ id }) => key === `actor ${id}`);
     if (roots.length === 0) return undefined;
     const family = roots.flatMap(familyOf);
-    const machines = new Map(family.flatMap((actor) => machineOf(actor) ?? []).map((machine) => [machine.name, machine]));
+    const isCut = roots.some((root) => familyOf(root).length === most.children);
     return {
-      machines: [...machines.values()],
+      machines: this.#registry.described(family.map((actor) => this.#nameOf(actor))),
+      taken: family.map((actor) => ({ slot: this.#slotOf(actor), transitions: this.#taken.get(actor) ?? [] })),
+      ...(isCut && { status: `Only ${most.children} of its actors are shown.` }),
       contexts: family.flatMap((actor) => {
         const { context, output, error } = (actor.getSnapshot() ?? {}) as { readonly context?: unknown; readonly output?: unknown; readonly error?: unknown };
-        return { slot: slotOf(actor), context: bounded({ context, output, error }) };
+        return { slot: this.#slotOf(actor), context: bounded({ context, output, error }) };
       }),
     };
+  }
+
+  /** @internal */
+  machines(): ReadonlyMap<string, OwnMachine> {
+    harmless(() => [...this.#roots].flatMap(familyOf).forEach((actor) => this.#nameOf(actor)));
+    return this.#registry.machines;
+  }
+
+  /** @internal */
+  notices(): readonly string[] {
+    return this.#registry.hasDropped ? [tooManyMachines] : [];
+  }
+
+  /** Its machine and, unless it is the first, which of several: by the ids of those that have begun it. */
+  #slotOf(actor: Inner): string {
+    const ids: string[] = [];
+    for (let each = actor; each._parent !== undefined && ids.length < most.depth; each = each._parent) {
+      ids.unshift(shortName(each.id));
+    }
+    return [this.#nameOf(actor), ...(ids.length > 0 ? [ids.join('/')] : [])].join(' ');
+  }
+
+  /** One of ours by its definition, not by its name: theirs of the same name is said to be theirs. */
+  #nameOf(actor: Inner): string {
+    const { logic } = actor;
+    if (!isMachine(logic)) return this.#registry.nameOfOther(kindOf(actor));
+    const config = logic.config as object;
+    const name = ours.get(config) ?? this.#names.get(config)
+      ?? this.#registry.add(logic.id, outlineOf(() => definitionOf(config, logic.implementations)));
+    this.#names.set(config, name);
+    return name;
   }
 
   #rootOf(actor: Inner): Root {
@@ -92,7 +142,7 @@ export class Actors implements Source {
     let top = actor;
     while (top._parent !== undefined) top = top._parent;
     const group = this.#groupOf(top.id);
-    const name = top.id === top.sessionId ? `${nameOf(top)} ${top.sessionId}` : shortName(group ?? top.id);
+    const name = top.id === top.sessionId ? `${kindOf(top)} ${top.sessionId}` : shortName(group ?? top.id);
     if (group === undefined) this.#last += 1;
     const root = { id: group === undefined ? String(this.#last) : `${name}/`, name, actor: new WeakRef<AnyActorRef>(top) };
     this.#roots.add(root);
@@ -104,14 +154,15 @@ export class Actors implements Source {
   /** Actions come before the microstep that ordered them, and the snapshot when all is done. */
   #note(event: Exclude<InspectionEvent, { type: '@xstate.actor' }>): void {
     const actor = event.actorRef as Inner;
-    const running = this.#running.get(actor) ?? { path: pathOf(actor.getSnapshot()), effects: [], hasMoved: false };
+    const running = this.#running.get(actor) ?? { path: pathOf(actor.getSnapshot()), effects: [], transitions: [] };
     this.#running.set(actor, running);
     // Of a step that fails there is no word: what has come of the event is looked at when all of it is over.
     if (event.type === '@xstate.event') return queueMicrotask(() => harmless(() => this.#noteFailure(actor, event.event)));
     if (event.type === '@xstate.action') {
       if (running.effects.length < most.effects) running.effects.push(effectOf(event.action));
     } else if (event.type === '@xstate.microstep') {
-      running.hasMoved ||= event._transitions.length > 0;
+      const { transitions } = running;
+      if (transitions.length < most.transitions) transitions.push(...event._transitions.map(transitionId));
     } else if (event.type === '@xstate.snapshot') {
       this.#finish(actor, event.event, event.snapshot, running);
     }
@@ -124,11 +175,14 @@ export class Actors implements Source {
   }
 
   #finish(actor: Inner, event: { readonly type: string }, snapshot: unknown, running: Running): void {
-    this.#running.set(actor, { path: pathOf(snapshot), effects: [], hasMoved: false });
+    this.#running.set(actor, { path: pathOf(snapshot), effects: [], transitions: [] });
+    if (running.transitions.length > 0) this.#taken.set(actor, running.transitions);
     this.#tell?.(() => this.#step(actor, event, snapshot, running));
   }
 
-  #step(actor: Inner, event: { readonly type: string }, snapshot: unknown, { path, effects, hasMoved }: Running): Told {
+  #step(actor: Inner, event: { readonly type: string }, snapshot: unknown, running: Running): Told {
+    const { path, effects } = running;
+    const hasMoved = running.transitions.length > 0;
     const to = pathOf(snapshot);
     const begins = event.type === 'xstate.init';
     const ignored = isMachine(actor.logic) && !hasMoved && !begins && to === path && (snapshot as { readonly status: string }).status === 'active';
@@ -136,7 +190,7 @@ export class Actors implements Source {
   }
 
   #told({ id, name }: Guest, actor: Inner, to: string, snapshot: unknown = actor.getSnapshot()): Told {
-    const [machine = '', part = ''] = slotOf(actor).split(' ');
+    const [machine = '', part = ''] = this.#slotOf(actor).split(' ');
     return { of: { id, name }, at: this.#clock(), machine, part, to, isEnd: (snapshot as { readonly status: string }).status !== 'active' };
   }
 }
@@ -169,31 +223,13 @@ function familyOf({ actor }: Root): Inner[] {
   return top === undefined ? [] : below(top, most.depth).slice(0, most.children);
 }
 
-/** Its machine and, unless it is the first, which of several: by the ids of those that have begun it. */
-function slotOf(actor: Inner): string {
-  const ids: string[] = [];
-  for (let each = actor; each._parent !== undefined && ids.length < most.depth; each = each._parent) ids.unshift(shortName(each.id));
-  return [nameOf(actor), ...(ids.length > 0 ? [ids.join('/')] : [])].join(' ');
-}
-
-/** One of ours by its definition, not by its name: theirs of the same name is said to be theirs. */
-function nameOf({ logic, src }: Inner): string {
-  if (!isMachine(logic)) return shortName(typeof src === 'string' ? src : 'actor');
-  const name = shortName(logic.id);
-  return ours.get(logic.config) ?? (sheets.has(name) ? `yours:${name}` : name);
-}
-
-function machineOf(actor: Inner): Machined | undefined {
-  const { logic } = actor;
-  if (!isMachine(logic) || ours.has(logic.config)) return undefined;
-  return { name: nameOf(actor), about: '', states: statesOf(logic).slice(0, most.states) };
-}
-
-const isMachine = (logic: unknown): logic is AnyStateMachine => typeof logic === 'object' && logic !== null && 'root' in logic && 'config' in logic;
+/** The id of an actor's machine, or the name of its other logic. */
+const kindOf = ({ logic, src }: Inner): string =>
+  shortName(isMachine(logic) ? logic.id : typeof src === 'string' ? src : 'actor');
 
 /** Where a machine is; what is no machine is only there, or is not. */
 function pathOf(snapshot: unknown): string {
   const { status = 'active', value } = (snapshot ?? {}) as { readonly status?: string; readonly value?: unknown };
   const path = value === undefined || status === 'error' ? '' : statePath(value);
-  return path === '' ? status : path.slice(0, 500);
+  return path === '' ? status : path.slice(0, longestPath);
 }

@@ -5,6 +5,7 @@ import type { Transition } from '../../core/kernel/observer.ts';
 import { redacted } from '../../core/watching/redaction.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import { detached } from '../../core/xml/detached.ts';
+import { withoutSecrets } from '../data/guest-secrets.ts';
 import type { Pace } from './pace.ts';
 import type { Entry, StanzaEntry, Subject, TransitionEntry } from './subject.ts';
 
@@ -50,6 +51,7 @@ export class Entries {
 
   /** Keeps a step of a machine. */
   keepStep(subject: Subject, part: string, { machine, event, from, to, effects, ignored }: Step): void {
+    const hide = subject.kind === 'actor' ? withoutSecrets : redacted;
     this.#keep(subject, (n) => ({
       n,
       turn: this.#turn,
@@ -60,8 +62,8 @@ export class Entries {
       to,
       ignored,
       // Most events and effects have only a name, which needs no redaction.
-      event: isBare(event) ? event : (redacted(event, this.#redaction) as Transition['event']),
-      effects: effects.every(isBare) ? effects : (redacted(effects, this.#redaction) as Transition['effects']),
+      event: isBare(event) ? event : (hide(event, this.#redaction) as Transition['event']),
+      effects: effects.every(isBare) ? effects : (hide(effects, this.#redaction) as Transition['effects']),
     }));
   }
 

@@ -6,7 +6,6 @@ import type { Effect } from '../../core/effect.ts';
 import type { Input, Order } from '../../core/input.ts';
 import { tell } from '../../core/traces/recording.ts';
 import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
-import { redacted } from '../../core/watching/redaction.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import type { Core } from '../../core/server.ts';
 import { Entries } from './entries.ts';
@@ -18,6 +17,7 @@ import { Pace } from './pace.ts';
 import type { PaceLimits } from './pace.ts';
 import { Roll } from './roll.ts';
 import type { Owner, RollLimits } from './roll.ts';
+import { withoutSecrets } from '../data/guest-secrets.ts';
 import { statePath } from '../data/sheets.ts';
 import type { Described, Source, Told } from './source.ts';
 import type { Subject } from './subject.ts';
@@ -180,7 +180,11 @@ export class Recorder {
    *  @internal */
   describe(key: string): Described | undefined {
     let described: Described | undefined;
-    this.#safely(() => void (described = redacted(this.source?.describe(key), this.#redaction) as Described | undefined));
+    this.#safely(() => {
+      const found = this.source?.describe(key);
+      const contexts = withoutSecrets(found?.contexts, this.#redaction) as Described['contexts'];
+      described = found && { ...found, contexts };
+    });
     return described;
   }
 
@@ -238,6 +242,7 @@ export class Recorder {
     if (subject === undefined) return;
     if (step !== undefined) return this.#noteStep({ subject, part }, { machine, to, ...step }, isEnd);
     subject.place(machine, part, to, isEnd);
+    this.roll.settle(subject);
     this.version += 1;
   }
 

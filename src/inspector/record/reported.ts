@@ -1,45 +1,41 @@
-/** Actors of programs elsewhere, which tell of themselves over a WebSocket as `createWebSocketInspector`
- *  of @statelyai/inspect does: from Node, browsers and React Native. What they say is bounded, and shown as text.
- *  Not here: the messages that we write ourselves (stately-messages.ts), actors of this process (actors.ts), how it is
- *  kept and redacted (recorder.ts). @module */
+/** Actors of other programs, which report them over a WebSocket with `waystate/reporter` or `@statelyai/inspect`: from
+ *  Node, browsers and React Native. What they say is bounded, and shown as text. Not here: the messages that we write
+ *  ourselves (stately-messages.ts), actors of this process (actors.ts), how it is kept and redacted (recorder.ts).
+ *  @module */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { createMachine } from 'xstate';
 import { WebSocketServer } from 'ws';
 import { bounded, shortName } from '../data/bounded.ts';
-import { sheets, statePath, statesOf } from '../data/sheets.ts';
-import { upToSlash } from './source.ts';
-import type { Described, GroupOf, Guest, Source, Told } from './source.ts';
+import { fieldsOf } from '../own/definition.ts';
+import { Registry } from '../own/registry.ts';
+import type { OwnMachine } from '../own/listing.ts';
+import { isLast, machineIn, pathIn, read, transitionsBetween } from './reported-message.ts';
+import type { ReportedMachine, Said } from './reported-message.ts';
+import { Notices, reportLimits, statelyBuffer } from './reported-notices.ts';
+import { Rows, slotOf } from './reported-rows.ts';
+import type { RemoteActor } from './reported-rows.ts';
+import { notStarted, upToSlash } from './source.ts';
+import type { Described, GroupOf, Source, Told } from './source.ts';
 
-/** The limits on what programs may report. */
-const most = { programs: 32, actors: 2_000, bytes: 4_194_304, states: 300 };
-
-/** The fields that a message may have; none of them is trusted. */
-interface Said {
-  readonly type?: unknown;
-  readonly sessionId?: unknown;
-  readonly parentId?: unknown;
-  readonly name?: unknown;
-  readonly definition?: unknown;
-  readonly event?: unknown;
-  readonly snapshot?: unknown;
-}
-
-interface RemoteActor {
-  readonly of: Guest;
-  readonly machine: string;
-  /** The part of the actor's name below its root; empty for a root actor. */
-  readonly part: string;
-  readonly states: Described['machines'][number]['states'];
-  snapshot: unknown;
-  path: string;
+/** One connection. */
+interface Program {
+  readonly number: number;
+  readonly connectedAt: number;
+  /** Its running actors, by session id. */
+  readonly actors: Map<string, RemoteActor>;
+  /** The last definition that it sent, which is usually that of the next actor too. */
+  last?: { readonly text: unknown; readonly machine: ReportedMachine | undefined };
+  /** How many of its messages were made before it was connected. */
+  buffered: number;
+  /** Whether it uses `waystate/reporter`. */
+  isOurs: boolean;
 }
 
 /** Takes in programs that tell of their actors.
  *  @example
  *  const reported = new Reported();
  *  const inspector = await startInspector({ actors: reported });
- *  // In another program: createActor(machine, { inspect: createWebSocketInspector({ url }).inspect })
+ *  // In another program: createActor(machine, { inspect: createReporter({ url }).inspect })
  *  const url = new URL(inspector.address).origin.replace('http', 'ws');
  *  url.startsWith('ws://127.0.0.1:'); // true
  *  await inspector.stop(); */
@@ -50,13 +46,14 @@ export class Reported implements Source {
     noServer: true,
     clientTracking: true,
     perMessageDeflate: false,
-    maxPayload: most.bytes,
+    maxPayload: reportLimits.bytes,
   });
-  /** The actors, by program and session id. */
-  readonly #actors = new Map<string, RemoteActor>();
+  readonly #programs = new Set<Program>();
+  readonly #rows = new Rows();
+  readonly #registry = new Registry((name) => this.#rows.isRunning(name));
+  readonly #notices = new Notices();
   #tell: ((make: () => Told) => void) | undefined;
-  #programs = 0;
-  #roots = 0;
+  #joined = 0;
 
   /** @param groupOf which actors are shown together, by their names */
   constructor(clock: () => number = Date.now, groupOf: GroupOf = upToSlash) {
@@ -67,17 +64,23 @@ export class Reported implements Source {
   /** Whether one more program may connect.
    *  @internal */
   get hasRoom(): boolean {
-    return this.#server.clients.size < most.programs;
+    return this.#server.clients.size < reportLimits.programs;
   }
 
   /** Accepts a program's connection.
    *  @internal */
   join(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     this.#server.handleUpgrade(request, socket, head, (webSocket) => {
-      this.#programs += 1;
-      const program = `${this.#programs} `;
+      // What was noticed of a program is outdated when it starts again.
+      if (this.#programs.size === 0) this.#notices.clear();
+      this.#joined += 1;
+      const program = { number: this.#joined, connectedAt: Date.now(), actors: new Map(), buffered: 0, isOurs: false };
+      this.#programs.add(program);
       webSocket.on('message', (data) => this.#hearSafely(program, String(data)));
-      webSocket.on('error', () => webSocket.terminate());
+      webSocket.on('error', ({ code }: NodeJS.ErrnoException) => {
+        if (code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH') this.#notices.add('tooLarge');
+        webSocket.terminate();
+      });
       webSocket.once('close', () => this.#leave(program));
     });
   }
@@ -91,128 +94,139 @@ export class Reported implements Source {
 
   watch(tell: (make: () => Told) => void): () => void {
     this.#tell = tell;
-    for (const actor of this.#actors.values()) tell(() => this.#told(actor));
+    for (const actor of this.#rows.actors) tell(() => this.#told(actor));
     return () => void (this.#tell = undefined);
   }
 
   describe(key: string): Described | undefined {
-    const family = [...this.#actors.values()].filter(({ of }) => key === `actor ${of.id}`);
-    if (family.length === 0) return undefined;
-    const machines = new Map(
-      family
-        .filter(({ states }) => states.length > 0)
-        .map(({ machine, states }) => [machine, { name: machine, about: '', states }]),
-    );
+    const row = this.#rows.get(key.replace(/^actor /, ''));
+    if (row === undefined) return undefined;
+    const actors = [...row.actors.values()];
     return {
-      machines: [...machines.values()],
-      contexts: family.map(({ machine, part, snapshot }) => {
-        const { context, output, error } = recordOf(snapshot);
-        return { slot: part === '' ? machine : `${machine} ${part}`, context: bounded({ context, output, error }) };
-      }),
+      machines: this.#registry.described(actors.map(({ machine }) => machine)),
+      contexts: actors.map((actor) => ({ slot: slotOf(actor), context: actor.data })),
+      taken: actors.map((actor) => ({ slot: slotOf(actor), transitions: actor.transitions })),
+      ...(row.isCutOff && { status: 'Its program has disconnected. This is the last state that it reported.' }),
     };
   }
 
-  /** Processes one message, and ignores what is not valid.
-   *  @param program the number of the connection
-   *  @internal */
-  hear(program: string, text: string): void {
-    const said = read(text);
-    if (typeof said.sessionId !== 'string') return;
-    const id = program + said.sessionId;
-    const known = this.#actors.get(id);
-    if (known === undefined) {
-      if ((said.type !== '@xstate.actor' && said.type !== '@xstate.snapshot') || this.#actors.size >= most.actors)
-        return;
-      const actor = this.#meet(program, said.sessionId, said);
-      this.#actors.set(id, actor);
-      return this.#tell?.(() => this.#told(actor));
-    }
-    if (said.type !== '@xstate.snapshot') return;
-    const from = known.path;
-    known.snapshot = said.snapshot;
-    known.path = pathOf(said.snapshot);
-    const event = bounded(recordOf(said.event)) as { type: string };
-    const isStep = typeof event.type === 'string' && event.type !== '';
-    // The protocol says nothing of transitions: what changes nothing that can be seen may have been ignored, or not.
-    this.#tell?.(() => ({
-      ...this.#told(known),
-      ...(isStep && { step: { event, from, effects: [], ignored: false } }),
-    }));
-    if (isOver(known)) this.#actors.delete(id);
+  /** @internal */
+  machines(): ReadonlyMap<string, OwnMachine> {
+    return this.#registry.machines;
+  }
+
+  /** @internal */
+  notices(): readonly string[] {
+    // A full buffer of @statelyai/inspect is the only sign that whole actors have dropped out of it.
+    const hasOverflowed = [...this.#programs].some(({ buffered, isOurs }) => !isOurs && buffered === statelyBuffer);
+    return this.#notices.sentences([
+      ...(this.#joined === 0 ? (['nobody'] as const) : []),
+      ...(this.hasRoom ? [] : (['programs'] as const)),
+      ...(hasOverflowed ? (['unannounced'] as const) : []),
+      ...(this.#registry.hasDropped ? (['machines'] as const) : []),
+    ]);
   }
 
   /** Processes a message so that a faulty one does not affect other programs. */
-  #hearSafely(program: string, text: string): void {
+  #hearSafely(program: Program, text: string): void {
     try {
-      this.hear(program, text);
+      if (text.length > reportLimits.largeBytes) this.#notices.add('large');
+      this.#hear(program, read(text) ?? {});
     } catch {
       // The message is nested too deeply to be traversed.
+      this.#notices.add('invalid');
     }
   }
 
-  #meet(program: string, sessionId: string, { name, parentId, definition, snapshot }: Said): RemoteActor {
-    const parent = typeof parentId === 'string' ? this.#actors.get(program + parentId) : undefined;
-    const config = recordOf(typeof definition === 'string' ? read(definition) : definition);
-    const called = typeof name === 'string' && name !== '' ? name : sessionId;
-    const own = shortName(typeof config['id'] === 'string' && config['id'] !== '' ? config['id'] : called);
-    const machine = sheets.has(own) ? `yours:${own}` : own;
-    const states = statesIn(config);
-    const seen = { machine, states, snapshot, path: pathOf(snapshot) };
-    if (parent !== undefined)
-      return { ...seen, of: parent.of, part: [parent.part, shortName(called)].filter(Boolean).join('/') };
-    const group = this.#groupOf(called);
-    this.#roots += 1;
-    return {
-      ...seen,
-      part: '',
-      of:
-        group === undefined
-          ? { id: `r${this.#roots}`, name: shortName(called) }
-          : { id: `${program.trim()}.${shortName(group)}/`, name: shortName(group) },
-    };
+  #hear(program: Program, said: Said): void {
+    const { type, sessionId, dropped } = said;
+    if (type === '@waystate.reporter') {
+      program.isOurs = true;
+      return Number(dropped) > 0 ? this.#notices.add('dropped', Number(dropped)) : undefined;
+    }
+    if (typeof sessionId !== 'string') return this.#notices.add('invalid');
+    if (Number(said.createdAt) <= program.connectedAt) program.buffered += 1;
+    if (type !== '@xstate.actor' && type !== '@xstate.snapshot') return;
+    const known = program.actors.get(sessionId);
+    const isAnnouncement = type === '@xstate.actor';
+    if (known === undefined && this.#rows.running >= reportLimits.actors) {
+      return isAnnouncement ? this.#notices.add('actors') : undefined;
+    }
+    // XState reports the stop of an actor that has ended before.
+    if (known === undefined && !isAnnouncement && isLast(said.snapshot)) return;
+    if (known === undefined && !isAnnouncement && !program.isOurs) this.#notices.add('unannounced');
+    const isStarted = !isAnnouncement || said.isStarted === true || isLast(said.snapshot);
+    // @statelyai/inspect repeats its buffer after a failed connection.
+    if (known !== undefined && !isStarted) return;
+    const path = isStarted ? pathIn(said.snapshot) : notStarted;
+    this.#update(program, sessionId, known ?? this.#meet(program, sessionId, said), path, said);
   }
 
-  /** Removes the actors of a program that has disconnected. */
-  #leave(program: string): void {
-    for (const [id, actor] of this.#actors) {
-      if (!id.startsWith(program)) continue;
-      this.#actors.delete(id);
-      this.#tell?.(() => ({ ...this.#told(actor), isEnd: true }));
+  #update(program: Program, sessionId: string, actor: RemoteActor, path: string, said: Said): void {
+    const { context, output, error } = fieldsOf(said.snapshot);
+    const event = bounded(fieldsOf(said.event)) as { type: string };
+    const isStep = typeof event.type === 'string' && event.type !== '' && actor.path !== '';
+    const from = actor.path;
+    const reported = Array.isArray(said.transitions) ? said.transitions.slice(0, 100).map(String) : undefined;
+    const { model } = this.#registry.machines.get(actor.machine) ?? {};
+    const taken = reported ?? (isStep && model ? transitionsBetween(model, event.type, from, path) : []);
+    if (taken.length > 0 || from !== path) actor.transitions = taken;
+    actor.path = path;
+    actor.data = bounded({ context, output, error });
+    if (!program.isOurs) this.#noteLosses([context, output, error, ...Object.values(event)]);
+    if (isLast(said.snapshot)) this.#end(program, sessionId, actor);
+    // Without the transitions it is unknown whether an event that changed no state was ignored.
+    const ignored = reported?.length === 0 && from === path && !actor.isOver;
+    this.#tell?.(() => ({ ...this.#told(actor), ...(isStep && { step: { event, from, effects: [], ignored } }) }));
+  }
+
+  /** Looks for what `@statelyai/inspect` leaves of data that it can't send. An empty context is no such sign. */
+  #noteLosses([context, ...others]: readonly unknown[]): void {
+    const text = JSON.stringify(bounded([...Object.values(fieldsOf(context)), ...others]));
+    if (/[:[,]\{\}/.test(text)) this.#notices.add('emptied');
+    if (/"\[(Object|Array)\]"/.test(text)) this.#notices.add('cut');
+  }
+
+  #meet(program: Program, sessionId: string, said: Said): RemoteActor {
+    const text = said.outline ?? said.definition;
+    if (program.last === undefined || program.last.text !== text) {
+      program.last = { text, machine: machineIn(said) };
+      if (/"type":"(and|or|not|stateIn|raise)"/.test(String(said.definition))) this.#notices.add('builtIns');
+    }
+    const called = shortName(typeof said.name === 'string' && said.name !== '' ? said.name : sessionId);
+    const { machine: reported } = program.last;
+    const machine = reported
+      ? this.#registry.add(reported.id ?? called, reported.outline, reported.version)
+      : this.#registry.nameOfOther(called);
+    const parent = typeof said.parentId === 'string' ? program.actors.get(said.parentId) : undefined;
+    const group = parent === undefined ? this.#groupOf(typeof said.name === 'string' ? said.name : called) : undefined;
+    const row =
+      group === undefined
+        ? parent?.row.guest
+        : { id: `${program.number}.${shortName(group)}/`, name: shortName(group) };
+    const part = parent === undefined ? '' : [parent.part, called].filter(Boolean).join('/');
+    const name = parent === undefined ? called : `${parent.row.guest.name}/${part}`;
+    const actor = this.#rows.add(row, name, machine, part);
+    program.actors.set(sessionId, actor);
+    return actor;
+  }
+
+  #end(program: Program, sessionId: string, actor: RemoteActor): void {
+    program.actors.delete(sessionId);
+    if (this.#rows.end(actor)) this.#notices.add('endedRows');
+  }
+
+  /** Ends the actors of a program that has disconnected. */
+  #leave(program: Program): void {
+    this.#programs.delete(program);
+    for (const [sessionId, actor] of program.actors) {
+      actor.row.isCutOff = true;
+      this.#end(program, sessionId, actor);
+      this.#tell?.(() => this.#told(actor));
     }
   }
 
-  #told(actor: RemoteActor): Told {
-    const { of, machine, part, path } = actor;
-    return { of, machine, part, to: path, at: this.#clock(), isEnd: isOver(actor) };
-  }
-}
-
-const isOver = ({ snapshot }: RemoteActor): boolean =>
-  ['done', 'error', 'stopped'].includes(String(recordOf(snapshot)['status']));
-
-const recordOf = (value: unknown): Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
-
-function read(text: string): Said {
-  try {
-    return recordOf(JSON.parse(text));
-  } catch {
-    return {};
-  }
-}
-
-/** A machine's state; an actor that is no machine is only running or not. */
-function pathOf(snapshot: unknown): string {
-  const { status, value } = recordOf(snapshot);
-  const path = value === undefined || status === 'error' ? '' : statePath(value);
-  return path === '' ? shortName(status ?? 'active') : path.slice(0, 500);
-}
-
-/** The states of a machine that is known by its definition only; none when that can't be understood. */
-function statesIn(config: Readonly<Record<string, unknown>>): RemoteActor['states'] {
-  try {
-    return config['states'] === undefined ? [] : statesOf(createMachine(config as never)).slice(0, most.states);
-  } catch {
-    return [];
+  #told({ row, machine, part, path, isOver }: RemoteActor): Told {
+    return { of: row.guest, machine, part, to: path, at: this.#clock(), isEnd: isOver };
   }
 }

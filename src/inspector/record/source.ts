@@ -1,7 +1,14 @@
 /** Machines that are looked at beside those of the core: who has them, where they are, and what they do. Not here:
  *  the actors of an embedding program (actors.ts), and those that programs elsewhere tell of (reported.ts). @module */
 import type { StateSheet } from '../data/sheets.ts';
+import type { OwnMachine } from '../own/listing.ts';
 import type { TransitionEntry } from './subject.ts';
+
+/** The state of an actor that was created and not started. */
+export const notStarted = 'not started';
+
+/** The most characters of an actor's active states. */
+export const longestPath = 20_000;
 
 /** Whose machines they are. */
 export interface Guest {
@@ -28,6 +35,10 @@ export interface Described {
   readonly machines: readonly { readonly name: string; readonly about: string; readonly states: readonly StateSheet[] }[];
   /** What each of its machines keeps in mind, by its slot. */
   readonly contexts: readonly { readonly slot: string; readonly context: unknown }[];
+  /** The ids of the transitions that each of its machines took last, by its slot. */
+  readonly taken?: readonly { readonly slot: string; readonly transitions: readonly string[] }[];
+  /** A sentence about its state, in place of "Ended". */
+  readonly status?: string;
 }
 
 /** Which machines are shown together, by the id of an actor that nobody has begun: undefined for one that is shown alone. */
@@ -46,4 +57,10 @@ export interface Source {
   watch(tell: (make: () => Told) => void): () => void;
   /** @param key of the subject */
   describe(key: string): Described | undefined;
+  /** The user's machines among them, by the names in `Told`.
+   *  @internal */
+  machines?(): ReadonlyMap<string, OwnMachine>;
+  /** Sentences about the limits that were reached.
+   *  @internal */
+  notices?(): readonly string[];
 }

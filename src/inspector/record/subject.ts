@@ -37,7 +37,7 @@ export type Entry = TransitionEntry | StanzaEntry;
 /** The machine by whose end a subject ends. */
 const leading: ReadonlySet<string> = new Set(['stream', 'room', 'link', 'peer', 'component']);
 /** Machines of which a subject has one for each contact, nick or request: so many are shown, no more. */
-const partLimit = 32;
+export const partLimit = 32;
 
 export const isAway = (session: string | undefined): boolean => session === 'detached' || session === 'returning';
 

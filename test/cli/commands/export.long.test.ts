@@ -16,8 +16,11 @@ describe('command line: export', () => {
     const formats = exportFormats.filter((name) => name !== 'promela');
     const { code, stdout, stderr } = await waystate(['export', ...formats.flatMap((name) => ['--format', name]), '--machine', 'route', '--out', out]);
     const names = ['route.json', 'route.table.json', 'route.scxml', 'route.mmd', 'route.dot', 'route.golden.jsonl'];
+    names.push('route.svg');
     expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: names.map((name) => `${join(out, name)}\n`).join(''), stderr: '' });
     expect(readdirSync(out)).toEqual(names.sort());
+    const drawn = join(import.meta.dirname, '../../../src/inspector/page/machines/route.svg');
+    expect(readFileSync(join(out, 'route.svg'), 'utf8')).toBe(readFileSync(drawn, 'utf8'));
   });
 
   test('without --machine all of them; what is there is written anew', async () => {
@@ -45,7 +48,8 @@ describe('command line: export', () => {
   test.each<[string, readonly string[], number, RegExp]>([
     ['no format', ['--out', directory], 2, /^waystate: required option '--format <name>' not specified\n$/],
     ['no directory', ['--format', 'dot'], 2, /^waystate: required option '--out <directory>' not specified\n$/],
-    ['a format that is none', ['--format', 'yaml', '--out', directory], 2, /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, promela\n$/],
+    ['a format that is none', ['--format', 'yaml', '--out', directory], 2,
+      /^waystate: there is no format "yaml"; choose from json, table, scxml, mermaid, dot, golden, svg, promela\n$/],
     ['a machine that is none', ['--format', 'dot', '--machine', 'rout', '--out', directory], 2, /^waystate: there is no machine "rout"; choose from stream, session, .*\n$/],
     ['Promela of one machine', ['--format', 'promela', '--machine', 'route', '--out', directory], 2, /^waystate: promela is one model of all machines; remove --machine\n$/],
     ['a directory that can\'t be made', ['--format', 'dot', '--out', join(missing, 'x')], 1, /^waystate: can't write to .*file\/x \(ENOTDIR\)\n$/],

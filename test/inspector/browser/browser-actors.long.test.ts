@@ -43,7 +43,8 @@ describe.runIf(isInstalled)('actors in a browser', () => {
     await card.getByText('Come in!').or(card.locator('.levels .around', { hasText: 'opened' })).first().waitFor();
     await page.locator('.entry', { hasText: 'greet' }).first().waitFor();
     await picture(page, `actors-opened-${name}`);
-    expect(await card.locator('a, summary:visible').count()).toBe(0);
+    await card.locator('svg [data-state="knocked"].lit').waitFor();
+    await card.locator('svg [data-transition="closed/KNOCK/0"].lit').waitFor();
     expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
     expect(complaints).toEqual([]);
     expect([...origins]).toEqual([new URL(address).origin]);

@@ -7,7 +7,7 @@ import { assign, setup } from 'xstate';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Page } from 'playwright-core';
 import { catalogue } from '../../../machines/catalogue.ts';
-import { Code } from '../../../src/inspector/http/code.ts';
+import { playCode } from '../../../src/inspector/http/code.ts';
 import { pageFiles } from '../../../src/inspector/http/files.ts';
 import { sheets } from '../../../src/inspector/data/sheets.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
@@ -139,6 +139,14 @@ describe.runIf(isInstalled)(
       expect([...origins]).toEqual([new URL(inspector.address).origin]);
     });
 
+    test('the whole server is loaded by a few requests', async () => {
+      const page = await opened('#/play/server');
+      await page.locator('.play-client').first().waitFor();
+      const names = await page.evaluate<string[]>("performance.getEntriesByType('resource').map(({ name }) => name)");
+      expect(names.filter((name) => name.includes('/code/')).length).toBeLessThan(8);
+      expect(names.length).toBeLessThan(80);
+    });
+
     test('clients enter a room, lose their line and come back; the clock goes on when it is told to', async () => {
       const page = await opened('#/play/server');
       const client = (who: string): ReturnType<Page['locator']> =>
@@ -175,22 +183,22 @@ describe.runIf(isInstalled)(
 
     test('a machine of the embedding program is played without its code: the visitor answers for the guards', async () => {
       const page = await opened('#/play/own/lamp');
-      await page.getByLabel('hasPower').check();
+      await page.getByRole('checkbox', { name: 'hasPower' }).check();
       await click(page, 'press');
       await taken(page).getByText('shine').waitFor();
-      await page.locator('.levels .lit').getByText('on', { exact: true }).waitFor();
+      await page.locator('.diagram [data-state="on"].lit').waitFor();
       await click(page, 'press');
-      await taken(page).getByText('means nothing in on').waitFor();
+      await taken(page).getByText('refused by the guard [context.uses < 3] in on').waitFor();
       await picture(page, 'play-light-own');
       await click(page, 'after 1000');
-      await page.getByLabel('hasPower').uncheck();
+      await page.getByRole('checkbox', { name: 'hasPower' }).uncheck();
       await click(page, 'press');
-      await page.getByText('It takes a new one.').waitFor();
+      await page.locator('.play-state').getByText('It takes a new one.').waitFor();
       expect(complaints).toEqual([]);
     });
 
     test('a copy of the page on a server of files plays too', async () => {
-      const files = new Map([...pageFiles({ live: 'none' }), ...new Code().all()]);
+      const files = new Map([...pageFiles({ live: 'none' }), ...(await playCode())]);
       const plain = createServer((request, response) => {
         const path = decodeURIComponent(new URL(request.url ?? '', 'http://localhost').pathname).replace(
           /^\/inspector/,

@@ -50,6 +50,8 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
 
   test('without a server the page offers traces and machines, and says so where the server would be', async () => {
     const page = await web.open(inspector.address);
+    await page.locator('.machines .diagram svg').waitFor();
+    await page.getByRole('link', { name: 'Traces', exact: true }).click();
     await page.getByRole('heading', { name: 'Traces', exact: true }).waitFor();
     expect(await page.getByRole('link', { name: 'Live' }).count()).toBe(0);
     await page.goto(`${new URL(inspector.address).origin}/#/live`);
@@ -84,7 +86,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
   });
 
   test('a counterexample says what fails, in words, and leads to the step; what waits is shown', async () => {
-    const page = await web.open(inspector.address);
+    const page = await web.open(`${inspector.address}#/traces`);
     await page.getByText('Openfire 4.6.0: the route is removed').click();
     await page.getByText('A room\'s goodbye that arrives for a route is put out.').first().waitFor();
     await page.getByRole('link', { name: 'Go to step 6' }).click();

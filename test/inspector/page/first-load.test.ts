@@ -2,7 +2,7 @@
  *  may send it. What is loaded is found as a browser finds it: from the page's links, and from what each module imports. @module */
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { Code } from '../../../src/inspector/http/code.ts';
+import { playCode } from '../../../src/inspector/http/code.ts';
 import { pageFiles } from '../../../src/inspector/http/files.ts';
 import { sheets } from '../../../src/inspector/data/sheets.ts';
 
@@ -35,9 +35,11 @@ test('the first load is under 100 KB compressed: the page, its styles, the live 
   expect(size(first) + machines).toBeLessThan(100 * KB);
 });
 
-test('the code that Play runs is loaded by Play alone, and is under 500 KB compressed', () => {
-  const code = new Code().all();
-  expect([...code.keys()]).toEqual(expect.arrayContaining(['/code/machines/route.js', '/code/src/core/server.js']));
+test('the code that Play runs is loaded by Play alone, and is under 500 KB compressed', async () => {
+  const code = await playCode();
+  const entries = ['/code/src/inspector/play/machines.js', '/code/src/inspector/play/server.js'];
+  expect([...code.keys()]).toEqual(expect.arrayContaining(entries));
+  expect(code.size).toBeLessThan(8);
   expect([...files].filter(([path, { body }]) => path.endsWith('.js') && body.includes('./code/')).map(([path]) => path)).toEqual(['/views/play/play-code.js']);
   expect([...shell, ...withImports('/views/live/live.js')]).not.toContain('/views/play/play-code.js');
   expect([...code.values()].reduce((sum, { body }) => sum + gzipSync(body).length, 0)).toBeLessThan(500 * KB);

@@ -37,10 +37,11 @@ async function pageWithout() {
   return answer.ok ? answer.text() : undefined;
 }
 
-/** @param {string} file
+/** Lets the browser save a text as a file.
+ *  @param {string} file
  *  @param {string} text */
-function save(file, text) {
-  const address = URL.createObjectURL(new Blob([text], { type: 'text/html' }));
+export function save(file, text, type = 'text/html') {
+  const address = URL.createObjectURL(new Blob([text], { type }));
   h('a', { href: address, download: file }).click();
   // The browser must have begun to read the URL.
   setTimeout(() => URL.revokeObjectURL(address), 60_000);

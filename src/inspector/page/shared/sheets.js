@@ -18,36 +18,41 @@ async function loadMachines() {
   return new Map(list.map((sheet) => [sheet.name, sheet]));
 }
 
-/** @type {Map<string, Promise<SVGElement | undefined>>} */
-const diagrams = new Map();
+/** The drawings of Waystate's machines, which never change. @type {Map<string, Promise<string>>} */
+const drawings = new Map();
 
-/** The diagram of a machine: a new copy; undefined where there is none.
- *  @param {string} name
- *  @returns {Promise<SVGElement | undefined>} */
-export async function diagramOf(name) {
-  return /** @type {SVGElement | undefined} */ ((await drawing(name))?.cloneNode(true));
-}
-
-/** Whether a machine has a diagram.
- *  @param {string} name */
-export const isDrawn = async (name) => (await drawing(name)) !== undefined;
-
-/** The diagram itself, for copies.
- *  @param {string} name */
-function drawing(name) {
-  const known = diagrams.get(name) ?? loadDiagram(name);
-  diagrams.set(name, known);
+/** The drawing of a machine, as the text of an SVG file.
+ *  @param {string} machine the name of one of Waystate's, or `own/` and that of the user's
+ *  @param {readonly string[]} [collapsed] the states that are drawn without their inner states
+ *  @returns {Promise<string>} rejects with the server's reason if there is none */
+export function drawingText(machine, collapsed = []) {
+  if (machine.startsWith('own/') || collapsed.length > 0) {
+    const params = new URLSearchParams([['machine', machine], ...collapsed.map((id) => ['collapse', id])]);
+    return textAt(`/diagram.svg?${params}`);
+  }
+  const known = drawings.get(machine) ?? textAt(`/machines/${encodeURIComponent(machine)}.svg`);
+  drawings.set(machine, known);
   return known;
 }
 
-/** @param {string} name */
-async function loadDiagram(name) {
-  const answer = await ask(`/machines/${encodeURIComponent(name)}.svg`);
-  if (!answer.ok) return undefined;
+/** @param {string} path */
+async function textAt(path) {
+  const answer = await ask(path);
+  const text = await answer.text();
+  if (!answer.ok) throw new Error(answer.status === 422 ? text : 'This diagram is not available here.');
+  return text;
+}
+
+/** Whether one of Waystate's machines has a diagram.
+ *  @param {string} name */
+export const isDrawn = (name) => drawingText(name).then(() => true, () => false);
+
+/** A drawing as an element of the page.
+ *  @param {string} text */
+export function svgOf(text) {
   // What is inline is forbidden here, even unread; the same rules are in a file beside the diagrams.
-  const text = (await answer.text()).replace(/<style>[^<]*<\/style>/g, '');
-  const root = new DOMParser().parseFromString(text, 'image/svg+xml').documentElement;
-  if (root.localName !== 'svg') return undefined;
+  const plain = text.replace(/<style>[^<]*<\/style>/g, '');
+  const root = new DOMParser().parseFromString(plain, 'image/svg+xml').documentElement;
   if (document.querySelector('[href="machines/machines.css"], [data-of="/machines/machines.css"]') === null) {
     document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'machines/machines.css' }));
   }
@@ -61,16 +66,7 @@ export const eventName = (type) => (type.startsWith('xstate.after.') ? `after ${
 /** The address of a state or a transition.
  *  @param {string} machine
  *  @param {string} id */
-export const addressOf = (machine, id) => `#/machines/${machine}/${encodeURI(id)}`;
-
-/** Lights a transition for a moment.
- *  @param {Element} diagram
- *  @param {string} id */
-export function flashTransition(diagram, id) {
-  const drawn = diagram.querySelector(`[data-transition="${CSS.escape(id)}"]`);
-  drawn?.classList.add('lit');
-  setTimeout(() => drawn?.classList.remove('lit'), 1500);
-}
+export const addressOf = (machine, id) => `#/machines/${encodeURI(`${machine}/${id}`.toWellFormed())}`;
 
 /** Lights one state of a diagram, or several where its machine has regions, and those that it is inside of.
  *  @param {Element} diagram

@@ -12,9 +12,9 @@ const questions = [
 const ofProgram = `const actors = new Actors();
 await startInspector({ actors });
 createActor(machine, { inspect: actors.inspect }).start();`;
-const ofOthers = () => `import { createWebSocketInspector } from '@statelyai/inspect';
+const ofOthers = () => `import { createReporter } from 'waystate/reporter';
 
-const { inspect } = createWebSocketInspector({ url: 'ws://localhost:${location.port}' });
+const { inspect } = createReporter({ url: 'ws://localhost:${location.port}' });
 createActor(machine, { inspect }).start();`;
 
 /** Makes the panel; on a small screen it is folded.

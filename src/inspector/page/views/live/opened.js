@@ -37,6 +37,7 @@ export function openedView({ close }) {
 
   const title = h('h1', { tabindex: '-1' });
   const about = h('p.hint', {});
+  const cardsTitle = h('h2', {}, 'Machines');
   const cards = h('div.cards', {});
   const closing = closingPart();
   const contexts = h('div.contexts', {});
@@ -44,7 +45,8 @@ export function openedView({ close }) {
   const messagesTitle = h('h2', {}, 'Messages');
   const steps = stepsView();
   const element = h('section.opened', { 'aria-label': 'Open', hidden: true },
-    h('header', {}, title, h('button', { type: 'button', click: close, title: 'Escape' }, 'Close')), about, closing.element, steps.element, messagesTitle, messages, h('h2', {}, 'Machines'), cards, contexts);
+    h('header', {}, title, h('button', { type: 'button', click: close, title: 'Escape' }, 'Close')), about,
+    closing.element, steps.element, messagesTitle, messages, cardsTitle, cards, contexts);
 
   return {
     element,
@@ -91,8 +93,14 @@ export function openedView({ close }) {
     const { row, messages: own, described } = opened;
     waiting = undefined;
     setText(title, row.name);
-    setText(about, `${row.isOver ? 'Ended. ' : ''}Seen for ${age(at - row.since)}, ${row.transitions} steps.${row.place === undefined ? '' : ` At ${row.place}.`}`);
+    const status = described?.status ?? (row.isOver ? 'Ended.' : '');
+    const seen = `Seen for ${age(at - row.since)}, ${row.transitions} steps.`;
+    setText(about, `${status && `${status} `}${seen}${row.place === undefined ? '' : ` At ${row.place}.`}`);
     closing.show(opened);
+    // Of an actor, the diagram is what one opens it for.
+    const isActor = key.startsWith('actor ');
+    const next = isActor ? steps.element : contexts;
+    if (cards.nextElementSibling !== next) next.before(cardsTitle, cards);
     const theirs = new Map(described?.machines.map((machine) => [machine.name, machine]));
     keyed(cards, Object.entries(row.states), ([slot]) => slot, ([slot]) => {
       const [machine = ''] = slot.split(' ', 1);
@@ -101,7 +109,12 @@ export function openedView({ close }) {
     keyed(contexts, described?.contexts ?? [], ({ slot }) => slot, contextOf);
     for (const entry of fresh) {
       if (!('machine' in entry) || entry.part !== '' || entry.transition === undefined) continue;
-      /** @type {Card | undefined} */ (keptOf(cards, entry.machine))?.taken(entry.transition);
+      /** @type {Card | undefined} */ (keptOf(cards, entry.machine))?.taken([entry.transition]);
+    }
+    for (const { slot, transitions } of described?.taken ?? []) {
+      const card = /** @type {Card | undefined} */ (keptOf(cards, slot));
+      // Waystate's machines have their transitions in the entries, even if their program doesn't report them.
+      if (transitions.length > 0 || theirs.has(slot.split(' ', 1)[0] ?? '')) card?.taken(transitions);
     }
     messagesTitle.hidden = own.length === 0;
     keyed(messages, own, ({ n }) => String(n), messageItem);

@@ -26,7 +26,8 @@ export function detailsView(sheet) {
 }
 
 /** @param {MachineSheet} sheet */
-function machineDetails({ spec, states, transitions }) {
+function machineDetails({ name, spec, states, transitions }) {
+  if (name.startsWith('own/')) return [h('p.hint', {}, 'Choose a state or a transition in the diagram.')];
   return [
     h('p.hint', {}, `${states.length} states, ${transitions.length} transitions. Choose one in the diagram to read its meaning and its section, and at a transition what would go wrong without it. Keyboard: Tab, arrow keys, Enter.`),
     ...sectionsOf([spec], false),
@@ -60,7 +61,7 @@ function transitionDetails(sheet, transition) {
       ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, h('code', {}, guard))]),
       h('dt', {}, 'leads to'), h('dd', {}, target === undefined ? 'the same state' : link(target), target !== undefined && after !== undefined && h('small', {}, ` ${after.description}`)),
       h('dt', {}, 'effects'), h('dd', {}, effects.length === 0 ? 'none' : h('ul', {}, ...effects.map((effect) => effectItem(effect, wires))))),
-    whatIf(sheet, transition),
+    ...(name.startsWith('own/') ? [] : [whatIf(sheet, transition)]),
     ...sectionsOf(spec, true),
   ];
 }

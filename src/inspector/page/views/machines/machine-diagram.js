@@ -2,60 +2,38 @@
  *  explained beside it. @module */
 import { cites, h } from '../../shared/dom.js';
 import { detailsView } from './machine-details.js';
-import { walkable } from '../../shared/walkable.js';
-import { addressOf, diagramOf, eventName } from '../../shared/sheets.js';
+import { diagramFigure } from '../../diagram/figure.js';
+import { addressOf, eventName } from '../../shared/sheets.js';
 
 /** @import { MachineSheet, StateSheet } from '../../../data/sheets.ts' */
 
 /** One page of a machine: what it is, and how something is chosen in it.
  *  @typedef {{ readonly element: HTMLElement, readonly choose?: (id: string) => void }} MachinePage */
 
-/** Below this part of its size a diagram can't be read: it is scrolled then. */
-const legible = 0.75;
-
 /** Makes the page.
  *  @param {MachineSheet} sheet
  *  @returns {MachinePage} */
 export function diagramPage(sheet) {
-  const figure = h('figure.diagram', {});
-  const size = h('button.size', { type: 'button', hidden: true, 'aria-pressed': 'false', click: () => setWhole(!figure.classList.contains('whole')) }, 'Whole diagram');
   const details = detailsView(sheet);
   const tables = tablesOf(sheet);
-  /** @type {ReturnType<typeof walkable> | undefined} */
-  let diagram;
   let chosen = '';
   /** What is chosen by a click in the diagram is in sight already. */
   let isInSight = false;
-  const element = h('div', {}, h('div.split', {}, h('div.drawn', {}, size, figure), details.element), tables);
-
-  /** @param {boolean} isWhole */
-  function setWhole(isWhole) {
-    figure.classList.toggle('whole', isWhole);
-    size.setAttribute('aria-pressed', String(isWhole));
-  }
-
-  diagramOf(sheet.name).then((found) => {
-    if (found === undefined) return figure.remove();
-    diagram = walkable(found, (id) => {
-      isInSight = true;
-      if (id === chosen) choose(id);
-      else location.hash = addressOf(sheet.name, id);
-    });
-    figure.append(found);
-    const part = figure.clientWidth / Number(found.getAttribute('width'));
-    size.hidden = part >= 1;
-    setWhole(part >= legible);
-    const begin = found.querySelector('.initial')?.getBoundingClientRect();
-    if (begin !== undefined) figure.scrollLeft = begin.left + begin.width / 2 - figure.getBoundingClientRect().left - figure.clientWidth / 2;
-    diagram.light(chosen, chosen !== '');
+  const diagram = diagramFigure(sheet.name, (id) => {
+    isInSight = true;
+    if (id === chosen) choose(id);
+    else location.hash = addressOf(sheet.name, id);
   });
+  const element = h('div', {}, h('div.split', {}, diagram.element, details.element), tables);
 
   /** @param {string} id */
   function choose(id) {
     chosen = id;
     details.show(id);
-    diagram?.light(id, !isInSight);
-    if (!isInSight && id !== '') element.firstElementChild?.scrollIntoView({ block: 'nearest' });
+    diagram.showChosen(id, !isInSight);
+    // On a narrow screen the details are below the diagram, and both fit once they are scrolled to.
+    const isNarrow = matchMedia('(max-width: 69.99rem)').matches;
+    if (id !== '' && (!isInSight || isNarrow)) element.firstElementChild?.scrollIntoView({ block: 'nearest' });
     isInSight = false;
     for (const row of tables.querySelectorAll('tr[data-id]')) row.classList.toggle('chosen', row.getAttribute('data-id') === id);
   }

@@ -1,9 +1,12 @@
 /** The view of the machines: each with its diagram, where what is chosen is explained beside it, its tables, and its
- *  source. The address says which machine, and what of it: `#/machines/route/open`, `#/machines/route/matrix`. @module */
+ *  source. The address says which machine, and what of it: `#/machines/route/open`, `#/machines/route/matrix`,
+ *  and for a machine of the user `#/machines/own/door`. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
 import { diagramPage } from './machine-diagram.js';
 import { matrixPage } from './matrix.js';
+import { ownMachinePage } from './own-machine.js';
+import { onOwnChange, ownList } from '../../shared/own.js';
 import { referencePage } from './reference.js';
 import { sourcePage } from './source.js';
 import { machines } from '../../shared/sheets.js';
@@ -11,6 +14,7 @@ import { theoremsOf } from '../../shared/proofs.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { MachinePage } from './machine-diagram.js' */
+/** @import { OwnList } from '../../../own/listing.ts' */
 /** @import { View } from '../../shared/view.js' */
 
 /** The pages of a machine; what is none of these names is the name of a state or a transition, in its diagram. */
@@ -22,13 +26,19 @@ export function showMachines(main, part) {
   let wanted = part;
   let follow = () => {};
   let isGone = false;
-  machines().then((all) => {
+  let unlisten = () => {};
+  Promise.all([machines(), ownList()]).then(([all, own]) => {
     if (isGone) return;
-    follow = machinesIn(main, all, () => wanted);
-    follow();
+    const view = machinesIn(main, all, () => wanted);
+    follow = view.follow;
+    view.setOwn(own);
+    unlisten = onOwnChange(view.setOwn);
   });
   return {
-    leave: () => void (isGone = true),
+    leave: () => {
+      isGone = true;
+      unlisten();
+    },
     follow: (next) => {
       wanted = next;
       follow();
@@ -38,19 +48,39 @@ export function showMachines(main, part) {
 
 /** @param {HTMLElement} main
  *  @param {ReadonlyMap<string, MachineSheet>} all
- *  @param {() => string} wanted
- *  @returns {() => void} shows what is wanted now */
+ *  @param {() => string} wanted */
 function machinesIn(main, all, wanted) {
-  const links = new Map([...all.values()].map(({ name, about }) => [name, h('a', { class: hueOf(name), href: `#/machines/${name}` }, name, h('small', {}, about))]));
+  const menu = h('ul.menu', {});
   const place = h('article', {});
-  main.replaceChildren(h('div.machines', {}, h('nav', { 'aria-label': 'Machines' }, h('ul.menu', {}, ...[...links.values()].map((link) => h('li', {}, link)))), place));
+  main.replaceChildren(h('div.machines', {}, h('nav', { 'aria-label': 'Machines' }, menu), place));
+  /** @type {OwnList['machines']} */
+  let own = [];
+  /** @type {ReadonlyMap<string, HTMLElement>} */
+  let links = new Map();
   let shown = '';
   /** @type {MachinePage | undefined} */
   let page;
-  return () => {
+  return { follow, setOwn };
+
+  /** Lists the user's machines before Waystate's.
+   *  @param {OwnList} list */
+  function setOwn(list) {
+    own = list.machines;
+    const theirs = own.map(({ name, summary }) => linkOf(`own/${name}`, 'own', name, summary));
+    const ours = [...all.values()].map(({ name, about }) => linkOf(name, hueOf(name), name, about));
+    links = new Map([...theirs, ...ours]);
+    const group = (/** @type {string} */ title, /** @type {typeof ours} */ members) => [
+      ...(own.length === 0 ? [] : [h('li', {}, h('h2', {}, title))]), ...members.map(([, link]) => h('li', {}, link)),
+    ];
+    menu.replaceChildren(...group('Your machines', theirs), ...group("Waystate's machines", ours));
+    follow();
+  }
+
+  /** Shows what is wanted now. */
+  function follow() {
     const [name = '', ...rest] = wanted().split('/');
-    const sheet = all.get(name) ?? [...all.values()][0];
-    if (sheet === undefined) return;
+    const sheet = all.get(name) ?? (own.length === 0 ? [...all.values()][0] : undefined);
+    if (sheet === undefined) return followOwn(rest);
     const kind = pages.find(([kindName]) => kindName === rest.join('/'))?.[0] ?? '';
     if (shown !== `${sheet.name}/${kind}`) {
       shown = `${sheet.name}/${kind}`;
@@ -58,12 +88,35 @@ function machinesIn(main, all, wanted) {
       place.className = hueOf(sheet.name);
       place.replaceChildren(...headOf(sheet, kind), page.element);
       scrollTo(0, 0);
-      mark(links, sheet.name);
       document.title = `${sheet.name} · Waystate inspector`;
     }
+    mark(links, sheet.name);
     page?.choose?.(rest.join('/'));
-  };
+  }
+
+  /** @param {readonly string[]} parts of the address, after `own` */
+  function followOwn([wantedName, ...rest]) {
+    const { name = '', version } = own.find((each) => each.name === wantedName) ?? own[0] ?? {};
+    if (shown !== `own/${name}/${version}`) {
+      if (!shown.startsWith(`own/${name}/`)) scrollTo(0, 0);
+      shown = `own/${name}/${version}`;
+      page = ownMachinePage(name);
+      place.className = 'own';
+      place.replaceChildren(page.element);
+      document.title = `${name} · Waystate inspector`;
+    }
+    mark(links, `own/${name}`);
+    page?.choose?.(rest.join('/'));
+  }
 }
+
+/** @param {string} address
+ *  @param {string} hue
+ *  @param {string} name
+ *  @param {string} about
+ *  @returns {readonly [string, HTMLElement]} */
+const linkOf = (address, hue, name, about) =>
+  [address, h('a', { class: hue, href: `#/machines/${encodeURI(address)}` }, name, h('small', {}, about))];
 
 /** @param {MachineSheet} sheet
  *  @param {string} kind
@@ -105,6 +158,7 @@ function theoremsAbout(machine) {
 /** @param {ReadonlyMap<string, HTMLElement>} links
  *  @param {string} current */
 function mark(links, current) {
+  if (links.get(current)?.hasAttribute('aria-current') === true) return;
   for (const [name, link] of links) {
     if (name === current) link.setAttribute('aria-current', 'true');
     else link.removeAttribute('aria-current');

@@ -3,7 +3,7 @@
  *  them. @module */
 import { ask } from '../../shared/answers.js';
 import { cites, h } from '../../shared/dom.js';
-import { diagramOf } from '../../shared/sheets.js';
+import { drawingText, svgOf } from '../../shared/sheets.js';
 
 /** @import { Child } from '../../shared/dom.js' */
 
@@ -49,7 +49,10 @@ function blockOf(block, machine) {
 /** @param {string} machine */
 function drawn(machine) {
   const figure = h('figure.diagram', {});
-  diagramOf(machine).then((diagram) => diagram && figure.append(diagram));
+  drawingText(machine).then(
+    (text) => figure.append(svgOf(text)),
+    () => figure.remove(),
+  );
   return figure;
 }
 

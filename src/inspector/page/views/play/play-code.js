@@ -1,8 +1,6 @@
 /** The code that is played with: the machines and the core themselves, as the server's page has them under `code/`.
  *  Not here: how they become modules for a browser (src/inspector/http/code.ts). @module */
 
-import { ask } from '../../shared/answers.js';
-
 /** Loads a module.
  *  @param {string} path
  *  @returns {Promise<unknown>} */
@@ -22,8 +20,3 @@ export async function serverCode() {
       .memoryStore,
   };
 }
-
-/** The machines that the program around the inspector has given; the page's first line says whether there are any.
- *  @returns {Promise<readonly import('../../../data/own.ts').OwnMachine[]>} */
-export const ownMachines = async () =>
-  document.documentElement.dataset['own'] === undefined ? [] : (await ask('/own-machines.json')).json();

@@ -1,7 +1,8 @@
-/** The events that a machine knows, to be sent by a click: pale where they mean nothing in its state, each with its
+/** The events that a machine knows, to be sent by a click: pale where it would not take them, each with its
  *  parameters to be edited, and first the timers that run. @module */
-import { h, hueOf } from '../../shared/dom.js';
+import { h, hueOf, setText } from '../../shared/dom.js';
 import { eventName } from '../../shared/sheets.js';
+import { refusalText } from './play-steps.js';
 
 /** @import { Play, Sent } from '../../../play/play.ts' */
 
@@ -13,7 +14,7 @@ import { eventName } from '../../shared/sheets.js';
  *  @param {string} machine
  *  @param {(event: Sent) => void} send */
 export function eventList(play, machine, send) {
-  const alphabet = play.machines.get(machine)?.alphabet ?? [];
+  const { alphabet = [], labels } = play.machines.get(machine) ?? {};
   const types = Map.groupBy(alphabet, ({ type }) => type);
   const rows = [...types].map(([type, variants]) => eventRow(type, variants));
   const isTimer = (/** @type {string} */ type) => type.startsWith('xstate.after.');
@@ -46,14 +47,19 @@ export function eventList(play, machine, send) {
     );
     const event = () =>
       /** @type {Sent} */ ({ type, ...Object.fromEntries(fields.map(({ name, value }) => [name, value()])) });
-    const button = h('button', { type: 'button', click: () => send(event()) }, eventName(type));
-    const item = h('li', {}, button, ...fields.map((field) => field.element));
+    const button = h('button', { type: 'button', click: () => send(event()) }, labels?.get(type) ?? eventName(type));
+    const refusal = h('small', {});
+    const item = h('li', {}, button, ...fields.map((field) => field.element), refusal);
     return { type, item, event, update };
 
     function update() {
       const isPale = play.isIgnored(machine, event());
       item.classList.toggle('pale', isPale);
-      if (isTimer(type)) button.title = isPale ? 'This timer does not run.' : 'This timer runs: let its time be over.';
+      const guards = isPale ? play.refusedBy(machine, event()) : [];
+      setText(refusal, guards.length === 0 ? '' : refusalText(guards));
+      if (guards.length > 0) button.title = '';
+      else if (isTimer(type))
+        button.title = isPale ? 'This timer does not run.' : 'This timer runs: let its time be over.';
       else button.title = isPale ? 'This means nothing in this state.' : '';
     }
   }

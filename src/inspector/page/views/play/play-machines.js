@@ -1,81 +1,90 @@
 /** Machines that are played by hand: one, with its diagram, or all that the wires join, side by side. Not here: what
  *  they do (src/inspector/play/play.ts). @module */
 import { h, hueOf, setText, cites } from '../../shared/dom.js';
-import { machinesCode, ownMachines } from './play-code.js';
-import { playDiagram } from './play-diagram.js';
+import { machinesCode } from './play-code.js';
 import { eventList } from './play-events.js';
 import { saving } from './play-save.js';
 import { contextText, stepItem } from './play-steps.js';
-import { light } from '../../shared/sheets.js';
+import { diagramFigure } from '../../diagram/figure.js';
+import { onOwnChange, ownDetails, ownList } from '../../shared/own.js';
 
 /** @import { OwnPlayable } from '../../../play/own.ts' */
-/** @import { Play, Sent } from '../../../play/play.ts' */
+/** @import { OwnList } from '../../../own/listing.ts' */
+/** @import { Play, Playable, Sent } from '../../../play/play.ts' */
 /** @import { Board } from '../../shared/view.js' */
 
-/** One machine.
- *  @param {string} wanted its name
+/** One machine, and the choice of another. A machine of the user starts again when it changes.
+ *  @param {string} wanted its name, after `own/` if it is the user's; empty for the first
  *  @returns {Promise<Board>} */
 export async function oneMachine(wanted) {
   const code = await machinesCode();
-  const own = (await ownMachines()).map(code.playableOf);
-  const foreign = own.find(({ name }) => `own/${name}` === wanted);
-  const machine =
-    foreign
-    ?? code.playables.find(({ name }) => name === wanted)
-    ?? code.playables.find(({ name }) => name === 'route');
-  if (machine === undefined) throw new Error('There is no machine to play with.');
-  const { name } = machine;
-  const sheet = foreign === undefined ? code.sheets.get(name) : undefined;
-  const play = new code.Play([machine]);
-  const choice = h(
-    'select',
-    { 'aria-label': 'Machine', change: () => (location.hash = `#/play/${choice.value}`) },
-    ...code.playables.map((each) => h('option', { selected: each === machine }, each.name)),
-    own.length > 0
-      && h(
-        'optgroup',
-        { label: 'Of your program' },
-        ...own.map((each) => h('option', { value: `own/${each.name}`, selected: each === machine }, each.name)),
+  const choice = h('select', {
+    'aria-label': 'Machine',
+    change: () => (location.hash = `#/play/${encodeURI(choice.value)}`),
+  });
+  const about = h('span', {});
+  const place = h('div', {});
+  const element = h('div', {}, h('p.play-choice', {}, choice, ' ', about), place);
+  let shown = '';
+  await show(await ownList());
+  return { element, leave: onOwnChange(show) };
+
+  /** @param {OwnList} list */
+  async function show({ machines }) {
+    const own = machines.find(({ name }) => `own/${name}` === wanted) ?? (wanted === '' ? machines[0] : undefined);
+    const ours =
+      code.playables.find(({ name }) => name === wanted) ?? code.playables.find(({ name }) => name === 'route');
+    choice.replaceChildren(
+      ...machines.map((each) =>
+        h('option', { value: `own/${each.name}`, selected: each === own }, `${each.name} (yours)`),
       ),
-  );
+      ...code.playables.map((each) => h('option', { selected: own === undefined && each === ours }, each.name)),
+    );
+    const mine = own === undefined ? `${ours?.name}` : `own/${own.name}/${own.version}`;
+    if (mine === shown) return;
+    shown = mine;
+    if (own === undefined) return ours && showOurs(ours);
+    const { outline = { problem: 'The inspector has no such machine.' } } = (await ownDetails(own.name)) ?? {};
+    if (mine !== shown) return;
+    element.className = 'play-one play-own';
+    about.replaceChildren('Its code does not run here: you answer for its guards, timers and invoked actors.');
+    if ('problem' in outline) return place.replaceChildren(h('p.fault', {}, outline.problem));
+    const machine = code.playableOf({ name: own.name, ...outline.definition });
+    place.replaceChildren(boardOf(new code.Play([machine]), `own/${own.name}`, machine, undefined));
+  }
+
+  /** @param {Playable} machine */
+  function showOurs(machine) {
+    const { name } = machine;
+    const play = new code.Play([machine]);
+    element.className = `play-one ${hueOf(name)}`;
+    about.replaceChildren(
+      code.sheets.get(name)?.about ?? '',
+      ' ',
+      h('a', { href: `#/machines/${name}` }, 'Read about it'),
+    );
+    place.replaceChildren(boardOf(play, name, machine, () => code.testOf(play)));
+  }
+}
+
+/** A machine's diagram, events and steps. A transition that is clicked in the diagram is taken.
+ *  @param {Play} play
+ *  @param {string} address of the diagram
+ *  @param {Playable | OwnPlayable} machine
+ *  @param {(() => string) | undefined} test */
+function boardOf(play, address, machine, test) {
+  const { name } = machine;
   const state = stateView(play, name);
   const events = eventList(play, name, send);
-  const diagram =
-    foreign !== undefined
-      ? levelsOf(foreign)
-      : playDiagram(name, (id) => {
-          const event = events.events().find((each) => play.wouldTake(name, each) === id);
-          if (event !== undefined) send(event);
-        });
-  const history = historyView(play, update, foreign === undefined ? () => code.testOf(play) : undefined, name);
-  const element = h(
-    'div',
-    { class: `play-one ${foreign === undefined ? hueOf(name) : 'play-own'}` },
-    h(
-      'p.play-choice',
-      {},
-      choice,
-      ' ',
-      ...(sheet === undefined
-        ? ['A machine of your program. Its code does not run here: answer for its guards.']
-        : [sheet.about, ' ', h('a', { href: `#/machines/${name}` }, 'Read about it')]),
-    ),
-    h(
-      'div.play-board',
-      {},
-      diagram.element,
-      h(
-        'section.play-side',
-        { 'aria-label': 'Events' },
-        state.element,
-        foreign && guardsOf(foreign, update),
-        events.element,
-      ),
-      history.element,
-    ),
-  );
+  const diagram = diagramFigure(address, (id) => {
+    const event = events.events().find((each) => play.wouldTake(name, each).includes(id));
+    if (event !== undefined) send(event);
+  });
+  const history = historyView(play, update, test, name);
+  const guards = 'answers' in machine && guardsOf(machine, answered);
+  const side = h('section.play-side', { 'aria-label': 'Events' }, state.element, guards, events.element);
   update();
-  return { element };
+  return h('div.play-board', {}, diagram.element, side, history.element);
 
   /** @param {Sent} event */
   function send(event) {
@@ -83,12 +92,17 @@ export async function oneMachine(wanted) {
     update();
   }
 
+  /** Before the first event, the answers decide where the machine begins. */
+  function answered() {
+    if (play.way.length === 0) play.restart();
+    update();
+  }
+
   function update() {
     state.update();
     events.update();
     history.update();
-    const last = play.now.taken.at(-1);
-    diagram.show(state.path(), last === undefined || play.way.length === 0 ? undefined : last.transition?.id);
+    diagram.showActive(state.path(), play.now.taken.at(-1)?.transitions ?? []);
   }
 }
 
@@ -145,18 +159,7 @@ export async function machinesTogether() {
   }
 }
 
-/** The states of a machine that has no diagram.
- *  @param {OwnPlayable} machine */
-function levelsOf({ states = [] }) {
-  const element = h(
-    'ul.levels',
-    { 'aria-label': 'States' },
-    ...states.map(({ path, description }) => h('li', { 'data-state': path, title: description }, path)),
-  );
-  return { element, show: (/** @type {string} */ path) => light(element, path) };
-}
-
-/** The guards of such a machine, to be answered for.
+/** The guards of a user's machine, to be answered for.
  *  @param {OwnPlayable} machine
  *  @param {() => void} changed */
 function guardsOf({ answers }, changed) {
@@ -195,7 +198,13 @@ function stateView(play, name) {
       const sheet = play.stateOf(name);
       now = sheet.path;
       setText(path, sheet.path);
-      meaning.replaceChildren(sheet.description, ' ', cites(sheet.spec));
+      const hasFailed = play.now.states.get(name)?.status === 'error';
+      meaning.replaceChildren(
+        hasFailed ? h('span.fault', {}, 'It has failed. ') : '',
+        sheet.description,
+        ' ',
+        cites(sheet.spec),
+      );
       const kept = contextText(play.now.states.get(name)?.context);
       context.replaceChildren(...(kept === '' ? [] : ['context ', h('code', {}, kept)]));
     },

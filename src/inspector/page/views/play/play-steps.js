@@ -13,7 +13,8 @@ export const stepItem = (number, taken) =>
 
 /** One transition.
  *  @param {Taken} taken */
-export function takenItem({ machine, of, event, from, to, effects, ignored, transition, context, by, depth }) {
+export function takenItem(taken) {
+  const { machine, of, event, from, to, effects, ignored, transition, context, by, depth, refusedBy = [] } = taken;
   const { type, ...facts } = event;
   return h(
     'li',
@@ -25,15 +26,16 @@ export function takenItem({ machine, of, event, from, to, effects, ignored, tran
       h('b', {}, machine),
       ' ',
       of !== undefined && h('span.jid', {}, of, ' '),
-      h('code', {}, eventName(type)),
+      h('code', {}, taken.label ?? eventName(type)),
       factsText(facts) !== '' && h('code.facts', {}, factsText(facts)),
       ' ',
       ignored
-        ? h('small', {}, `means nothing in ${from}`)
+        ? h('small', {}, refusedBy.length > 0 ? `${refusalText(refusedBy)} in ${from}` : `means nothing in ${from}`)
         : from === to
           ? h('span', {}, 'stays ', h('code.state', {}, to))
           : h('span', {}, h('code', {}, from), ' → ', h('code.state', {}, to)),
       transition?.guard !== undefined && h('small', {}, ` because ${transition.guard}`),
+      taken.failure !== undefined && h('span.fault', {}, ` The machine fails. ${taken.failure}`),
     ),
     effects.length > 0 && h('ul.ordered', { 'aria-label': 'Effects' }, ...effects.map(effectItem)),
     !ignored
@@ -45,6 +47,11 @@ export function takenItem({ machine, of, event, from, to, effects, ignored, tran
       ),
   );
 }
+
+/** Names the guards that said no.
+ *  @param {readonly string[]} guards */
+export const refusalText = (guards) =>
+  `refused by the ${guards.length === 1 ? 'guard' : 'guards'} ${guards.map((guard) => `[${guard}]`).join(', ')}`;
 
 /** @param {Ordered} effect */
 const effectItem = ({ type, params }) =>

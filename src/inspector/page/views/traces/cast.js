@@ -90,7 +90,7 @@ export function castOf(story, sheets, { choose }) {
       const group = keptOf(groups, story.moved[number - 1]?.[index] ?? '');
       const card = /** @type {Card | undefined} */ (group && keptOf(/** @type {Element} */ (group.lastElementChild), machine));
       const taken = ignored ? undefined : takenOf(sheets.get(machine), { event: event.type, from: pathOf(from), to: pathOf(to) });
-      if (taken !== undefined) card?.taken(taken.id);
+      if (taken !== undefined) card?.taken([taken.id]);
     });
   }
 }

@@ -5,21 +5,25 @@ import { CLOCK, SPACE } from './label.ts';
 import type { Label, Span } from './label.ts';
 import { LIST, MARGIN, NAME, PAD, SPEC } from './layout.ts';
 import type { Box, Layout, PlacedEdge, PlacedStart, PlacedState } from './layout.ts';
-import type { MachineTransition } from '../../../src/export/model.ts';
+import type { MachineTransition } from '../model.ts';
 import { wayOf } from './way.ts';
 import { styleOf } from './style.ts';
+import { shortened } from './text.ts';
 
 /** The drawing of a machine, a whole SVG file. */
 export function draw({ model, width, height, states, edges, starts }: Layout): string {
   const { name, about, spec } = model;
+  const size = `${states.length} states, ${model.transitions.length} transitions.`;
+  const id = name.replaceAll(/[^\w-]/g, '_');
   return [
     tag('svg', {
       xmlns: 'http://www.w3.org/2000/svg', class: 'machine', 'data-machine': name, width, height, viewBox: `0 0 ${width} ${height}`,
-      role: 'graphics-document document', 'aria-roledescription': 'state diagram', 'aria-labelledby': `machine-${name}-title`, 'aria-describedby': `machine-${name}-desc`,
+      role: 'graphics-document document', 'aria-roledescription': 'state diagram',
+      'aria-labelledby': `machine-${id}-title`, 'aria-describedby': `machine-${id}-desc`,
     }),
-    `<title id="machine-${name}-title">Machine: ${escape(name)}</title>`,
-    `<desc id="machine-${name}-desc">${escape(`${about} ${spec}. ${states.length} states, ${model.transitions.length} transitions.`)}</desc>`,
-    `<style>${styleOf(name)}</style>`,
+    `<title id="machine-${id}-title">Machine: ${escape(name)}</title>`,
+    `<desc id="machine-${id}-desc">${escape(`${about} ${spec}${spec === '' ? '' : '. '}${size}`)}</desc>`,
+    `<style>${styleOf(name, model.states.some(({ marks }) => marks !== undefined))}</style>`,
     rect('paper', { x: 0, y: 0, width, height }, 12),
     ...states.map(stateOf),
     ...starts.map(startOf),
@@ -30,14 +34,17 @@ export function draw({ model, width, height, states, edges, starts }: Layout): s
 
 function stateOf(placed: PlacedState): string {
   const { state: { id, name, kind, isInitial, description, spec }, specs, stays, plate, x, y, width, height } = placed;
+  const classes = ['state', kind, ...(isInitial ? ['initial'] : []), ...(placed.state.marks ?? [])].join(' ');
+  const hasBody = stays.height > 0 || placed.hasChildren;
   const head = PAD + NAME + SPEC * specs.length + 2;
+  const bottom = hasBody ? y + head : `${y + height - 10}q0 10 -10 10H${x + 10}q-10 0 -10 -10`;
   return [
-    tag('g', { class: `state ${kind}${isInitial ? ' initial' : ''}`, 'data-state': id, role: 'graphics-object group' }),
-    `<title>${escape(`${id}: ${description} ${spec}`)}</title>`,
+    tag('g', { class: classes, 'data-state': id, role: 'graphics-object group' }),
+    `<title>${escape(`${id}: ${description} ${spec}`.replace(/:?\s+$/, ''))}</title>`,
     rect('box', placed, 10),
-    `<path class="tint" d="M${x} ${y + head}V${y + 10}q0 -10 10 -10H${x + width - 10}q10 0 10 10V${stays.height > 0 || kind === 'compound' ? y + head : `${y + height - 10}q0 10 -10 10H${x + 10}q-10 0 -10 -10`}Z"/>`,
+    `<path class="tint" d="M${x} ${y + head}V${y + 10}q0 -10 10 -10H${x + width - 10}q10 0 10 10V${bottom}Z"/>`,
     ...(kind === 'final' ? [rect('inner', { x: x + 4, y: y + 4, width: width - 8, height: height - 8 }, 7)] : []),
-    text({ text: name, as: 'name', x: 0, y: 14 }, plate.x, plate.y),
+    text({ text: shortened(name), as: 'name', x: 0, y: 14 }, plate.x, plate.y),
     ...specs.map((line, index) => text({ text: line, as: 'spec', x: 0, y: NAME + 10 + SPEC * index }, plate.x, plate.y)),
     ...stays.labels.map((label) => transitionOf(label, plate.x, plate.y + NAME + SPEC * specs.length + LIST, stays.width)),
     '</g>',
@@ -89,13 +96,15 @@ const clock = (left: number, top: number): string =>
 function lineOf([first, ...next]: readonly Span[], left: number, top: number): string {
   if (first === undefined) return '';
   const following = next.map((span) => `<tspan class="${span.as}" dx="${SPACE}">${escape(span.text)}</tspan>`).join('');
-  return text(first, left, top).replace('</text>', `${following}</text>`);
+  return text(first, left, top).replace('</text>', () => `${following}</text>`);
 }
 
 const text = ({ text: content, as, x, y }: Span, left: number, top: number): string => `<text class="${as}" x="${n(left + x)}" y="${n(top + y)}">${escape(content)}</text>`;
 const rect = (as: string, { x, y, width, height }: Box, radius: number): string => `<rect class="${as}" x="${n(x)}" y="${n(y)}" width="${n(width)}" height="${n(height)}" rx="${radius}"/>`;
 const tag = (name: string, attributes: Readonly<Record<string, string | number>>): string =>
   `<${name}${Object.entries(attributes).map(([key, value]) => ` ${key}="${escape(String(value))}"`).join('')}>`;
-const escape = (value: string): string => value.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+/** XML has no way to write control characters or half of a surrogate pair. */
+const escape = (value: string): string => value.toWellFormed().replaceAll(/[\p{Cc}\ufffe\uffff]/gu, ' ')
+  .replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 /** A tenth of a pixel is enough, and reads well. */
 const n = (value: number): number => Math.round(value * 10) / 10;

@@ -24,11 +24,23 @@ export interface Face {
 
 /** What is not in the table is taken for a wide letter. */
 const UNKNOWN = 850;
+/** From U+2000 on there are arrows, ideographs and emoji, which are wider than any letter. */
+const WIDE = 1300;
+const unknown = (letter: string): number => (letter >= '\u2000' ? WIDE : letter > '\u00ff' ? 1100 : UNKNOWN);
+
+/** The most characters of one name in a drawing; its title has the whole. */
+const LONGEST = 60;
+
+/** A name on one line, cut if it is very long. */
+export function shortened(name: string): string {
+  const letters = [...name.replaceAll(/\s+/g, ' ')];
+  return letters.length > LONGEST ? `${letters.slice(0, LONGEST - 1).join('')}…` : letters.join('');
+}
 
 /** The width of a text, in pixels. */
 export function widthOf(text: string, { size, isBold = false }: Face): number {
   const table: readonly number[] = isBold ? widths.bold : widths.regular;
-  const units = [...text].reduce((sum, letter) => sum + (table[(letter.codePointAt(0) ?? 0) - 32] ?? UNKNOWN), 0);
+  const units = [...text].reduce((sum, letter) => sum + (table[letter.charCodeAt(0) - 32] ?? unknown(letter)), 0);
   return (units / 1000) * size;
 }
 

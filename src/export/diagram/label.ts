@@ -1,7 +1,7 @@
 /** Sets transitions as lines of text, beneath each other: the labels of an edge, or the list inside a
  *  state. Sizes and places relative to the block's corner. @module */
-import type { MachineTransition } from '../../../src/export/model.ts';
-import { widthOf, wrap } from './text.ts';
+import type { MachineTransition } from '../model.ts';
+import { shortened, widthOf, wrap } from './text.ts';
 import type { Face } from './text.ts';
 
 /** The classes of text in a drawing. */
@@ -43,6 +43,8 @@ const LINE = 15;
 const GAP = 5;
 /** Effects and broken guards stand a little to the right of their event. */
 const INDENT = 10;
+/** A guard that is an expression breaks at this width. */
+const LONG_GUARD = 280;
 /** Between an event and its guard. */
 export const SPACE = 5;
 /** Where the clock of a timer stands. */
@@ -63,7 +65,9 @@ export function blockOf(transitions: readonly MachineTransition[], most: number)
 }
 
 /** Event and guard on a line, or on two when they are long; then the effects, broken between names. */
-function spansOf({ event, isTimer, guard, effects }: MachineTransition, most: number): readonly Span[] {
+function spansOf(transition: MachineTransition, most: number): readonly Span[] {
+  const { isTimer, guard } = transition;
+  const [event, effects] = [shortened(transition.event), transition.effects.map(shortened)];
   const start = isTimer ? CLOCK : 0;
   const spans: Span[] = [{ text: event, as: 'event', x: start, y: LINE - 4 }];
   const after = start + widthOf(event, faces.event) + SPACE;
@@ -71,8 +75,11 @@ function spansOf({ event, isTimer, guard, effects }: MachineTransition, most: nu
   if (guard !== undefined) {
     const text = `[${guard}]`;
     const fits = after + widthOf(text, faces.guard) <= most;
-    if (!fits) y += LINE;
-    spans.push({ text, as: 'guard', x: fits ? after : INDENT, y });
+    if (fits) spans.push({ text, as: 'guard', x: after, y });
+    for (const line of fits ? [] : wrap(text.split(/\s+/).map(shortened), faces.guard, LONG_GUARD)) {
+      y += LINE;
+      spans.push({ text: line, as: 'guard', x: INDENT, y });
+    }
   }
   const words = effects.map((effect, index) => (index < effects.length - 1 ? `${effect},` : effect));
   for (const text of wrap(words, faces.effect, most - INDENT)) {

@@ -68,17 +68,29 @@ const rules = `
 .machine .transition.lit>.row{fill-opacity:.28}
 `;
 
+/** For what only users' machines and collapsed drawings have. The page gives the class `around` to the states that
+ *  contain an active one. */
+const furtherRules = `.machine .parallel>.box{fill:var(--hue);fill-opacity:.05;stroke-opacity:.7}
+.machine .region>.box,.machine .history>.box{stroke-dasharray:6 4}
+.machine .collapsed>.box{fill:var(--box);fill-opacity:1;stroke-width:2.5}
+.machine .collapsed.around>.tint{fill-opacity:.32}
+.machine .compound.around>.tint,.machine .parallel.around>.tint{fill-opacity:.2}
+.machine .unreachable,.machine .dead-end{--hue:${hues.orange.light}}
+.machine .unreachable>.box{stroke-dasharray:2 3}
+`;
+
 const sheet = (lightHues: string, darkHues: string): string =>
   `.machine{${ink.light}}${lightHues}\n@media (prefers-color-scheme:dark){.machine{${ink.dark}}${darkHues}}${rules}`;
 
 /** The style that a machine's drawing carries. */
-export function styleOf(name: string): string {
-  const { light, dark } = hues[hueOf[name] ?? 'grey'];
-  return sheet(`\n.machine{--hue:${light}}`, `.machine{--hue:${dark}}`);
+export function styleOf(name: string, hasMarks: boolean): string {
+  const { light, dark } = hues[(Object.hasOwn(hueOf, name) ? hueOf[name] : undefined) ?? 'blue'];
+  return sheet(`\n.machine{--hue:${light}}`, `.machine{--hue:${dark}}`) + (hasMarks ? furtherRules : '');
 }
 
 /** The style for a page that has several drawings inline. */
 export function styleSheet(): string {
   const each = (mode: keyof Hue): string => Object.entries(hueOf).map(([name, hue]) => `\n.machine[data-machine="${name}"]{--hue:${hues[hue][mode]}}`).join('');
-  return sheet(each('light'), each('dark'));
+  const others = (mode: keyof Hue): string => `\n.machine{--hue:${hues.blue[mode]}}`;
+  return sheet(others('light') + each('light'), others('dark') + each('dark')) + furtherRules;
 }

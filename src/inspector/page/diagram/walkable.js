@@ -30,7 +30,7 @@ export function walkable(diagram, choose) {
   diagram.addEventListener('focusin', ({ target }) => stopAt(all.find((part) => part === target)));
   diagram.addEventListener('keydown', (event) => {
     const from = all.find((part) => part === document.activeElement);
-    if (from === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (from === undefined || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
     if (event.key === 'Enter' || event.key === ' ') choose(idOf(from));
     else if (event.key.startsWith('Arrow')) nearest(from, all, event.key)?.focus();
     else return;
@@ -45,7 +45,8 @@ export function walkable(diagram, choose) {
       for (const part of all) part.classList.toggle('lit', idOf(part) === id);
       const part = all.find((each) => idOf(each) === id);
       stopAt(part);
-      if (isShown) part?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+      if (isShown)
+        (part?.querySelector(':scope > .name') ?? part)?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     },
   };
 }

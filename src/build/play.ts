@@ -1,0 +1,34 @@
+/** Bundles the code that the inspector's view Play runs in the browser, and writes it to standard output: JSON with the
+ *  text of each module by its name, compressed. Not here: who serves it (src/inspector/http/code.ts). @module */
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { build } from 'vite';
+
+const root = join(import.meta.dirname, '..', '..');
+/** The modules that the page loads by name. */
+const entries = ['src/inspector/play/machines', 'src/inspector/play/server', 'src/stores/memory/memory'];
+
+// Otherwise the bundle would have XState's development build when a test asks for it.
+process.env['NODE_ENV'] = 'production';
+const built = await build({
+  root,
+  configFile: false,
+  logLevel: 'error',
+  // Of Node's own modules ltx needs one, and little of it.
+  resolve: { alias: { events: join(root, 'src/inspector/play/emitter.ts') } },
+  build: {
+    write: false,
+    target: 'esnext',
+    modulePreload: false,
+    copyPublicDir: false,
+    reportCompressedSize: false,
+    rolldownOptions: {
+      input: Object.fromEntries(entries.map((name) => [name, join(root, `${name}.ts`)])),
+      preserveEntrySignatures: 'strict',
+      output: { entryFileNames: '[name].js', chunkFileNames: '[name].js', keepNames: true },
+    },
+  },
+});
+const files = [built].flat().flatMap((result) => ('output' in result ? result.output : []));
+const modules = files.flatMap((file) => (file.type === 'chunk' ? [[file.fileName, file.code]] : []));
+process.stdout.write(gzipSync(JSON.stringify(Object.fromEntries(modules))));

@@ -1,0 +1,42 @@
+/** What `waystate inspect FILE.ts` prints about a module's machines, and its option `--svg`. @module */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DiagramError, Renderer } from '../../export/diagram/renderer.ts';
+import type { OwnMachine } from '../../inspector/own/listing.ts';
+import { done, failed, type Outcome } from '../terminal/outcome.ts';
+import { printable } from '../terminal/printable.ts';
+
+type Machines = ReadonlyMap<string, OwnMachine>;
+
+/** One line for each probable mistake, and for each machine that can't be shown. */
+export function warningsOf(machines: Machines): readonly string[] {
+  return [...machines].flatMap(([name, { outline, findings }]) => {
+    const texts = findings.map(({ kind, state }) => `${state} is ${kind === 'dead end' ? 'a dead end' : kind}`);
+    return ('problem' in outline ? [outline.problem] : texts).map((text) => printable(`${name}: ${text}`));
+  });
+}
+
+/** Writes `NAME.svg` for each machine.
+ *  @returns the paths and the warnings; 1 if a machine can't be drawn or a file can't be written */
+export async function writeDiagrams(machines: Machines, directory: string): Promise<Outcome> {
+  const renderer = new Renderer();
+  const written = new Set<string>();
+  try {
+    mkdirSync(directory, { recursive: true });
+    for (const [name, { model }] of machines) {
+      if (model === undefined) continue;
+      let file = join(directory, `${name.replaceAll(/[^\p{L}\p{N}$_-]/gu, '_')}.svg`);
+      while (written.has(file)) file = file.replace(/\.svg$/, '_.svg');
+      writeFileSync(file, await renderer.svgOf(model));
+      written.add(file);
+    }
+  } catch (error) {
+    if (error instanceof DiagramError) return failed(printable(error.message));
+    return failed(`can't write to ${directory} (${(error as NodeJS.ErrnoException).code ?? 'unknown error'}).`);
+  }
+  const output = [...written, ...warningsOf(machines)].join('\n');
+  const missing = machines.size - written.size;
+  return missing === 0
+    ? done(output)
+    : { ...failed(`${missing} of ${machines.size} machines were not drawn.`), output };
+}

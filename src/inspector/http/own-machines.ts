@@ -1,0 +1,89 @@
+/** What the page asks about the user's machines, and for drawings that are made while the inspector runs. @module */
+import type { AnyStateMachine } from 'xstate';
+import { catalogue } from '../../../machines/catalogue.ts';
+import { collapse } from '../../export/diagram/collapse.ts';
+import { DiagramError, Renderer } from '../../export/diagram/renderer.ts';
+import { modelOf, rootId } from '../../export/model.ts';
+import type { MachineModel } from '../../export/model.ts';
+import { definitionOf, outlineOf } from '../own/definition.ts';
+import { machineName } from '../own/registry.ts';
+import { ownMachine, sheetOf } from '../own/shown.ts';
+import type { MachineSource, OwnDetails, OwnList, OwnMachine } from '../own/listing.ts';
+
+/** So many drawings are kept, so that many cards of one machine cost one layout. */
+const keptDrawings = 50;
+
+/** The machines that a program has handed to the inspector. */
+export function givenMachines(given: Readonly<Record<string, AnyStateMachine>>): MachineSource {
+  const machines = new Map(
+    Object.entries(given).map(([key, { config, implementations }]) => {
+      const outline = outlineOf(() => definitionOf(config, implementations));
+      return [machineName(key), ownMachine(key, outline)];
+    }),
+  );
+  return { machines: () => machines };
+}
+
+export class OwnMachines {
+  readonly #sources: readonly MachineSource[];
+  readonly #renderer = new Renderer();
+  readonly #drawings = new Map<string, Promise<string>>();
+
+  /** @param sources of two different machines with one name, that of the earlier source keeps it */
+  constructor(sources: readonly MachineSource[]) {
+    this.#sources = sources;
+  }
+
+  list(): OwnList {
+    return {
+      machines: [...this.#all()].map(([name, { version, ...rest }]) => ({ name, version, summary: summaryOf(rest) })),
+      notices: this.#sources.flatMap((source) => source.notices?.() ?? []),
+    };
+  }
+
+  details(name: string): OwnDetails | undefined {
+    const machine = this.#all().get(name);
+    if (machine === undefined) return undefined;
+    const { outline, model, findings } = machine;
+    return { outline, findings, ...(model && { sheet: sheetOf(`own/${name}`, model) }) };
+  }
+
+  /** Draws a machine.
+   *  @param address the name of a machine of Waystate, or `own/` and that of the user's
+   *  @param collapsed ids of states
+   *  @throws (rejects) DiagramError if there is no such machine, or it can't be drawn */
+  async drawing(address: string, collapsed: readonly string[]): Promise<string> {
+    const [model, version] = this.#modelAt(address);
+    const key = JSON.stringify([address, version, collapsed.toSorted()]);
+    const drawing = this.#drawings.get(key) ?? this.#renderer.svgOf(collapse(model, new Set(collapsed)));
+    this.#drawings.delete(key);
+    this.#drawings.set(key, drawing);
+    if (this.#drawings.size > keptDrawings) this.#drawings.delete(this.#drawings.keys().next().value ?? '');
+    return drawing;
+  }
+
+  #modelAt(address: string): readonly [MachineModel, string] {
+    const entry = catalogue.find(({ name }) => name === address);
+    if (entry !== undefined) return [modelOf(entry), ''];
+    const { model, outline, version = '' } = this.#all().get(address.replace(/^own\//, '')) ?? {};
+    if (model !== undefined) return [model, version];
+    throw new DiagramError(outline && 'problem' in outline ? outline.problem : 'The inspector has no such machine.');
+  }
+
+  #all(): ReadonlyMap<string, OwnMachine> {
+    const all = new Map<string, OwnMachine>();
+    for (const [wanted, machine] of this.#sources.flatMap((source) => [...(source.machines?.() ?? [])])) {
+      let name = wanted;
+      while (all.has(name) && all.get(name)?.version !== machine.version) name += "'";
+      if (!all.has(name)) all.set(name, machine);
+    }
+    return all;
+  }
+}
+
+function summaryOf({ model, findings }: Pick<OwnMachine, 'model' | 'findings'>): string {
+  if (model === undefined) return "can't be shown";
+  const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  const warnings = findings.length === 0 ? [] : [counted(findings.length, 'warning')];
+  return [counted(model.states.filter(({ id }) => id !== rootId).length, 'state'), ...warnings].join(', ');
+}

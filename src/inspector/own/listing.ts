@@ -1,0 +1,37 @@
+/** The user's machines as the inspector keeps them and as its page is told of them. Types only, which the page's
+ *  modules share. @module */
+import type { MachineModel } from '../../export/model.ts';
+import type { MachineSheet } from '../data/sheets.ts';
+import type { Outline } from './definition.ts';
+import type { Finding } from './findings.ts';
+
+/** A user's machine that was read. */
+export interface OwnMachine {
+  /** Differs between machines that differ. */
+  readonly version: string;
+  readonly outline: Outline;
+  /** Missing if the outline is a problem. */
+  readonly model?: MachineModel;
+  readonly findings: readonly Finding[];
+}
+
+/** Has machines of the user, which may change while the inspector runs. */
+export interface MachineSource {
+  /** The machines, by the names that the page shows. */
+  machines?(): ReadonlyMap<string, OwnMachine>;
+  /** Sentences about what the page can't show at present, and why. */
+  notices?(): readonly string[];
+}
+
+/** The answer to `/own-machines.json`, which the page asks again while machines can change. */
+export interface OwnList {
+  readonly machines: readonly { readonly name: string; readonly version: string; readonly summary: string }[];
+  readonly notices: readonly string[];
+}
+
+/** The answer to `/own-machine.json?name=NAME`. A machine has a sheet unless its outline is a problem. */
+export interface OwnDetails {
+  readonly outline: Outline;
+  readonly sheet?: MachineSheet;
+  readonly findings: readonly Finding[];
+}

@@ -1,0 +1,40 @@
+/** Generated machines are drawn completely and legibly, also with collapsed states. @module */
+import { expect, test } from 'vitest';
+import { collapse } from '../../../src/export/diagram/collapse.ts';
+import { crosses, layoutOf } from '../../../src/export/diagram/layout.ts';
+import type { Box } from '../../../src/export/diagram/layout.ts';
+import type { MachineModel } from '../../../src/export/model.ts';
+import { definitionOf } from '../../../src/inspector/own/definition.ts';
+import { ownMachine } from '../../../src/inspector/own/shown.ts';
+import { generated } from './generated.ts';
+
+const overlap = (a: Box, b: Box): boolean =>
+  a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+
+test.each(Array.from({ length: 24 }, (_, index) => index + 1))('machine %i has no label over another', async (seed) => {
+  const { config, implementations } = generated(seed);
+  const whole = ownMachine('m', { definition: definitionOf(config, implementations) }).model as MachineModel;
+  const model = seed % 4 === 0 ? collapse(whole, new Set(['v1', 'v1\\.2'])) : whole;
+  const { states, edges, starts } = await layoutOf(model);
+
+  const texts = [
+    ...states.map((each) => ({ name: each.state.id, ...(each.hasChildren ? each.plate : each) })),
+    ...edges.map(({ source, target, label }) => ({ name: `${source} → ${target}`, ...label })),
+  ];
+  const overlaps = texts.flatMap((a, index) =>
+    texts
+      .slice(index + 1)
+      .filter((b) => overlap(a, b))
+      .map((b) => [a.name, b.name]),
+  );
+  expect(overlaps).toEqual([]);
+  const ways = [...edges, ...starts].map(({ points }) => points);
+  expect(ways.filter((points) => points.length < 2)).toEqual([]);
+  expect(states.filter(({ plate }) => ways.some((way) => crosses(way, plate))).map(({ state }) => state.id)).toEqual(
+    [],
+  );
+  const drawn = [...states.map(({ stays }) => stays), ...edges.map(({ block }) => block)].flatMap(
+    ({ labels }) => labels,
+  );
+  expect(new Set(drawn.map(({ transition }) => transition.id))).toEqual(new Set(model.transitions.map(({ id }) => id)));
+});

@@ -1,0 +1,134 @@
+/** A user's machines in the installed package: `waystate inspect FILE.ts`, its SVG files, and the code that `--listen`
+ *  prints, judged in a real browser. @module */
+import { spawn } from 'node:child_process';
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { nodesOf } from '../../machines/interpreter.ts';
+import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
+import * as shapes from '../inspector/own/shapes.ts';
+import { Project } from './installed.ts';
+
+const command = 'node_modules/waystate/dist/src/cli/main.js';
+let project: Project;
+beforeAll(() => {
+  project = new Project();
+  project.write('shapes.ts', readFileSync(join(import.meta.dirname, '../inspector/own/shapes.ts'), 'utf8'));
+});
+afterAll(() => project.remove());
+
+/** Starts a program for the rest of the test, and gives what it has printed so far. */
+function started(...args: readonly string[]): () => string {
+  const child = spawn(process.execPath, args, { cwd: project.folder, stdio: ['ignore', 'pipe', 'inherit'] });
+  onTestFinished(() => void child.kill());
+  let said = '';
+  child.stdout.on('data', (text: Buffer) => void (said += String(text)));
+  return () => said;
+}
+
+async function inspecting(...args: readonly string[]): Promise<{ address: string; said: () => string }> {
+  const said = started(command, 'inspect', ...args);
+  await expect.poll(said, { timeout: 30_000 }).toMatch(/Read |createActor/);
+  return { address: said().split('\n', 1)[0] ?? '', said };
+}
+
+/** The texts that the browser has set over another text, or outside their box. */
+const illegible = `(() => {
+  const texts = [...document.querySelectorAll('svg.machine text')].map((text) => ({ text, box: text.getBBox() }));
+  const overlap = (a, b) => a.x < b.x + b.width && b.x < a.x + a.width
+    && a.y + 1 < b.y + b.height && b.y + 1 < a.y + a.height;
+  return texts.filter(({ text, box }, index) => {
+    const around = text.closest('.edge')?.querySelector('.plate') ?? text.closest('.state').querySelector('.box');
+    const outer = around.getBBox();
+    const isOutside = box.x < outer.x || box.x + box.width > outer.x + outer.width
+      || box.y + box.height > outer.y + outer.height;
+    return isOutside || texts.slice(0, index).some((other) => overlap(box, other.box));
+  }).map(({ text }) => text.textContent);
+})()`;
+
+describe.runIf(isInstalled)(`package: diagrams${isInstalled ? '' : ' (skipped: no Chromium)'}`, () => {
+  const { open, picture, complaints, origins } = browsing();
+
+  test('ten machines of different shapes are drawn without overlapping labels, offline', async () => {
+    const { address, said } = await inspecting('shapes.ts');
+    const page = await open(address, { viewport: { width: 1440, height: 1000 } });
+    expect(Object.keys(shapes)).toHaveLength(10);
+    for (const [name, machine] of Object.entries(shapes)) {
+      await page.getByRole('link', { name: new RegExp(`^${name}`) }).click();
+      await page.locator(`.diagram svg[data-machine="${name}"]`).waitFor();
+      await picture(page, `shape-${name}`);
+      expect(await page.evaluate(illegible), name).toEqual([]);
+      const drawn = await page.locator('.diagram [data-state]:not([data-state="(root)"])').count();
+      expect(drawn, name).toBe(nodesOf(machine.root as never).length - 1);
+    }
+    expect(said()).toContain('mistakes: stuck is a dead end\nmistakes: forgotten is unreachable');
+    expect([complaints, [...origins]]).toEqual([[], [new URL(address).origin]]);
+  });
+
+  test('--svg writes a file for each, which a browser shows by itself', async () => {
+    const { code, stderr } = await project.run(process.execPath, command, 'inspect', 'shapes.ts', '--svg', 'out');
+    expect([code, stderr]).toEqual([0, '']);
+    expect(readdirSync(join(project.folder, 'out'))).toHaveLength(10);
+    const page = await open(pathToFileURL(join(project.folder, 'out/names.svg')).href);
+    expect(await page.locator('.name').count()).toBe(5);
+    expect(await page.evaluate(illegible)).toEqual([]);
+  });
+
+  test('the page follows an imported file, and keeps the last version while that has an error', async () => {
+    project.write(
+      'door.ts',
+      `import { createMachine } from 'xstate';\nimport { states } from './states';\n`
+        + `export default createMachine({ id: 'door', initial: 'shut', states });`,
+    );
+    project.write('states.ts', 'export const states = { shut: {} };');
+    const page = await open((await inspecting('door.ts')).address);
+    await page.locator('.diagram [data-state="shut"]').waitFor();
+    project.write('states.ts', "export const states = { shut: { on: { PUSH: 'ajar' } } };");
+    await page
+      .locator('.notices')
+      .getByText(/door\.ts: .*Invalid transition.*ajar/s)
+      .waitFor();
+    expect(await page.locator('.diagram [data-state]').count()).toBe(1);
+    project.write('states.ts', "export const states = { shut: { on: { PUSH: 'ajar' } }, ajar: { type: 'final' } };");
+    await page.locator('.diagram [data-state="ajar"]').waitFor();
+    await page.locator('.notices li').waitFor({ state: 'detached' });
+  });
+
+  test('the code that --listen prints reports 300 actors of the start, whose machine can be played', async () => {
+    const { address, said } = await inspecting('--listen', '--port', '0');
+    const lines = said().match(/^ {2}\S.*$/gm) ?? [];
+    const imports = "import { createActor } from 'xstate';\nimport { player as machine } from './shapes.ts';";
+    project.write('program.ts', [imports, ...lines, ...Array(299).fill(lines.at(-1))].join('\n'));
+    started('program.ts');
+    const page = await open(address);
+    await page.locator('[data-kind="actor"]').getByText('300', { exact: true }).waitFor();
+    await page.getByRole('link', { name: 'Play', exact: true }).click();
+    await page.locator('.play-board [data-state="off"].lit').waitFor();
+    expect(complaints).toEqual([]);
+  });
+
+  test('the reporter runs in a browser', async () => {
+    const { address } = await inspecting('--listen', '--port', '0');
+    const code = await project.bundled(`import { createActor } from 'xstate';
+      import { createReporter } from 'waystate/reporter';
+      import { editor } from './shapes.ts';
+      createActor(editor, createReporter({ url: 'ws://${new URL(address).host}' })).start().send({ type: 'BOLD' });`);
+    expect(/elkjs|["']node:/.exec(code)?.[0]).toBeUndefined();
+    const page = await open(address);
+    await page.evaluate(`(() => { ${code} })()`);
+    await page.locator('.row', { hasText: 'bold.on & italic.off' }).waitFor();
+  });
+});
+
+test('only the thread that draws refers to the layout library', () => {
+  const dist = join(project.folder, 'node_modules/waystate/dist');
+  const files = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.js'));
+  const naming = (pattern: RegExp): string[] =>
+    files.filter((name) => pattern.test(readFileSync(join(dist, name), 'utf8')));
+  expect(naming(/elkjs|org\.eclipse\.elk/)).toEqual(['src/export/diagram/layout.js']);
+  expect(naming(/from "[^"]*\/(layout|draw)\.js"|from '[^']*\/(layout|draw)\.js'/).sort()).toEqual([
+    'src/export/diagram/draw.js',
+    'src/export/diagram/thread.js',
+  ]);
+});
