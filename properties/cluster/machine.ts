@@ -3,7 +3,7 @@
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Node, NodeOrder } from '../../src/cluster/node/node.ts';
 import type { Effect } from '../../src/core/effect.ts';
-import type { Input, Order, StreamId } from '../../src/core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
 import type { StoreReply } from '../../src/core/store/store.ts';
 import type { Network } from './network.ts';
 import { leaseMs } from './database.ts';
@@ -61,7 +61,7 @@ export class Machine {
     this.#join();
   }
 
-  feed(told: Input | Order): void {
+  feed(told: Input | AnyOrder): void {
     this.#run(() => this.#step(told));
   }
 
@@ -197,7 +197,7 @@ export class Machine {
     this.#around.simulation.after(mostMs, () => this.#run(end));
   }
 
-  #step(told: Input | Order | NodeOrder): void {
+  #step(told: Input | AnyOrder | NodeOrder): void {
     const { simulation, network } = this.#around;
     simulation.steps += 1;
     if (told.type === 'stream.lost') this.sockets.delete(told.stream);

@@ -2,7 +2,7 @@
  *  request. A request carries its number in a field of its own, as one of a later release might. @module */
 import type { Effect } from '../../src/core/effect.ts';
 import type { HomeRequest, HomeNotice } from '../../src/core/kernel/shard-request.ts';
-import type { Input, Order } from '../../src/core/input.ts';
+import type { AnyOrder, Input } from '../../src/core/input.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
 import type { StoreRequest } from '../../src/core/store/store.ts';
@@ -13,10 +13,13 @@ import type { Simulation } from './simulation.ts';
 type Operation = Request | HomeRequest | HomeNotice;
 
 /** Stands between a core and its node. */
-export type Between = (told: Input | Order, step: (told: Input | Order) => readonly Effect[]) => readonly Effect[];
+export type Between = (
+  told: Input | AnyOrder,
+  step: (told: Input | AnyOrder) => readonly Effect[],
+) => readonly Effect[];
 
 export function wrapped(core: Core, between: Between): Core {
-  const step = (told: Input | Order, at: number): readonly Effect[] =>
+  const step = (told: Input | AnyOrder, at: number): readonly Effect[] =>
     between(told, (passed) => tell(core, passed, at));
   return { ...core, step, order: step };
 }

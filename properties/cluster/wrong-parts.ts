@@ -4,7 +4,7 @@ import { Node } from '../../src/cluster/node/node.ts';
 import type { ArchivePage } from '../../src/core/store/archive-operations.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { ShardRequest } from '../../src/core/kernel/shard-request.ts';
-import type { Input, Order } from '../../src/core/input.ts';
+import type { AnyOrder, Input } from '../../src/core/input.ts';
 import { contentsOf } from '../world/contents.ts';
 import { Database } from './database.ts';
 import type { Incarnation } from './database.ts';
@@ -12,11 +12,11 @@ import type { Request } from './event.ts';
 import { asking, operationOf } from './tap.ts';
 import type { Between } from './tap.ts';
 
-type Arrival = Extract<Order, { type: 'errand.arrived' }>;
+type Arrival = Extract<AnyOrder, { type: 'errand.arrived' }>;
 
-const isShardRequest = (told: Input | Order, type: ShardRequest['type']): told is Arrival =>
+const isShardRequest = (told: Input | AnyOrder, type: ShardRequest['type']): told is Arrival =>
   told.type === 'errand.arrived' && told.errand.type === type;
-const isSentAgain = (told: Input | Order): told is Arrival =>
+const isSentAgain = (told: Input | AnyOrder): told is Arrival =>
   isShardRequest(told, 'stanza.route') && 'doubtedSince' in told.errand;
 const answerTo = ({ id }: Arrival): Effect => asking(0, { op: 'home.answer', errand: id, reply: null });
 

@@ -15,7 +15,7 @@ export type { CallAnswer, EnteringMessage } from './kernel/observer.ts';
 export type { Groups } from './groups.ts';
 export type { Channel, ConnectFailure, Input, LoginToken, Order, PeerKind, StreamHeader, StreamId } from './input.ts';
 export type { SubscriptionRequest } from './kernel/feature.ts';
-export type { UpgradeStep } from './input.ts';
+export type { AnyOrder, UpgradeStep } from './input.ts';
 export type { Effect, ServerHeader, UserAgent } from './effect.ts';
 export type { Denial, Party, ResourceInSight, Sight } from './watching/sight.ts';
 export type { Standing } from './watching/standing.ts';

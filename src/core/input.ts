@@ -109,8 +109,9 @@ export type Input =
   /** The operator asks the server to say goodbye to every session (RFC 6120 §4.9.3.20). */
   | { readonly type: 'server.stopping' };
 
-/** What a core is asked beside its inputs (`Core.order`). */
-export type Order =
+/** What a core is asked beside its inputs (`Core.order`). Later releases may add orders, so a `switch` needs a
+ *  `default`. */
+export type AnyOrder =
   /** The peer of a stream was written to, and nothing has been heard of it for a while: it is to be asked for a sign of life (RFC 6120 §4.6.1). */
   | { readonly type: 'stream.silent'; readonly stream: StreamId }
   /** The client does not take what was written to it: what is for it had better wait where it can still go elsewhere. */
@@ -140,10 +141,17 @@ export type Order =
   /** Only for a core that is one home of a cluster: another home, or its node, asks something of it. */
   | { readonly type: 'errand.arrived'; readonly id: number; readonly errand: { readonly type: string } };
 
-const orders: ReadonlySet<string> = new Set<Order['type']>([
+/** The orders of release 0.2.0. A program may have a case for each, so none is added. */
+export type Order = Extract<AnyOrder, {
+  readonly type:
+    | 'stream.silent' | 'stream.congested' | 'stream.relieved' | 'stream.unsent'
+    | 'account.removing' | 'password.changed' | 'groups.changed' | 'errand.arrived';
+}>;
+
+const orders: ReadonlySet<string> = new Set<AnyOrder['type']>([
   'stream.silent', 'stream.congested', 'stream.relieved', 'stream.unsent', 'account.removing', 'password.changed',
   'groups.changed', 'config.changed', 'call.made', 'server.starting', 'server.stopped', 'errand.arrived',
 ]);
 
 /** Whether what a core is told is no input. */
-export const isOrder = (told: { readonly type: string }): told is Order => orders.has(told.type);
+export const isOrder = (told: { readonly type: string }): told is AnyOrder => orders.has(told.type);

@@ -10,7 +10,7 @@ import type { CoreConfig } from './config.ts';
 import { withoutDisabled } from './disabled.ts';
 import type { Effect } from './effect.ts';
 import type { AsyncFeature, Feature } from './kernel/feature.ts';
-import type { Order, Input, StreamId } from './input.ts';
+import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
@@ -52,7 +52,7 @@ export interface Core {
   step(input: Input, at: number): readonly Effect[];
   /** Does what it is asked beside its inputs, as `step` takes an input. A core of your own may do without it, or without some of it.
    *  @param at the time, in milliseconds since the epoch */
-  order?(order: Order, at: number): readonly Effect[];
+  order?(order: AnyOrder, at: number): readonly Effect[];
   /** Lets somebody watch, beside whoever watches already.
    *  @returns ends it */
   observe(observer: Observer): () => void;
@@ -138,7 +138,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     if (service !== undefined) addService(kernel, feature.name, service);
   }
   const requestQueue = kernel.home && kernel.notes && new RequestQueue(kernel, kernel.home, kernel.notes);
-  const take = (told: Input | Order, at: number): readonly Effect[] => {
+  const take = (told: Input | AnyOrder, at: number): readonly Effect[] => {
     kernel.at = at;
     kernel.startedAt ??= at;
     kernel.beginStep();
@@ -228,7 +228,7 @@ function containPeer(kernel: Kernel, peer: PeerStream, stream: StreamId): void {
 }
 
 function dispatch(
-  kernel: Kernel, federation: Federation, input: Exclude<Input | Order, { type: 'config.changed' }>,
+  kernel: Kernel, federation: Federation, input: Exclude<Input | AnyOrder, { type: 'config.changed' }>,
 ): void {
   switch (input.type) {
     case 'stream.opened': {

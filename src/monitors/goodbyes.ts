@@ -2,7 +2,7 @@
  *  Not here: the rules themselves (judges/goodbye.ts). @module */
 import { parse } from 'ltx';
 import type { Effect } from '../core/effect.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Transition } from '../core/kernel/observer.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf, presenceOf } from '../judges/presence.ts';
@@ -26,7 +26,7 @@ export class OwnGoodbye implements Watch {
     this.#sessions.moved(transition);
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     this.#sessions.stepped(input, effects);
     if (!this.#sessions.hasGoodbyes && this.#closed.size === 0) return undefined;
     let fault: Fault | undefined;
@@ -83,7 +83,7 @@ export class RoomGoodbyes implements Watch {
     visits.judge.asked(room);
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     this.#sessions.stepped(input, effects);
     if (!this.#sessions.hasGoodbyes) return undefined;
     let fault: Fault | undefined;
@@ -99,7 +99,7 @@ export class RoomGoodbyes implements Watch {
     return fault;
   }
 
-  #read(stream: string, xml: string, input: Input | Order): Fault | undefined {
+  #read(stream: string, xml: string, input: Input | AnyOrder): Fault | undefined {
     const session = this.#sessions.on(stream);
     const visits = session && this.#visits.get(session);
     if (session === undefined || visits === undefined) return undefined;

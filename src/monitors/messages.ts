@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import type { ArchiveEntry } from '../core/store/archive-operations.ts';
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest } from '../core/kernel/shard-request.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision } from '../core/kernel/observer.ts';
 import { parseJid } from '../core/stanzas/jid.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
@@ -96,7 +96,7 @@ export class Messages {
     this.#decisions = [];
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): void {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): void {
     const sessions = this.#sessions;
     sessions.stepped(input, effects);
     if (this.#step === sessions.step) return;
@@ -117,7 +117,7 @@ export class Messages {
     memory.nextLook = this.#step + sessions.size;
   }
 
-  #take(input: Input | Order): void {
+  #take(input: Input | AnyOrder): void {
     if (input.type === 'stream.element' && input.element.name === 'message') {
       this.#noteSent(input.element, input.stream, this.#sessions.on(input.stream));
     } else if (input.type === 'errand.arrived' && input.errand.type === 'stanza.route') {

@@ -2,7 +2,7 @@
  *  and what observers see, and changes nothing. Not here: the theorems (theorems.ts), who is told of a violation
  *  (monitors.ts). @module */
 import type { Effect } from '../core/effect.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 
@@ -37,5 +37,5 @@ export interface Watch {
   paused?(): void;
   /** One step of the core is over.
    *  @param at its time, in milliseconds since the epoch */
-  stepped?(input: Input | Order, effects: readonly Effect[], at?: number): Fault | undefined;
+  stepped?(input: Input | AnyOrder, effects: readonly Effect[], at?: number): Fault | undefined;
 }

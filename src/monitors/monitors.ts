@@ -2,7 +2,7 @@
  *  A monitor that fails itself is taken out, and the core never notices. Not here: what is watched (theorems.ts),
  *  lights and lines of the log (inspector, cli). @module */
 import type { Effect } from '../core/effect.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision, Fate, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { tell } from '../core/traces/recording.ts';
@@ -118,7 +118,7 @@ export class Monitors {
         for (const watched of moving) this.#move(watched, transition);
       },
     });
-    const take = (told: Input | Order, at: number): readonly Effect[] => {
+    const take = (told: Input | AnyOrder, at: number): readonly Effect[] => {
       this.#at = at;
       if (at - this.#second >= 1000 || at < this.#second) this.#beginSecond(core);
       const effects = tell(core, told, at);
@@ -172,7 +172,7 @@ export class Monitors {
   }
 
   /** This is what a busy server does for each message: no function is made for it. */
-  #step(all: readonly Watched[], told: Input | Order, effects: readonly Effect[]): void {
+  #step(all: readonly Watched[], told: Input | AnyOrder, effects: readonly Effect[]): void {
     for (const watched of all) {
       if (watched.isOut) continue;
       try {
@@ -184,7 +184,7 @@ export class Monitors {
     }
   }
 
-  #follow(sessions: Sessions, told: Input | Order, effects: readonly Effect[]): void {
+  #follow(sessions: Sessions, told: Input | AnyOrder, effects: readonly Effect[]): void {
     try {
       sessions.stepped(told, effects);
     } catch {

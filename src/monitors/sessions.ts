@@ -4,7 +4,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../core/effect.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { priorityOf } from '../core/stanzas/stanza.ts';
@@ -80,7 +80,7 @@ export class Sessions {
   readonly #requests = new Set<number>();
   #changing: Session[] = [];
   #lastTransition: Transition | undefined;
-  #lastInput: Input | Order | undefined;
+  #lastInput: Input | AnyOrder | undefined;
   #lastEffects: readonly Effect[] | undefined;
 
   constructor(core: Watched) {
@@ -135,7 +135,7 @@ export class Sessions {
     else if (machine === 'route' && to === 'closed') this.#remove(this.#byJid.get(of));
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): void {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): void {
     if (effects === this.#lastEffects && input === this.#lastInput) return;
     this.#lastInput = input;
     this.#lastEffects = effects;
@@ -146,7 +146,7 @@ export class Sessions {
     this.step += 1;
   }
 
-  #take(input: Input | Order): void {
+  #take(input: Input | AnyOrder): void {
     if (input.type === 'stream.element') {
       if (input.element.name === 'presence') this.#notePriority(input.stream, input.element);
     } else if ('request' in input) {

@@ -3,7 +3,7 @@
  *  @module */
 import type { Effect } from '../core/effect.ts';
 import type { ShardRequest } from '../core/kernel/shard-request.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { Decision, Transition } from '../core/kernel/observer.ts';
 import type { Core } from '../core/server.ts';
 import { OwnGoodbye, RoomGoodbyes } from './goodbyes.ts';
@@ -71,7 +71,7 @@ class OfMessages implements Watch {
     this.#messages.paused();
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     this.#messages.stepped(input, effects);
     return this.#verdict.fault;
   }
@@ -95,7 +95,7 @@ class NothingStranded implements Watch {
     this.#sessions.moved(transition);
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[], at?: number): Fault | undefined {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[], at?: number): Fault | undefined {
     const sessions = this.#sessions;
     sessions.stepped(input, effects);
     if (at !== undefined && Math.abs(at - this.#lookedAt) < CENSUS_INTERVAL_MS + sessions.size) return undefined;
@@ -124,7 +124,7 @@ class NothingLeft implements Watch {
     this.#core = core;
   }
 
-  stepped(input: Input | Order, effects: readonly Effect[]): Fault | undefined {
+  stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     if (input.type === 'stream.opened') this.#isDue = this.#streams.add(input.stream).size > 0;
     if (input.type === 'errand.arrived' && input.errand.type === 'stream.admit')
       this.#isDue = this.#streams.add((input.errand as ShardRequest<'stream.admit'>).stream).size > 0;

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
 import type { AuditEntry } from '../core/kernel/observer.ts';
-import type { Input, Order } from '../core/input.ts';
+import type { AnyOrder, Input } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { networkText } from './address.ts';
 import { Authorities } from './tls/authorities.ts';
@@ -41,7 +41,7 @@ export interface ServerOptions extends Omit<DriverOptions, 'connect'>, Omit<List
   /** How long a stop waits for streams to end in order; `limits.lingerMs` and ten seconds unless given. */
   readonly stopTimeoutMs?: number;
   /** Is handed the driver before any port opens, for a core that has inputs from elsewhere too. */
-  readonly onDriver?: (driver: { readonly streams: number; feed(input: Input | Order): void }) => void;
+  readonly onDriver?: (driver: { readonly streams: number; feed(input: Input | AnyOrder): void }) => void;
 }
 
 /** A server that runs.

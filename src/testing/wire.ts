@@ -2,7 +2,7 @@
  *  as text, and a stream can be cut. Not here: which client is meant (server.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { Input, Order, StreamHeader, StreamId } from '../core/input.ts';
+import type { AnyOrder, Input, StreamHeader, StreamId } from '../core/input.ts';
 import { redacted } from '../core/watching/redaction.ts';
 import type { Driver } from '../runtime/driver/driver.ts';
 import type { Transport } from '../runtime/driver/transport.ts';
@@ -90,7 +90,7 @@ export class Wire implements Driver {
     this.#driver.feed(input);
   }
 
-  feed(input: Input | Order): void {
+  feed(input: Input | AnyOrder): void {
     this.passed += 1;
     const line = 'stream' in input ? this.lines.get(input.stream) : undefined;
     if (line === undefined || !line.isOpen) return this.#driver.feed(input);

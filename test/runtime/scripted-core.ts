@@ -1,7 +1,7 @@
 /** A core that follows a script: it records what it is fed and, where the script says nothing, behaves
  *  like a very small server that sends every element back. @module */
 import type { Effect } from '../../src/core/effect.ts';
-import type { Input, Order } from '../../src/core/input.ts';
+import type { AnyOrder, Input } from '../../src/core/input.ts';
 import type { Core } from '../../src/core/server.ts';
 
 /** What the core answers to an input; undefined leaves it to the small server. */
@@ -12,7 +12,7 @@ export class ScriptedCore implements Pick<Core, 'step'> {
   /** The streams that it was told are silent. */
   readonly silences: string[] = [];
   /** What it asks for a sign of life; a core may be without it. */
-  order?: (order: Order) => readonly Effect[] = (order) => {
+  order?: (order: AnyOrder) => readonly Effect[] = (order) => {
     if (order.type !== 'stream.silent') return [];
     this.silences.push(order.stream);
     return [send(order.stream, alive)];

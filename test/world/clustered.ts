@@ -7,7 +7,7 @@ import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import type { Feature } from '../../src/core/kernel/feature.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
-import type { Input, Order, StreamId } from '../../src/core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
 import { createCore, type Core } from '../../src/core/server.ts';
 import { PRE_AUTH, shardOf } from '../../src/core/shards.ts';
 import type { Store } from '../../src/core/store/store.ts';
@@ -43,7 +43,7 @@ function withNotes(store: Store, notes: Notes): Store {
 function monitored(inner: Core, shard: number): Core {
   if (shard === PRE_AUTH) return inner;
   const { core, violations } = new Monitors(inner);
-  const step = (told: Input | Order, at: number): readonly Effect[] => [
+  const step = (told: Input | AnyOrder, at: number): readonly Effect[] => [
     ...tell(core, told, at),
     ...violations.splice(0).map(({ sentence }): Effect => ({
       type: 'report',
@@ -67,7 +67,7 @@ export class Clustered extends InProcess {
   isLingering = false;
   readonly #edges = new Map<StreamId, string>();
   readonly #requests: (readonly [string, number])[] = [];
-  readonly #told: (readonly [string, Input | Order | NodeOrder])[] = [];
+  readonly #told: (readonly [string, Input | AnyOrder | NodeOrder])[] = [];
   #epoch = 0;
 
   constructor({
@@ -78,7 +78,7 @@ export class Clustered extends InProcess {
     around = monitored,
   }: ClusterOptions = {}) {
     const notes = new Notes();
-    const step = (told: Input | Order): readonly Effect[] => this.#step(told);
+    const step = (told: Input | AnyOrder): readonly Effect[] => this.#step(told);
     super({ config, store: withNotes(memoryStore(), notes), around: (core) => ({ ...core, step, order: step }) });
     this.notes = notes;
     const names = Array.from({ length: nodes }, (_, index) => `n${index}`);
@@ -105,7 +105,7 @@ export class Clustered extends InProcess {
     return this.owners[this.shardOf(bare)] ?? '';
   }
 
-  tell(node: string, told: Input | Order | NodeOrder): void {
+  tell(node: string, told: Input | AnyOrder | NodeOrder): void {
     this.#told.push([node, told]);
     this.feed(wake);
   }
@@ -149,7 +149,7 @@ export class Clustered extends InProcess {
     this.tell(node, { type: 'shard.taken', shard, epoch: (this.#epoch += 1) });
   }
 
-  #step(told: Input | Order): readonly Effect[] {
+  #step(told: Input | AnyOrder): readonly Effect[] {
     if (told !== wake) this.#told.push(...this.#addressed(told));
     const effects: Effect[] = [];
     for (const [name, next] of this.#told) {
@@ -162,7 +162,7 @@ export class Clustered extends InProcess {
     return effects;
   }
 
-  #addressed(told: Input | Order): readonly (readonly [string, Input | Order])[] {
+  #addressed(told: Input | AnyOrder): readonly (readonly [string, Input | AnyOrder])[] {
     const names = [...this.nodes.keys()];
     if ('stream' in told) {
       const edge = this.#edges.get(told.stream) ?? this.edge ?? names[this.#edges.size % names.length] ?? '';

@@ -6,7 +6,7 @@ import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect, ServerHeader } from '../../src/core/effect.ts';
 import type { Feature } from '../../src/core/kernel/feature.ts';
-import type { Order, Channel, Input, PeerKind, StreamId } from '../../src/core/input.ts';
+import type { AnyOrder, Channel, Input, PeerKind, StreamId } from '../../src/core/input.ts';
 import { parseBare } from '../../src/core/stanzas/jid.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
@@ -192,7 +192,7 @@ export class InProcess implements World {
     this.feed({ type: 'timer.fired', timer });
   }
 
-  feed(input: Input | Order): void {
+  feed(input: Input | AnyOrder): void {
     const batch = tell(this.core, input, this.now);
     for (const effect of batch) {
       this.effects.push(effect);

@@ -2,7 +2,7 @@
  *  premises of the theorems. Whatever there is and has not happened is known, too. @module */
 import type { AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
-import type { Input, Order } from '../../../src/core/input.ts';
+import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
 import { statements } from '../check.ts';
@@ -56,7 +56,7 @@ export class Counts {
   };
 
   readonly wrapCore: CoreWrapper = (core) => {
-    const take = (told: Input | Order, at: number): ReturnType<typeof tell> => {
+    const take = (told: Input | AnyOrder, at: number): ReturnType<typeof tell> => {
       bump(this.inputs, told.type);
       return tell(core, told, at);
     };

@@ -9,7 +9,7 @@ import { coreConfigWith, featuresOf, recoveryOf } from '../../../src/cli/serve/s
 import { saslOptionsOf, stopTimeoutOf } from '../../../src/cli/serve/start-runtime.ts';
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
-import type { Input, Order, PeerKind, StreamId } from '../../../src/core/input.ts';
+import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { Credentials } from '../../../src/core/store/store.ts';
@@ -173,7 +173,7 @@ export class Server {
 
   /** The sockets of a killed process still emit events here, which no core may see. */
   #whileRunning(core: Core, beforeStep: () => void): Pick<Core, 'step' | 'order'> {
-    const step = (told: Input | Order, at: number): readonly Effect[] => {
+    const step = (told: Input | AnyOrder, at: number): readonly Effect[] => {
       if (this.state !== 'ended') beforeStep();
       return this.state === 'ended' ? [] : tell(core, told, at);
     };

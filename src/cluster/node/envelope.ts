@@ -4,7 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../core/effect.ts';
 import type { ShardRequest, AuthenticatedStream } from '../../core/kernel/shard-request.ts';
-import type { Input, Order, StreamId } from '../../core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Packed } from '../../core/xml/packed.ts';
 import type { Removal } from '../../core/kernel/observer.ts';
 
@@ -15,7 +15,7 @@ export interface Address {
   readonly epoch: number;
 }
 
-export type StreamInput = Extract<Input | Order, { stream: StreamId }>;
+export type StreamInput = Extract<Input | AnyOrder, { stream: StreamId }>;
 export type StreamEffect = Extract<Effect, { stream: StreamId }>;
 
 /** From the edge to a home. A stream has the id that its edge gave it. */

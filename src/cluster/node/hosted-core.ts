@@ -4,7 +4,7 @@
 import type { Effect } from '../../core/effect.ts';
 import type { ShardRequest, HomeRequest, HomeNotice } from '../../core/kernel/shard-request.ts';
 import { isOrder } from '../../core/input.ts';
-import type { Input, Order, StreamId } from '../../core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
 import { PRE_AUTH } from '../../core/shards.ts';
 import type { StoreReply, StoreRequest } from '../../core/store/store.ts';
@@ -35,7 +35,7 @@ const requestOf = {
 
 const operationOf = (effect: StoreEffect): StoreRequest | HomeRequest | HomeNotice => effect.operation;
 
-const isForPacking = (told: Input | Order): boolean =>
+const isForPacking = (told: Input | AnyOrder): boolean =>
   'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
 
 export class HostedCore {
@@ -144,7 +144,7 @@ export class HostedCore {
     this.feed({ type: 'errand.arrived', id, errand: request });
   }
 
-  feed(told: Input | Order): void {
+  feed(told: Input | AnyOrder): void {
     if (this.#isDropped || (this.state === 'packing' && !isForPacking(told))) return;
     const { at } = this.#context;
     const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);

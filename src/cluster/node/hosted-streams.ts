@@ -1,6 +1,6 @@
 /** The streams of one hosted core: which node has each socket, and the translation between the edges' messages and
  *  the core's inputs and effects. Not here: the other end (edge.ts), the core's life (hosted-core.ts). @module */
-import type { Input, Order, StreamId } from '../../core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { ShardRequest } from '../../core/kernel/shard-request.ts';
 import type { StoreRequest } from '../../core/store/store.ts';
 import { unpack } from '../../core/xml/packed.ts';
@@ -27,7 +27,7 @@ interface HostedStream {
 /** What the streams need of their core. */
 export interface StreamsHost {
   acceptsStreams(): boolean;
-  feed(input: Input | Order): void;
+  feed(input: Input | AnyOrder): void;
   run(request: ShardRequest): void;
   /** Passes a store request on, now that the output before it has left the edge. */
   store(request: number, operation: StoreRequest): void;

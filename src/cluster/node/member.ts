@@ -1,7 +1,7 @@
 /** Binds a node to its cluster and to the event loop: no step without a lease, one frame a turn for each other node,
  *  and deadlines for what the cluster waits for. @module */
 import type { Effect } from '../../core/effect.ts';
-import type { Input, Order } from '../../core/input.ts';
+import type { AnyOrder, Input } from '../../core/input.ts';
 import type { Observer } from '../../core/kernel/observer.ts';
 import type { Cluster, Member } from './cluster.ts';
 import { AdminQueries } from './admin-queries.ts';
@@ -43,7 +43,7 @@ export class RunningMember implements Member {
     });
   }
 
-  step(input: Input | Order, now: number): readonly Effect[] {
+  step(input: Input | AnyOrder, now: number): readonly Effect[] {
     // Where the clocks differ nobody knows which is right. The earlier time does no lasting harm to archives and notes.
     const at = now - (this.#cluster.aheadMs ?? 0);
     if (!this.#isFlushDue) setImmediate(() => this.#flush());
@@ -53,7 +53,7 @@ export class RunningMember implements Member {
     return [...this.node.step({ type: 'node.deposed' }, at), ...this.node.step(told, at)];
   }
 
-  order(order: Order, at: number): readonly Effect[] {
+  order(order: AnyOrder, at: number): readonly Effect[] {
     return this.step(order, at);
   }
 

@@ -3,7 +3,7 @@
  *  which shard (cluster.ts), promises and clocks (member.ts). @module */
 import type { ReloadableConfig } from '../../core/config.ts';
 import type { Effect } from '../../core/effect.ts';
-import type { Input, Order, StreamId } from '../../core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../core/input.ts';
 import type { Observer, Place } from '../../core/kernel/observer.ts';
 import type { WaitingMessage } from '../../core/kernel/wait.ts';
 import type { Census, Core } from '../../core/server.ts';
@@ -60,7 +60,7 @@ export class Node implements Core {
   /** Each observer, with the function that detaches it from each core. */
   readonly #observers = new Map<Observer, WeakMap<Core, () => void>>();
   /** The last order that named groups, which new homes are given. */
-  #groups: Order | undefined;
+  #groups: AnyOrder | undefined;
   /** The keys that have changed since the start, which new homes are given too. */
   #config: ReloadableConfig | undefined;
 
@@ -96,7 +96,7 @@ export class Node implements Core {
     return this.#hosted.get(shard)?.state ?? 'closed';
   }
 
-  step(told: Input | Order | NodeOrder, at: number): readonly Effect[] {
+  step(told: Input | AnyOrder | NodeOrder, at: number): readonly Effect[] {
     const dispatcher = this.#dispatcher;
     dispatcher.at = at;
     dispatcher.effects = [];
@@ -117,7 +117,7 @@ export class Node implements Core {
     return dispatcher.effects;
   }
 
-  order(order: Order, at: number): readonly Effect[] {
+  order(order: AnyOrder, at: number): readonly Effect[] {
     return this.step(order, at);
   }
 
@@ -179,7 +179,7 @@ export class Node implements Core {
     return [...this.#hosted.values()].map(({ core }) => core);
   }
 
-  #dispatch(told: Input | Order | NodeOrder): void {
+  #dispatch(told: Input | AnyOrder | NodeOrder): void {
     const dispatcher = this.#dispatcher;
     if ('stream' in told)
       return this.hasJoined || told.type !== 'stream.opened'

@@ -3,7 +3,7 @@
  *  Not here: what each request does (request-handlers.ts). @module */
 import type { ShardRequest } from '../kernel/shard-request.ts';
 import type { Home } from '../kernel/home.ts';
-import type { Input, Order } from '../input.ts';
+import type { AnyOrder, Input } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
@@ -57,7 +57,7 @@ export class RequestQueue {
   }
 
   /** @returns false for an input that the core handles as it does outside a cluster */
-  take(input: Input | Order): boolean {
+  take(input: Input | AnyOrder): boolean {
     if (input.type !== 'errand.arrived') return this.#home.config.shard === PRE_AUTH && this.#forwardToHome(input);
     const { id, errand: request } = input as Arrival;
     const answer = (reply?: unknown): void => this.#home.tell({ op: 'home.answer', errand: id, reply });
@@ -73,7 +73,7 @@ export class RequestQueue {
   }
 
   /** Forwards an input about an account from the pre-authentication core to the account's home. */
-  #forwardToHome(input: Input | Order): boolean {
+  #forwardToHome(input: Input | AnyOrder): boolean {
     const [kernel, home] = [this.#kernel, this.#home];
     const { shards } = home.config;
     if (input.type === 'sasl.succeeded') {

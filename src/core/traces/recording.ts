@@ -5,7 +5,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { Effect } from '../effect.ts';
 import { isOrder } from '../input.ts';
-import type { Order, Input } from '../input.ts';
+import type { AnyOrder, Input } from '../input.ts';
 import type { Decision, Transition } from '../kernel/observer.ts';
 import { redacted } from '../watching/redaction.ts';
 import type { Redaction } from '../watching/redaction.ts';
@@ -17,7 +17,7 @@ import { TraceError } from './trace.ts';
 import type { TraceStep } from './trace.ts';
 
 /** What a core is told. */
-type Told = Input | Order;
+type Told = Input | AnyOrder;
 
 /** Tells a core something, whichever it is. */
 export const tell = (core: Pick<Core, 'step' | 'order'>, told: Told, at: number): readonly Effect[] => (isOrder(told) ? core.order?.(told, at) ?? [] : core.step(told, at));

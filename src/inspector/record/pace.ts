@@ -1,6 +1,6 @@
 /** What is taken in of a rush: of each stretch of time so many messages, and some more of those who are open on a page;
  *  so that what a look costs does not grow with what happens. Not here: keeping them (fates.ts). @module */
-import type { Input, Order } from '../../core/input.ts';
+import type { AnyOrder, Input } from '../../core/input.ts';
 
 /** How much, of the messages and of one subject, in one stretch of time. A page is not told more at once either. */
 export interface PaceLimits {
@@ -26,7 +26,7 @@ export class Pace {
    *  @param streams of the sessions that are open
    *  @param names of everybody who is; asked once in each stretch
    *  @returns whether its messages may be kept */
-  follow(input: Input | Order, at: number, streams: ReadonlySet<string>, names: () => readonly string[]): boolean {
+  follow(input: Input | AnyOrder, at: number, streams: ReadonlySet<string>, names: () => readonly string[]): boolean {
     const stretch = Math.floor(at / this.#limits.stretchMs);
     if (stretch !== this.stretch) {
       this.stretch = stretch;
@@ -50,7 +50,7 @@ export class Pace {
   }
 
   /** Whether an input is of somebody who is open, or for her. */
-  #concerns(input: Input | Order, streams: ReadonlySet<string>): boolean {
+  #concerns(input: Input | AnyOrder, streams: ReadonlySet<string>): boolean {
     if (this.#watched.size === 0) return false;
     if (input.type !== 'stream.element') return true;
     const { to } = input.element.attrs;

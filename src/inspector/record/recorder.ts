@@ -3,7 +3,7 @@
  *  everywhere; while nobody looks it keeps only failures and stored messages. Not here: how it is kept (entries.ts,
  *  fates.ts), who may look (server.ts), what of it is sent (feed.ts). @module */
 import type { Effect } from '../../core/effect.ts';
-import type { Input, Order } from '../../core/input.ts';
+import type { AnyOrder, Input } from '../../core/input.ts';
 import { tell } from '../../core/traces/recording.ts';
 import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
@@ -188,7 +188,7 @@ export class Recorder {
     return described;
   }
 
-  #step(input: Input | Order, at: number): readonly Effect[] {
+  #step(input: Input | AnyOrder, at: number): readonly Effect[] {
     const { streams } = this.#opened;
     this.#entries.turn(at);
     this.#askDecisions(this.#pace.follow(input, at, streams, () => this.#opened.keys.map((key) => this.roll.get(key)?.name ?? '')));

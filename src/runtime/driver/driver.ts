@@ -7,7 +7,7 @@
  *  listener.ts); every rule of XMPP (src/core). @module */
 import type { Effect } from '../../core/effect.ts';
 import { isOrder } from '../../core/input.ts';
-import type { Input, Order, StreamHeader, StreamId } from '../../core/input.ts';
+import type { AnyOrder, Input, StreamHeader, StreamId } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
 import { tell } from '../../core/traces/recording.ts';
@@ -70,7 +70,7 @@ export interface Driver {
    *  @param asked the name under which the core has asked for it, in place of a new one */
   attach(transport: Transport, named: (stream: StreamId) => void, asked?: StreamId): void;
   /** Steps the core at once or, while a batch is carried out, right after it. Never throws. */
-  feed(input: Input | Order): void;
+  feed(input: Input | AnyOrder): void;
   /** Feeds the header of a peer's stream, with fresh entropy. */
   feedHeader(stream: StreamId, header: StreamHeader): void;
   /** Asks the core to say goodbye, waits until every stream has ended and the store has answered, at
@@ -98,7 +98,7 @@ const destroyedGraceMs = 1_000;
 
 /** An input that waits, and the stream whose input asked for it. */
 interface Waiting {
-  readonly input: Input | Order;
+  readonly input: Input | AnyOrder;
   readonly cause: StreamId | undefined;
 }
 
@@ -146,7 +146,7 @@ class CoreDriver implements StartableDriver {
     return Buffer.from(this.#options.entropy?.(24) ?? freshBytes(48)).toString('base64url');
   }
 
-  feed(input: Input | Order): void {
+  feed(input: Input | AnyOrder): void {
     this.#feed(input, undefined);
   }
 
@@ -184,7 +184,7 @@ class CoreDriver implements StartableDriver {
     this.#onStep = undefined;
   }
 
-  #feed(input: Input | Order, cause: StreamId | undefined): void {
+  #feed(input: Input | AnyOrder, cause: StreamId | undefined): void {
     if (this.#stopped) return this.#onStep?.();
     if (this.#stepping) {
       this.#waiting.push({ input, cause });
@@ -201,7 +201,7 @@ class CoreDriver implements StartableDriver {
     this.#onStep?.();
   }
 
-  #step(input: Input | Order, cause: StreamId | undefined): void {
+  #step(input: Input | AnyOrder, cause: StreamId | undefined): void {
     const at = this.turn.now();
     let effects: readonly Effect[] = [];
     try {
@@ -223,7 +223,7 @@ class CoreDriver implements StartableDriver {
   }
 
   /** A failure of ours ends the stream that it concerns, and no other (RFC 6120 §4.9.3.8). */
-  #fail(error: unknown, input: Input | Order, stream: StreamId | undefined, sentence: string): void {
+  #fail(error: unknown, input: Input | AnyOrder, stream: StreamId | undefined, sentence: string): void {
     this.#options.log.error({ err: error, stream, inputType: input.type }, sentence);
     if (stream === undefined || input.type === 'stream.lost') return;
     // Failing at the error itself leaves nothing that could be said to the peer.
@@ -241,6 +241,6 @@ class CoreDriver implements StartableDriver {
 }
 
 /** The stream that an input is about or, for a reply or a timer, the one that asked for it. */
-function causeOf(input: Input | Order, cause: StreamId | undefined): StreamId | undefined {
+function causeOf(input: Input | AnyOrder, cause: StreamId | undefined): StreamId | undefined {
   return cause ?? ('stream' in input ? input.stream : undefined);
 }

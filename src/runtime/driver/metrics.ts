@@ -2,7 +2,7 @@
  *  read. No address, and nothing that a peer has chosen, is in it: labels come from short lists. Not here: who asks for it. @module */
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { Effect } from '../../core/effect.ts';
-import type { Order, Input } from '../../core/input.ts';
+import type { AnyOrder, Input } from '../../core/input.ts';
 import type { Core } from '../../core/server.ts';
 
 /** One number, and of what it is.
@@ -120,12 +120,12 @@ export class Metrics {
 
   /** A step of the core.
    *  @internal */
-  step(input: Input | Order, effects: readonly Effect[]): void {
+  step(input: Input | AnyOrder, effects: readonly Effect[]): void {
     this.#received(input);
     for (const effect of effects) this.#ordered(effect);
   }
 
-  #received(input: Input | Order): void {
+  #received(input: Input | AnyOrder): void {
     switch (input.type) {
       case 'stream.opened':
         return this.#add('waystate_streams_opened_total', input.peer ?? 'client');
