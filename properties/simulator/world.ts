@@ -71,10 +71,10 @@ export class World implements DeviceHost {
   readonly logins: Login[] = [];
   /** Every connection of a client or a scripted peer. */
   readonly streams: ClientStream[] = [];
-  /** By `id`: each message, each time that somebody has read it, and the reader of each error for it. */
+  /** By `id`: each message, each time that somebody has read it, and each error for it that a client has read. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, Session[]>();
+  readonly bounces = new Map<string, { readonly error: Element; readonly session: Session }[]>();
   /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
   readonly reportedBounces = new Map<string, string>();
   readonly reports = new Reports();
@@ -208,7 +208,9 @@ export class World implements DeviceHost {
 
   /** Whether a session has gone on through the end of its server's process (`resumption.acrossRestarts`). */
   isSaved({ stream, counts, jid }: Session): boolean {
-    if (this.config.resumption?.acrossRestarts !== true || counts?.id === undefined) return false;
+    if (this.config.resumption?.acrossRestarts !== true || counts === undefined) return false;
+    // A client that has not read `<enabled/>` may have a resumable session all the same.
+    if (counts.isEnabled && counts.id === undefined) return false;
     return this.conditions.happened(['crash'], jid, stream.openedAt) === undefined;
   }
 
@@ -297,7 +299,7 @@ export class World implements DeviceHost {
     if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
       const wasAvailable = session.priority !== undefined && !session.hasOptedOut;
       append(this.readings, sent.id, { ...heard, session, at: this.loop.now, wasAvailable });
-    } else if (heard.how === 'live') append(this.bounces, sent.id, session);
+    } else if (heard.how === 'live') append(this.bounces, sent.id, { error: heard.message, session });
   }
 }
 

@@ -104,7 +104,7 @@ export const once: Theorem = {
           const first = live.slice(0, index).find(isRepeat);
           check(first && `${describe(message)} is read by ${first.session.jid}, and again by ${again.session.jid}`);
         }
-        const bounces = world.bounces.get(id) ?? [];
+        const bounces = (world.bounces.get(id) ?? []).map(({ session }) => session);
         if (bounces.length === 0 || target !== 'account' || !world.conditions.isReliable(from.jid, to, sentAt))
           continue;
         // An error that its reader has not acknowledged is kept for the account, like a message.

@@ -94,7 +94,7 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
 /** What clients have read that contradicts a fate.
  *  @param unread the ids of messages that a dead socket had accepted */
 function contradictionOf(world: World, message: Message, fate: Fate, unread: Set<string>): string | undefined {
-  const conditions = (world.bounces.get(message.id) ?? []).map((error) => conditionOf(error.getChild('error')));
+  const conditions = (world.bounces.get(message.id) ?? []).map(({ error }) => conditionOf(error.getChild('error')));
   const readings = readingsOf(world, message).filter(({ how }) => how !== 'archive');
   const live = readings.filter(({ how }) => how === 'live');
   // An occupant's client may refuse what a room has accepted.
