@@ -359,6 +359,10 @@ export interface ServerSettings {
         /** For how many seconds a client can resume its session, unless the client asks for another time. Until
          *  then, other users don't see that the client is disconnected. Default: `600`. */
         readonly seconds?: number | undefined;
+        /** Save the sessions that can be resumed, and the rooms, when the server stops in order. Clients resume
+         *  them after the next start, and their contacts and rooms notice nothing. With false, a stop ends every
+         *  session. A node that leaves a running cluster hands its sessions over in any case. Default: `false`. */
+        readonly acrossRestarts?: boolean | undefined;
         /** The longest time that a client can ask for, in seconds. With 0, clients can't resume their sessions.
          *  Default: `3600`. */
         readonly longestSeconds?: number | undefined;
