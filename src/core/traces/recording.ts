@@ -41,7 +41,7 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
   const sealedRequests = new Set<number>();
   const leave = core.observe({
     onTransition: (transition) => void transitions.push(redacted(transition, redaction) as Transition),
-    onDecision: (decision) => void decisions.push(redacted(decision, redaction) as Decision),
+    onDecision: (decision) => void decisions.push(redacted(forTrace(decision), redaction) as Decision),
   });
   const take = (told: Told, at: number): readonly Effect[] => {
     if (isOver) return tell(core, told, at);
@@ -162,4 +162,12 @@ const labelOf = (input: Told): string => (labels[input.type] as (input: Told) =>
 
 function sentBy({ name, attrs: { type, to } }: Element): string {
   return [name, ...(type === undefined ? [] : [type]), ...(to === undefined ? [] : ['to', to])].join(' ');
+}
+
+/** A trace has no items of privacy lists in its decisions: a replay compares them with those that 0.2.0 recorded. */
+function forTrace(decision: Decision): Decision {
+  const routes = decision.routes.map(({ jid, isDraining, hasOptedOut, isAvailable, priority }) => {
+    return { jid, isDraining, hasOptedOut, isAvailable, priority };
+  });
+  return { ...decision, routes };
 }
