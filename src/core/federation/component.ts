@@ -15,6 +15,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { PeerStream } from '../kernel/wiring.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../kernel/observer.ts';
+import type { WaitingMessage } from '../kernel/wait.ts';
 import { REDACTED } from '../watching/redaction.ts';
 import { reject, rejectUnprocessed, settle } from '../messages/fate.ts';
 import type { Service } from '../kernel/service.ts';
@@ -86,6 +87,10 @@ export class ComponentStream implements PeerStream {
     for (const effect of stepComponent.initialEffects) this.#perform(effect);
   }
 
+  waitingMessages(): Iterable<WaitingMessage> {
+    return this.#inbox.waitingMessages();
+  }
+
   get place(): Place {
     return { machine: 'component', of: this.#stream, state: this.#state.value, waiting: this.#inbox.waiting };
   }
@@ -135,6 +140,7 @@ export class ComponentStream implements PeerStream {
 
   #receive(element: Element): void {
     this.#inbox.take({
+      stanza: this.#state.value === 'established' ? element : undefined,
       isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#process(element),
       failed: () => rejectUnprocessed(this.#kernel, element),

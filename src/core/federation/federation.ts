@@ -52,9 +52,10 @@ export class Federation {
     for (const { place } of this.#streams.values()) yield place;
   }
 
-  /** The messages that wait for other servers. */
+  /** The messages that wait for other servers, and those of other servers and components that wait here. */
   *waitingMessages(): Generator<WaitingMessage> {
     for (const link of this.#links.values()) yield* link.waitingMessages();
+    for (const stream of this.#streams.values()) yield* stream.waitingMessages();
   }
 
   /** Takes in a stream that another server or a component has opened. */

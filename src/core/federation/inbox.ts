@@ -8,6 +8,8 @@ import type { StreamId } from '../input.ts';
 import { isForStore } from '../messages/reach.ts';
 import { OrderedQueue, hasRoomForWrite } from '../ordered-queue.ts';
 import type { QueueState } from '../ordered-queue.ts';
+import type { WaitingMessage } from '../kernel/wait.ts';
+import { messageNameOf } from '../messages/report.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import type { Lanes } from './lanes.ts';
@@ -22,6 +24,8 @@ export function keepsItsOrder(kernel: Kernel, stanza: Element): boolean {
 export interface Turn {
   /** The domain that has sent it, where the peer may speak for it. */
   readonly domain?: string | undefined;
+  /** The stanza, for observers; only where the peer may speak for its sender. */
+  readonly stanza?: Element | undefined;
   /** It is a message for the store as things stand. */
   isForStore(): boolean;
   begin(): Task | undefined;
@@ -59,6 +63,14 @@ export class Inbox implements QueueState<Turn> {
   /** How much waits. */
   get waiting(): number {
     return this.queue.length;
+  }
+
+  /** The messages among what waits. */
+  *waitingMessages(): Generator<WaitingMessage> {
+    for (const { stanza } of this.queue) {
+      if (stanza?.name !== 'message') continue;
+      yield { ...messageNameOf(stanza, ''), since: undefined, wait: { code: 'sender-queue' } };
+    }
   }
 
   /** Processes something now, or once what came before is done with. */

@@ -19,10 +19,10 @@ import { unpack } from '../xml/packed.ts';
 type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardRequest };
 
 /** All waiting messages of a core. Those come first that may wait for long, since a caller may stop early.
- *  @param outbound those that wait for other servers */
-export function* waitingMessagesIn(kernel: Kernel, outbound: Iterable<WaitingMessage>): Generator<WaitingMessage> {
+ *  @param federated those to and from other servers and components */
+export function* waitingMessagesIn(kernel: Kernel, federated: Iterable<WaitingMessage>): Generator<WaitingMessage> {
   for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
-  yield* outbound;
+  yield* federated;
   for (const account of kernel.accounts.values()) if (account.backlog !== undefined) yield* heldFor(account);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
   for (const request of kernel.pendingRequests()) yield* carriedBy(request);

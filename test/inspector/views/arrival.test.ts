@@ -1,9 +1,12 @@
 /** What the inspector lists for messages that wait in the core or end there, and what it keeps while nobody looks. Not
  *  here: the page (browser/browser-arrival.long.test.ts), random histories (properties/simulator). @module */
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { defaultFederation, StanzaError, standardFeatures } from '../../../src/core/index.ts';
-import type { CoreConfig, Feature } from '../../../src/core/index.ts';
+import type { Core, CoreConfig, Feature } from '../../../src/core/index.ts';
+import { recorded } from '../../../src/core/traces/recording.ts';
+import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import { Recorder, recorderLimits } from '../../../src/inspector/record/recorder.ts';
 import { codes } from '../../../src/inspector/views/reason-text.ts';
 import { listOf, queryOf } from '../../../src/inspector/views/view.ts';
@@ -13,11 +16,16 @@ let world: InProcess;
 let recorder: Recorder;
 afterEach(() => world?.dispose());
 
-async function begin(config: Partial<CoreConfig> = {}, features: readonly Feature[] = []) {
+async function begin(
+  config: Partial<CoreConfig> = {},
+  features: readonly Feature[] = [],
+  inner = (core: Core) => core,
+) {
   world = new InProcess({
     config: { archive: {}, ...config },
     features: [...standardFeatures, ...features],
-    around: (core) => (recorder = new Recorder(core, { keepBodies: false }, { ...recorderLimits, fates: 5 })).core,
+    around: (core) =>
+      (recorder = new Recorder(inner(core), { keepBodies: false }, { ...recorderLimits, fates: 5 })).core,
   });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   return world.connect('romeo', 'orchard');
@@ -99,6 +107,38 @@ test('a component that is away, and an extension that refuses', async () => {
   romeo.send(chat('x@gate.localhost', 'a') + chat('juliet@localhost', 'b'));
   expect(await rows()).toEqual(['a bounced component-offline', 'b bounced extension']);
   expect(await texts()).toContain('The extension filter has stopped it: "Hush."');
+});
+
+test("a component's message waits behind its earlier stanza", async () => {
+  await begin({ components: [{ domain: 'gate.localhost', secret: 's' }] });
+  let heard = '';
+  const end = { write: (text: string) => void (heard += text), startTls() {}, disconnect() {} };
+  const channel = { secure: true, startTls: false, tlsRequired: false, mechanisms: [], channelBindings: [] };
+  const stream = world.join(end, channel, 'component');
+  const namespaces = 'xmlns="jabber:component:accept" xmlns:stream="http://etherx.jabber.org/streams"';
+  world.hear(stream, `<stream:stream ${namespaces} to="gate.localhost">`);
+  const proof = createHash('sha1').update(`${/ id="([^"]+)"/.exec(heard)?.[1]}s`);
+  world.hear(stream, `<handshake>${proof.digest('hex')}</handshake>`);
+  world.isStoreHeld = true;
+  const messages = chat('romeo@localhost', 'a') + chat('romeo@localhost', 'b', 'headline');
+  world.hear(stream, messages.replaceAll('<message', '<message from="gate.localhost"'));
+  expect(await rows()).toEqual(['a waiting store', 'b waiting sender-queue']);
+  await world.releaseStore();
+  expect(await rows()).toEqual([]);
+});
+
+test("one session's list denies a message that another gets; a trace keeps the decision as 0.2.0 did", async () => {
+  const steps: TraceStep[] = [];
+  const romeo = await begin({}, [], (core) => recorded(core, (step) => steps.push(step) > 0, { keepBodies: false }));
+  const [phone] = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'desk')];
+  const set = (xml: string) => `<iq type="set" id="p"><query xmlns="jabber:iq:privacy">${xml}</query></iq>`;
+  phone.send(set('<list name="quiet"><item action="deny" order="2"/></list>') + set('<active name="quiet"/>'));
+  await world.settle();
+  recorder.begin(world.now);
+  romeo.send(chat('juliet@localhost', 'a'));
+  expect(await texts()).toContain('juliet@localhost/phone is not eligible: item 2 of the privacy list "quiet"');
+  const routes = steps.flatMap(({ decisions = [] }) => decisions).flatMap((decision) => decision.routes);
+  expect(routes.map((route) => Object.keys(route).length)).toEqual([5, 5]);
 });
 
 test('messages without an id are told apart by their order', async () => {

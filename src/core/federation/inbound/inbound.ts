@@ -15,6 +15,7 @@ import { markLanguage } from '../../stanzas/language.ts';
 import { signOfLifeFor } from '../../stanzas/ping.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Place } from '../../kernel/observer.ts';
+import type { WaitingMessage } from '../../kernel/wait.ts';
 import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { Task } from '../../store/task.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
@@ -64,6 +65,10 @@ export class Inbound implements PeerStream, Resumable {
     this.#inbox = new Inbox(kernel, stream, host.lanes);
     kernel.peers.set(stream, this);
     for (const effect of stepPeer.initialEffects) this.#perform(effect);
+  }
+
+  waitingMessages(): Iterable<WaitingMessage> {
+    return this.#inbox.waitingMessages();
   }
 
   get place(): Place {
@@ -164,8 +169,10 @@ export class Inbound implements PeerStream, Resumable {
     if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
+    const maySpeak = this.#stream.proofs.maySpeak({ from, to });
     this.#inbox.take({
-      domain: this.#stream.proofs.maySpeak({ from, to }) ? from : undefined,
+      domain: maySpeak ? from : undefined,
+      stanza: maySpeak ? element : undefined,
       isForStore: () => keepsItsOrder(this.#kernel, element),
       begin: () => this.#receiveStanza(element),
       failed: () => rejectUnprocessed(this.#kernel, element),

@@ -2,6 +2,7 @@
  *  6120 §8.1. Not here: streams that it has opened itself (inbound.ts), their order (inbox.ts). @module */
 import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../../machines/vocabulary.ts';
+import type { WaitingMessage } from '../../kernel/wait.ts';
 import { rejectUnprocessed } from '../../messages/fate.ts';
 import type { StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -35,6 +36,10 @@ export class LinkInbox {
     this.#inbox = new Inbox(kernel, stream, host.lanes);
   }
 
+  waitingMessages(): Iterable<WaitingMessage> {
+    return this.#inbox.waitingMessages();
+  }
+
   /** Takes a stanza. The other server may speak for the domain that the link leads to, and for no other, as on a stream
    *  that it has opened itself (RFC 6120 §8.1.1.2, §8.1.2.2).
    *  @param lang of what does not say which
@@ -51,6 +56,7 @@ export class LinkInbox {
     markLanguage(stanza, lang);
     this.#inbox.take({
       domain: from.domain,
+      stanza,
       isForStore: () => keepsItsOrder(this.#kernel, stanza),
       begin: () => {
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;

@@ -45,7 +45,7 @@ export class LinkStream implements CountedStream {
   readonly #pair: Pair;
   readonly #owner: LinkStreamOwner;
   /** What the other server sends over it. */
-  readonly #inbox: LinkInbox;
+  readonly inbox: LinkInbox;
   /** What the connection is, once it is there. */
   #channel: Channel | undefined;
   /** The peer has been found to be who it ought to be, and not at fault since: what it sends is taken, also what it has sent
@@ -69,7 +69,7 @@ export class LinkStream implements CountedStream {
     this.#pair = { from: owner.from, to: owner.to };
     this.id = id;
     this.management = new LinkManagement(kernel, this, lost);
-    this.#inbox = new LinkInbox(kernel, host, owner.to, id);
+    this.inbox = new LinkInbox(kernel, host, owner.to, id);
   }
 
   /** The peer is who it ought to be. */
@@ -242,7 +242,7 @@ export class LinkStream implements CountedStream {
   }
 
   #receive(stanza: Element): undefined {
-    const fault = this.#inbox.take(stanza, this.#lang, this.management.counts?.receive());
+    const fault = this.inbox.take(stanza, this.#lang, this.management.counts?.receive());
     if (fault !== undefined) this.fail(streamErrorXml(fault));
   }
 }

@@ -83,12 +83,13 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     return { machine: 'link', of: this.name, state: this.#state.value, waiting: this.#queue.length };
   }
 
-  /** The messages that the other server has not acknowledged, and those that wait for the link. */
+  /** The messages that the other server has not acknowledged, that wait for the link, or that came over it. */
   *waitingMessages(): Generator<WaitingMessage> {
     const domain = this.to;
     const counts = this.#stream?.management.unacknowledged ?? this.#lost;
     yield* waitingAmong(counts?.sentBy(this.#queue) ?? [], { code: 'server-acknowledgement', domain });
     yield* waitingAmong(this.#queue.stanzas, { code: 'link', domain, state: pathOf(this.#state.value) });
+    yield* this.#stream?.inbox.waitingMessages() ?? [];
   }
 
   get isUp(): boolean {
