@@ -68,7 +68,7 @@ export const preparedBareOf = (address = ''): string => parseJid(address)?.bare 
 
 /** Whether an error answers a message (RFC 6120 §8.3.1). Without an `id` only the server's own bounce is certain. */
 export function isAnswerTo(error: Fate, { fate, error: earlier, request }: FateEntry): boolean {
-  if (fate.id !== error.id || fate.type === 'error' || earlier !== undefined || request !== undefined) return false;
-  if (fate.id === undefined && fate.fate !== 'bounced') return false;
+  if (fate.id !== error.id || fate.type === 'error' || request !== undefined) return false;
+  if (fate.id === undefined && (fate.fate !== 'bounced' || earlier !== undefined)) return false;
   return fate.from === error.to && preparedBareOf(fate.to) === preparedBareOf(error.from);
 }

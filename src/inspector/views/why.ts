@@ -42,8 +42,9 @@ export function answerSteps(error: Fate): readonly Reason[] {
 /** Whether the sender has got an error. */
 export function wayBack({ fate, to, reason }: Fate): Reason {
   const why = reason === undefined ? '' : ` ${reasonWording(reason, to)[1]}`;
-  const hasArrived = fate === 'delivered' || fate === 'routed';
-  const text = hasArrived ? `The error was ${fate} to ${to}.` : `The error did not reach ${to}.${why}`;
+  const got = { delivered: 'delivered to', routed: 'routed to', stored: 'stored for' };
+  const hasArrived = fate !== 'bounced' && fate !== 'dropped';
+  const text = hasArrived ? `The error was ${got[fate]} ${to}.` : `The error did not reach ${to}.${why}`;
   return { step: 'error', text, spec: '' };
 }
 
