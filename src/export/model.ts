@@ -38,6 +38,8 @@ export interface MachineTransition {
   readonly target: string | undefined;
   /** The targets after the first, in other parallel regions. */
   readonly moreTargets?: readonly string[];
+  /** Whether a drawing lists it in its source state although it leads to another. */
+  readonly isListed?: boolean;
   /** Named actions in order: effects, and what is noted in the context. */
   readonly effects: readonly string[];
   readonly spec: string;

@@ -3,9 +3,11 @@
  *  state as it is stands in a list inside the state. @module */
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from 'elkjs/lib/elk-api.js';
+import { options, plainOptions, quickOptions } from './elk-options.ts';
 import { blockOf, faces } from './label.ts';
 import type { Block } from './label.ts';
 import type { MachineModel, MachineState, MachineTransition } from '../model.ts';
+import { withoutLongEdges } from './long-edges.ts';
 import { shortened, widthOf, wrap } from './text.ts';
 
 /** A rectangle on the sheet, in pixels. */
@@ -72,7 +74,8 @@ export const MARGIN = 7;
 const LARGE = 120;
 
 /** Computes the places; the same machine always has the same. */
-export async function layoutOf(model: MachineModel): Promise<Layout> {
+export async function layoutOf(whole: MachineModel): Promise<Layout> {
+  const model = withoutLongEdges(whole);
   const stays = Map.groupBy(model.transitions.filter(isStay), ({ source }) => source);
   const plates = new Map(model.states.map((state) => [state.id, plateOf(state, stays.get(state.id) ?? [])]));
   const most = model.states.length < MANY_STATES ? MOST_ON_EDGE.few : MOST_ON_EDGE.many;
@@ -155,39 +158,6 @@ async function placed(parts: Parts, choices: readonly Options[]): Promise<Layout
   };
 }
 
-const options = {
-  'elk.algorithm': 'layered',
-  'elk.direction': 'DOWN',
-  'elk.hierarchyHandling': 'INCLUDE_CHILDREN',
-  'elk.edgeRouting': 'ORTHOGONAL',
-  'elk.json.shapeCoords': 'ROOT',
-  'elk.json.edgeCoords': 'ROOT',
-  'elk.padding': '[top=24,left=24,bottom=24,right=24]',
-  'elk.spacing.nodeNode': '24',
-  'elk.spacing.edgeNode': '18',
-  'elk.spacing.edgeEdge': '14',
-  'elk.spacing.edgeLabel': '4',
-  'elk.layered.cycleBreaking.strategy': 'MODEL_ORDER',
-  'elk.layered.spacing.nodeNodeBetweenLayers': '34',
-  'elk.layered.spacing.edgeNodeBetweenLayers': '18',
-  'elk.layered.spacing.edgeEdgeBetweenLayers': '14',
-  'elk.layered.considerModelOrder.strategy': 'NODES_AND_EDGES',
-  'elk.layered.nodePlacement.strategy': 'NETWORK_SIMPLEX',
-  'elk.layered.compaction.postCompaction.strategy': 'EDGE_LENGTH',
-  'elk.layered.thoroughness': '40',
-};
-
-const quickOptions = {
-  ...options,
-  'elk.layered.nodePlacement.strategy': 'BRANDES_KOEPF',
-  'elk.layered.nodePlacement.bk.fixedAlignment': 'BALANCED',
-  'elk.layered.compaction.postCompaction.strategy': 'NONE',
-  'elk.layered.considerModelOrder.strategy': 'NONE',
-  'elk.layered.thoroughness': '3',
-};
-
-const plainOptions = { ...quickOptions, 'elk.layered.cycleBreaking.strategy': 'GREEDY' };
-
 /** What stands on a state, and the least room that it needs. */
 interface Plate {
   readonly specs: readonly string[];
@@ -245,9 +215,9 @@ function levelOf(levels: Levels, parent: string | undefined, parts: Parts): ElkN
   });
 }
 
-/** The other states that a transition leads to. */
-const targetsOf = ({ source, target, moreTargets = [] }: MachineTransition): readonly string[] =>
-  target === undefined ? [] : [...new Set([target, ...moreTargets])].filter((each) => each !== source);
+/** The other states to which edges are drawn for a transition. */
+const targetsOf = ({ source, target, moreTargets = [], isListed = false }: MachineTransition): readonly string[] =>
+  target === undefined || isListed ? [] : [...new Set([target, ...moreTargets])].filter((each) => each !== source);
 const isStay = (transition: MachineTransition): boolean => targetsOf(transition).length === 0;
 const nodeOf = (state: string): string => `state:${state}`;
 const dotOf = (state: string): string => `dot:${state}`;

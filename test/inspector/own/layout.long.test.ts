@@ -38,3 +38,12 @@ test.each(Array.from({ length: 24 }, (_, index) => index + 1))('machine %i has n
   );
   expect(new Set(drawn.map(({ transition }) => transition.id))).toEqual(new Set(model.transitions.map(({ id }) => id)));
 });
+
+test('300 states that each lead back to the first are drawn with the longest transitions listed', async () => {
+  const next = (n: number) => [`s${n}`, { on: { NEXT: `s${(n + 1) % 300}`, RESET: 's0' } }];
+  const config = { initial: 's0', states: Object.fromEntries(Array.from({ length: 300 }, (_, n) => next(n))) };
+  const { states, edges } = await layoutOf(ownMachine('m', { definition: definitionOf(config) }).model as MachineModel);
+  expect(edges.filter(({ target }) => target !== 's0')).toHaveLength(299);
+  expect(edges.filter(({ target }) => target === 's0').length).toBeLessThan(50);
+  expect(states[200]?.stays.labels[0]?.spans.map(({ text }) => text)).toEqual(['RESET', '→ s0']);
+});
