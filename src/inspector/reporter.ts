@@ -63,6 +63,7 @@ class Connection {
   /** Whether the inspector has got every message since it was last told the state of all actors. */
   #isCurrent = false;
   #skipped = 0;
+  #pruneAt = 1_000;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isStopped = false;
 
@@ -82,6 +83,7 @@ class Connection {
     const actor = event.actorRef as Actor;
     if (event.type === '@xstate.actor') {
       this.#actors.set(actor.sessionId, new WeakRef(actor));
+      if (this.#actors.size > this.#pruneAt) this.#prune();
       this.#send(() => announcementOf(actor));
     } else if (event.type === '@xstate.event') {
       // XState reports no snapshot of a step that throws.
@@ -149,6 +151,7 @@ class Connection {
     const isComplete = this.#early !== undefined && this.#skipped === 0;
     this.#socket.send(JSON.stringify({ type: '@waystate.reporter', dropped: this.#skipped }));
     for (const text of this.#early ?? []) this.#socket.send(text);
+    this.#prune();
     for (const [sessionId, reference] of isComplete ? [] : this.#actors) {
       const actor = reference.deref();
       if (actor !== undefined) harmless(() => this.#socket.send(JSON.stringify(announcementOf(actor))));
@@ -157,6 +160,16 @@ class Connection {
     this.#early = undefined;
     this.#skipped = 0;
     this.#isCurrent = true;
+  }
+
+  /** Forgets the actors of whose end XState says nothing: those that were collected, or stopped before their start. */
+  #prune(): void {
+    for (const [sessionId, reference] of this.#actors) {
+      const actor = reference.deref();
+      const isGone = actor === undefined || (actor._processingStatus === 2 && statusOf(actor) === 'active');
+      if (isGone) this.#actors.delete(sessionId);
+    }
+    this.#pruneAt = 2 * this.#actors.size + 1_000;
   }
 
   #later(act: () => void): void {

@@ -1,14 +1,14 @@
 /** Machines that somebody advances by hand, one or several together: what each event does, what follows from it in the
  *  others by the table of wires, and the way back. Runs in the browser. Not here: how it is shown
  *  (page/views/play/play-machines.js), a whole server (server.ts). @module */
-import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { Step, Stepper } from '../../../machines/step.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
-import { definedIn, guardOf } from '../../export/model.ts';
 import { sheets, statePath, takenOf } from '../data/sheets.ts';
-import { recheck, senderOf, timersAfter } from './running.ts';
+import { guardsOf } from './refusals.ts';
+import { senderOf, timersAfter } from './running.ts';
 import type { StateSheet, TransitionSheet } from '../data/sheets.ts';
 
 /** An event with its parameters. */
@@ -264,18 +264,6 @@ function beginningOf(machines: readonly Playable[]): Moment {
     timers: new Set(timers),
     taken: [],
   };
-}
-
-/** The guards of the transitions that the active states have for an event. */
-function guardsOf(state: Snapshot, { type }: Sent): readonly string[] {
-  const matches = (descriptor: string): boolean =>
-    type === recheck
-      ? descriptor === ''
-      : descriptor === type
-        || descriptor === '*'
-        || (descriptor.endsWith('.*') && `${type}.`.startsWith(descriptor.slice(0, -1)));
-  const transitions = (state._nodes as AnyStateNode[]).flatMap(definedIn).filter(({ eventType }) => matches(eventType));
-  return [...new Set(transitions.flatMap((transition) => guardOf(transition) ?? []))];
 }
 
 /** The wire of an effect: `endSession` has one for each way in which a stream ends, and its parameter names it. */

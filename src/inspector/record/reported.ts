@@ -23,6 +23,8 @@ interface Program {
   readonly connectedAt: number;
   /** Its running actors, by session id. */
   readonly actors: Map<string, RemoteActor>;
+  /** The children that were announced since their parent's last step, by the parent's session id. */
+  readonly newChildren: Map<string, string[]>;
   /** The last definition that it sent, which is usually that of the next actor too. */
   last?: { readonly text: unknown; readonly machine: ReportedMachine | undefined };
   /** How many of its messages were made before it was connected. */
@@ -74,7 +76,8 @@ export class Reported implements Source {
       // What was noticed of a program is outdated when it starts again.
       if (this.#programs.size === 0) this.#notices.clear();
       this.#joined += 1;
-      const program = { number: this.#joined, connectedAt: Date.now(), actors: new Map(), buffered: 0, isOurs: false };
+      const known = { actors: new Map(), newChildren: new Map(), buffered: 0, isOurs: false };
+      const program = { number: this.#joined, connectedAt: Date.now(), ...known };
       this.#programs.add(program);
       webSocket.on('message', (data) => this.#hearSafely(program, String(data)));
       webSocket.on('error', ({ code }: NodeJS.ErrnoException) => {
@@ -155,9 +158,11 @@ export class Reported implements Source {
     // XState reports the stop of an actor that has ended before.
     if (known === undefined && !isAnnouncement && isLast(said.snapshot)) return;
     if (known === undefined && !isAnnouncement && !program.isOurs) this.#notices.add('unannounced');
-    const isStarted = !isAnnouncement || said.isStarted === true || isLast(said.snapshot);
+    // The snapshot in an announcement of @statelyai/inspect is taken later than the steps that follow it.
+    const isStarted = !isAnnouncement || said.isStarted === true;
     // @statelyai/inspect repeats its buffer after a failed connection.
     if (known !== undefined && !isStarted) return;
+    if (!isAnnouncement) this.#dropUnstarted(program, sessionId);
     const path = isStarted ? pathIn(said.snapshot) : notStarted;
     this.#update(program, sessionId, known ?? this.#meet(program, sessionId, said), path, said);
   }
@@ -174,7 +179,7 @@ export class Reported implements Source {
     actor.path = path;
     actor.data = bounded({ context, output, error });
     if (!program.isOurs) this.#noteLosses([context, output, error, ...Object.values(event)]);
-    if (isLast(said.snapshot)) this.#end(program, sessionId, actor);
+    if (path !== notStarted && isLast(said.snapshot)) this.#end(program, sessionId, actor);
     // Without the transitions it is unknown whether an event that changed no state was ignored.
     const ignored = reported?.length === 0 && from === path && !actor.isOver;
     this.#tell?.(() => ({ ...this.#told(actor), ...(isStep && { step: { event, from, effects: [], ignored } }) }));
@@ -208,7 +213,26 @@ export class Reported implements Source {
     const name = parent === undefined ? called : `${parent.row.guest.name}/${part}`;
     const actor = this.#rows.add(row, name, machine, part);
     program.actors.set(sessionId, actor);
+    if (parent !== undefined) {
+      const siblings = program.newChildren.get(String(said.parentId)) ?? [];
+      program.newChildren.set(String(said.parentId), siblings);
+      siblings.push(sessionId);
+    }
     return actor;
+  }
+
+  /** A parent starts its children within its step. XState creates, and never starts or reports again, an actor whose
+   *  state the same step has left. */
+  #dropUnstarted(program: Program, parentId: string): void {
+    const children = program.newChildren.get(parentId) ?? [];
+    program.newChildren.delete(parentId);
+    for (const sessionId of children) {
+      const child = program.actors.get(sessionId);
+      if (child?.path !== notStarted) continue;
+      this.#dropUnstarted(program, sessionId);
+      this.#end(program, sessionId, child);
+      this.#tell?.(() => this.#told(child));
+    }
   }
 
   #end(program: Program, sessionId: string, actor: RemoteActor): void {

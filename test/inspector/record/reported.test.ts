@@ -10,6 +10,7 @@ import { createConnection } from '../../../machines/connection.ts';
 import { Actors } from '../../../src/inspector/record/actors.ts';
 import { Recorder } from '../../../src/inspector/record/recorder.ts';
 import { Reported } from '../../../src/inspector/record/reported.ts';
+import { createReporter } from '../../../src/inspector/reporter.ts';
 import { startInspector } from '../../../src/inspector/server.ts';
 import type { Inspector } from '../../../src/inspector/server.ts';
 import type { Source } from '../../../src/inspector/record/source.ts';
@@ -111,6 +112,52 @@ describe('actors of other programs', () => {
     ).toContainEqual(['opened', 'Come in!']);
     actor.send({ type: 'LEAVE' });
     await expect.poll(() => list().rows[0]?.isOver).toBe(true);
+    stop();
+  });
+
+  test('waystate/reporter tells of a step that throws, and leaves out a child that is never started', async () => {
+    const { list } = looking(reported);
+    const { inspect, stop } = createReporter({ url });
+    const fail = (): void => {
+      throw new Error('out of order');
+    };
+    const machine = setup({ actors: { child } }).createMachine({
+      id: 'hall',
+      initial: 'idle',
+      states: {
+        idle: { on: { PASS: 'passing', FAIL: { guard: fail as never } } },
+        passing: { invoke: { src: 'child', id: 'front' }, always: 'idle' },
+      },
+    });
+    const actor = createActor(machine, { inspect }).start();
+    actor.subscribe({ error: () => {} });
+    for (const type of ['PASS', 'PASS', 'PASS', 'FAIL']) actor.send({ type });
+    await expect
+      .poll(() => list().rows.map(({ states, isOver }) => [states, isOver]))
+      .toEqual([[{ hall: 'error' }, true]]);
+    stop();
+  });
+
+  test('an actor of @statelyai/inspect that ends at once is one row, without a notice', async () => {
+    const { list } = looking(reported);
+    const { inspect, stop } = createWebSocketInspector({ url });
+    const actor = createActor(door, { inspect: inspect as Observer<InspectionEvent> }).start();
+    for (const type of ['KNOCK', 'LEAVE']) actor.send({ type });
+    await expect
+      .poll(() => list().rows.map(({ states, transitions }) => [states, transitions]))
+      .toEqual([[{ door: 'left' }, 5]]);
+    expect(reported.notices()).toEqual([]);
+    stop();
+  });
+
+  test('the children that do not fit into a row get rows of their own', async () => {
+    const { list } = looking(reported);
+    const { inspect, stop } = createReporter({ url });
+    const invoke = Array.from({ length: 40 }, (_, index) => ({ src: 'child' as const, id: `bell${index}` }));
+    createActor(setup({ actors: { child } }).createMachine({ id: 'tower', invoke }), { inspect }).start();
+    const ringing = () =>
+      list().rows.flatMap(({ states }) => Object.values(states).filter((state) => state === 'rings'));
+    await expect.poll(() => ringing().length).toBe(40);
     stop();
   });
 
