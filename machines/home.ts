@@ -11,8 +11,9 @@ export type HomeEvent =
   | { readonly type: 'work.done' }
   /** The whole server stops: the clients are to leave. */
   | { readonly type: 'drain.requested' }
-  /** The shard goes to another node: the clients are to resume their sessions there. */
-  | { readonly type: 'move.requested' }
+  /** The shard goes to another node: the clients are to resume their sessions there. With `isLast` the whole server
+   *  stops, and they resume after its next start. */
+  | { readonly type: 'move.requested'; readonly isLast?: boolean }
   /** The home is to end, so that the shard can be given up. */
   | { readonly type: 'close.requested' };
 
@@ -20,6 +21,8 @@ export type HomeEvent =
 export interface HomeContext {
   /** Another home will take over the sessions and rooms. */
   readonly isMoving: boolean;
+  /** No home has a successor before the next start, so nothing may wait for one. */
+  readonly isLast?: true;
 }
 
 const meta = { spec: 'DESIGN D13' } as const;
@@ -50,7 +53,7 @@ export const homeMachine = setup({
     quiesce: () => {},
     /** Stores the sessions and rooms for the next home. */
     writeHandoffState: () => {},
-    noteMoving: assign({ isMoving: true }),
+    noteMoving: assign(({ event }) => ({ isMoving: true, ...('isLast' in event && event.isLast && { isLast: true }) })),
   },
   guards: { isMoving: ({ context }) => context.isMoving },
 }).createMachine({

@@ -45,8 +45,9 @@ export const HANDOFF_KEY = 'luggage';
 /** Notes outlive the process that wrote them. The store carries out the requests about a note in one order with all
  *  other requests about its owner. */
 export interface NoteOperations {
-  /** Stores a note, replacing one with the same owner and key. The owner need not be stored. */
-  'note.write': { request: { readonly shard: number } & Note; reply: null };
+  /** Stores a note, replacing one with the same owner and key. The owner need not be stored. `mayLag` is for the
+   *  node, not the store: other homes may hear of the step before the note is durable. */
+  'note.write': { request: { readonly shard: number; readonly mayLag?: true } & Note; reply: null };
   'note.remove': { request: { readonly shard: number } & Omit<Note, 'text'>; reply: null };
   /** Lists a shard's notes, in any order. */
   'note.list': { request: { readonly shard: number }; reply: readonly Note[] };

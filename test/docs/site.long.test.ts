@@ -99,7 +99,7 @@ describe('site: search', () => {
     ['backup', ['guides/backup.html']],
     ['migration', ['guides/backup.html']],
     ['schema version', ['guides/backup.html']],
-    ['crash', ['explanation/failure-model.html#stanzas-that-a-crash-loses']],
+    ['crash', ['explanation/failure-model.html#restarts-and-crashes']],
     ['4.5.4', ['reference/requirements.html#454-client-processing-of-unavailable-presence']],
     ['Node versions', ['guides/embed.html#what-runs-where']],
     ['custom store', ['guides/store.html']],

@@ -11,6 +11,7 @@ const retryMs = 100;
 /** Who uses a client. */
 export interface User {
   readonly name: string;
+  readonly domain: string;
   nextHost(): string;
   nextResource(): string;
   /** Nothing of the former session holds any more. */
@@ -31,6 +32,8 @@ interface Sent {
 export class Client {
   readonly totals = { sessions: 0, resumed: 0, sentAgain: 0 };
   isOnline = false;
+  /** It doesn't connect, so its session is detached once it has hung up. */
+  isAway = false;
   readonly #user: User;
   #wire: Wire | undefined;
   #session = { id: '', received: 0, acknowledged: 0 };
@@ -49,7 +52,7 @@ export class Client {
   /** Settles when it is stopped. */
   async run(): Promise<void> {
     while (!this.#isStopped) {
-      const wire = (this.#wire = new Wire(this.#user.nextHost(), (line) => this.#user.record(line)));
+      const wire = (this.#wire = new Wire(this.#user.nextHost(), this.#user.domain, (line) => this.#user.record(line)));
       try {
         await this.#logIn(wire);
         if (!(await this.#resume(wire))) await this.#begin(wire);
@@ -58,7 +61,8 @@ export class Client {
         if (!(error instanceof Lost)) throw error;
       }
       this.hangUp();
-      await sleep(retryMs);
+      do await sleep(retryMs);
+      while (this.isAway && !this.#isStopped);
     }
   }
 

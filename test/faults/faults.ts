@@ -1,4 +1,4 @@
-/** What is done to a cluster, and in which rounds. Each fault ends with its repair. @module */
+/** What is done to a server, and in which rounds. Each fault ends with its repair. @module */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Daemon } from './daemon.ts';
 import type { Dice } from './dice.ts';
@@ -67,6 +67,14 @@ export function* schedule(wanted: readonly Kind[], dice: Dice): Generator<readon
   }
 }
 
+/** The faults of a server that is one node or one machine: each round stops or kills it, and every other one also
+ *  stops, kills or pauses the server beside it. */
+export function* restarts(wanted: readonly Kind[], hasPeer: boolean, dice: Dice): Generator<readonly Kind[], never> {
+  const own = wanted.filter((kind) => kind === 'kill' || kind === 'terminate');
+  const ofPeer = hasPeer ? wanted.filter((kind) => kind === 'pause' || own.includes(kind as never)) : [];
+  for (;;) yield [dice.pick(own), ...(ofPeer.length > 0 && dice.pick([true, false]) ? [dice.pick(ofPeer)] : [])];
+}
+
 /** Lets faults begin within one lease, each at another node, and waits for their repair.
  *  @param tell told of each as it begins */
 export async function inflict(
@@ -75,7 +83,7 @@ export async function inflict(
   dice: Dice,
   tell: (fault: string) => void,
 ): Promise<void> {
-  const nodes = dice.shuffle(site.nodes);
+  const nodes = [...dice.shuffle(site.nodes), site.peer];
   const outcomes = await Promise.allSettled(
     round.map(async (kind, index) => {
       const [node, length] = [nodes[index] as Daemon, dice.between(0, 1)];

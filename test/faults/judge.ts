@@ -1,13 +1,16 @@
-/** Judges a cluster by what its clients have seen: each message is acknowledged and heard, for the first time in its
- *  order, again only with the same stanza-id, and is in both archives once; everybody sees those who are there, and
- *  nobody else. @module */
+/** Judges a server by what its clients have seen: each message is acknowledged and heard, for the first time in its
+ *  order, again only with the same stanza-id, and is in both archives once. One between two servers is heard or
+ *  returned, and may be archived twice. What a room has acknowledged is in its archive. Everybody sees those who are
+ *  there, and nobody else. Spec: THEOREMS T11, T15. @module */
 
 interface Letter {
   readonly from: string;
   readonly to: string;
   /** Among all that were written. */
   readonly number: number;
+  readonly isRemote: boolean;
   isAcknowledged: boolean;
+  isReturned?: true;
   /** Of its first hearing. */
   stanzaId?: string;
   /** Its stanza-id, by the owner of the archive. */
@@ -15,23 +18,47 @@ interface Letter {
 }
 
 export class Judge {
-  readonly totals = { written: 0, acknowledged: 0, heard: 0, heardAgain: 0 };
+  readonly totals = { written: 0, acknowledged: 0, heard: 0, heardAgain: 0, remote: 0, returned: 0, inRoom: 0 };
   /** What no waiting mends. */
   readonly violations: string[] = [];
   readonly #letters = new Map<string, Letter>();
   /** Since the last verdict. */
   readonly #open = new Map<string, Letter>();
   readonly #lastHeard = new Map<string, number>();
+  /** What was said in the room since the last verdict, by `id`: whether it is acknowledged, and refused or archived. */
+  readonly #said = new Map<string, { isAcknowledged?: true; isSettled?: true }>();
+  #lastSaid = 0;
 
   /** @returns the `id` of a new message */
-  written(from: string, to: string): string {
-    const letter = { from, to, number: (this.totals.written += 1), isAcknowledged: false, archived: {} };
+  written(from: string, to: string, isRemote = false): string {
+    const letter = { from, to, isRemote, number: (this.totals.written += 1), isAcknowledged: false, archived: {} };
+    if (isRemote) this.totals.remote += 1;
     const id = `${from}-${to}-${letter.number}`;
     for (const letters of [this.#letters, this.#open]) letters.set(id, letter);
     return id;
   }
 
+  /** @returns the `id` of a new message to the room */
+  said(): string {
+    const id = `room-${(this.#lastSaid += 1)}`;
+    this.#said.set(id, {});
+    return id;
+  }
+
+  /** The room has refused a message, or has it in its archive. */
+  settledInRoom(id: string): void {
+    Object.assign(this.#said.get(id) ?? {}, { isSettled: true });
+  }
+
+  returned(id: string, error: string): void {
+    const letter = this.#letters.get(id);
+    if (letter?.isRemote !== true) return void this.violations.push(`${id} has come back: ${error}`);
+    if (letter.isReturned === undefined && letter.stanzaId === undefined) this.totals.returned += 1;
+    letter.isReturned = true;
+  }
+
   acknowledged(id: string): void {
+    Object.assign(this.#said.get(id) ?? {}, { isAcknowledged: true });
     const letter = this.#letters.get(id);
     if (letter?.isAcknowledged !== false) return;
     letter.isAcknowledged = true;
@@ -43,7 +70,8 @@ export class Judge {
     if (letter?.to !== by) return void this.violations.push(`${id} has reached ${by}`);
     if (letter.stanzaId !== undefined) {
       this.totals.heardAgain += 1;
-      if (stanzaId !== letter.stanzaId) this.violations.push(`${id} was heard again with another stanza-id`);
+      if (stanzaId !== letter.stanzaId && !letter.isRemote)
+        this.violations.push(`${id} was heard again with another stanza-id`);
       return;
     }
     const pair = `${letter.from}-${by}`;
@@ -52,6 +80,7 @@ export class Judge {
     else this.#lastHeard.set(pair, letter.number);
     letter.stanzaId = stanzaId;
     this.totals.heard += 1;
+    if (letter.isReturned) this.totals.returned -= 1;
   }
 
   /** An entry of an archive; the same may be read more than once. */
@@ -59,28 +88,34 @@ export class Judge {
     const letter = this.#letters.get(id);
     if (letter === undefined || ![letter.from, letter.to].includes(owner))
       this.violations.push(`${id} has strayed into the archive of ${owner}`);
-    else if ((letter.archived[owner] ??= stanzaId) !== stanzaId)
+    else if ((letter.archived[owner] ??= stanzaId) !== stanzaId && !(letter.isRemote && owner === letter.to))
       this.violations.push(`${id} is in the archive of ${owner} twice`);
   }
 
   /** What is still to happen. */
   owed(): readonly string[] {
-    return [...this.#open].flatMap(([id, { isAcknowledged, stanzaId }]) => {
+    return [...this.#open].flatMap(([id, { isAcknowledged, stanzaId, isReturned }]) => {
       if (!isAcknowledged) return `${id} is not acknowledged`;
-      return stanzaId === undefined ? `${id} was acknowledged, and is not heard` : [];
+      return stanzaId === undefined && !isReturned ? `${id} was acknowledged, and is not heard` : [];
     });
   }
 
-  /** All that is wrong, once the cluster is at rest and the archives are read. */
+  /** All that is wrong, once the server is at rest and the archives are read. */
   verdict(): readonly string[] {
     this.violations.push(...this.owed());
-    for (const [id, { from, to, stanzaId, archived }] of this.#open) {
-      for (const owner of [from, to])
+    for (const [id, { from, to, stanzaId, archived, isRemote, isReturned }] of this.#open) {
+      for (const owner of isReturned ? [from] : [from, to])
         if (!(owner in archived)) this.violations.push(`${id} is not in the archive of ${owner}`);
-      if (stanzaId !== undefined && (archived[to] ?? stanzaId) !== stanzaId)
+      if (stanzaId !== undefined && !isRemote && (archived[to] ?? stanzaId) !== stanzaId)
         this.violations.push(`${id} was heard with another stanza-id than the archive has`);
     }
+    for (const [id, { isAcknowledged, isSettled }] of this.#said) {
+      if (isAcknowledged && !isSettled)
+        this.violations.push(`${id} was acknowledged, and is not in the room's archive`);
+      if (isAcknowledged) this.totals.inRoom += 1;
+    }
     this.#open.clear();
+    this.#said.clear();
     return this.violations;
   }
 }

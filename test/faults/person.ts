@@ -11,6 +11,8 @@ const room = 'garden@rooms.localhost';
 
 export interface PersonOptions {
   readonly name: string;
+  /** Somebody of another domain than `localhost` only chats. */
+  readonly domain: string;
   readonly judge: Judge;
   /** With one resource for all sessions, a late goodbye hides the next session; with a new one for each, a missing
    *  goodbye leaves a ghost. */
@@ -21,6 +23,7 @@ export interface PersonOptions {
 
 export class Person implements User, View {
   readonly name: string;
+  readonly domain: string;
   readonly client = new Client(this);
   readonly sees = new Set<string>();
   /** The last that it has heard in the room. */
@@ -30,11 +33,13 @@ export class Person implements User, View {
   readonly #judge: Judge;
   readonly #keepsResource: boolean;
   #resource = 0;
-  #lastArchived: string | undefined;
-  #isReading = false;
+  /** By the address of an archive, the last entry that was read; below, the archives that are being read. */
+  readonly #lastArchived = new Map<string, string>();
+  readonly #reading = new Set<string>();
 
-  constructor({ name, judge, keepsResource, nextHost, record }: PersonOptions) {
+  constructor({ name, domain, judge, keepsResource, nextHost, record }: PersonOptions) {
     this.name = name;
+    this.domain = domain;
     this.nextHost = nextHost;
     this.record = record;
     this.#judge = judge;
@@ -49,24 +54,36 @@ export class Person implements User, View {
     return `${room}/${this.name}${this.#resource}`;
   }
 
-  write(to: string): void {
-    const id = this.#judge.written(this.name, to);
-    this.client.send(`<message type='chat' to='${to}@localhost' id='${id}'><body>Good night!</body></message>`, id);
+  write({ name, domain }: Person): void {
+    const id = this.#judge.written(this.name, name, domain !== this.domain);
+    this.client.send(`<message type='chat' to='${name}@${domain}' id='${id}'><body>Good night!</body></message>`, id);
   }
 
   sayInRoom(text: string): void {
-    this.client.send(`<message type='groupchat' to='${room}'><body>${text}</body></message>`);
+    const id = this.#judge.said();
+    this.client.send(`<message type='groupchat' to='${room}' id='${id}'><body>${text}</body></message>`, id);
+  }
+
+  /** Makes the room persistent, so that it has an archive. Only its owner succeeds. */
+  keepRoom(): void {
+    const field =
+      "<field var='FORM_TYPE'><value>http://jabber.org/protocol/muc#roomconfig</value></field>"
+      + "<field var='muc#roomconfig_persistentroom'><value>1</value></field>";
+    this.client.send(
+      `<iq type='set' id='keep' to='${room}'><query xmlns='http://jabber.org/protocol/muc#owner'>`
+        + `<x xmlns='jabber:x:data' type='submit'>${field}</x></query></iq>`,
+    );
   }
 
   subscribe(to: string): void {
     this.client.send(`<presence type='subscribe' to='${to}@localhost'/>`);
   }
 
-  /** Shows the judge what is new in its archive (XEP-0313). */
-  readArchive(): Promise<void> {
-    this.#isReading = true;
-    this.#askForPage();
-    return until(() => (this.#isReading ? [`${this.name} can't read the archive`] : []));
+  /** Shows the judge what is new in its archive, or in the room's (XEP-0313). */
+  readArchive(whose: 'own' | 'room' = 'own'): Promise<void> {
+    this.#reading.add(whose);
+    this.#askForPage(whose);
+    return until(() => (this.#reading.has(whose) ? [`${this.name} can't read the archive: ${whose}`] : []));
   }
 
   nextResource(): string {
@@ -79,8 +96,8 @@ export class Person implements User, View {
 
   begun(): void {
     this.client.send('<presence/>');
-    this.#enter();
-    if (this.#isReading) this.#askForPage();
+    if (this.domain === 'localhost') this.#enter();
+    for (const whose of this.#reading) this.#askForPage(whose);
   }
 
   acknowledged(id: string): void {
@@ -90,8 +107,8 @@ export class Person implements User, View {
   received(stanza: Element): void {
     if (stanza.is('presence')) this.#takePresence(stanza);
     else if (stanza.is('message')) this.#takeMessage(stanza);
-    else if (stanza.getChild('fin')?.attrs['complete'] === 'true') this.#isReading = false;
-    else if (stanza.attrs.id === 'archive') this.#askForPage();
+    else if (stanza.getChild('fin')?.attrs['complete'] === 'true') this.#reading.delete(stanza.attrs.id ?? '');
+    else if (this.#reading.has(stanza.attrs.id ?? '')) this.#askForPage(stanza.attrs.id ?? '');
   }
 
   #takePresence({ attrs: { from = '', type } }: Element): void {
@@ -105,16 +122,15 @@ export class Person implements User, View {
     const { id = '', type, from } = message.attrs;
     const result = message.getChild('result');
     if (result !== undefined) {
-      this.#lastArchived = result.attrs.id ?? '';
-      this.#judge.archived(
-        this.name,
-        result.getChild('forwarded')?.getChild('message')?.attrs.id ?? '',
-        this.#lastArchived,
-      );
+      const { id: stanzaId = '' } = result.attrs;
+      const archived = result.getChild('forwarded')?.getChild('message')?.attrs;
+      this.#lastArchived.set(from === room ? 'room' : 'own', stanzaId);
+      if (from === room) this.#judge.settledInRoom(archived?.id ?? '');
+      else if (archived?.type !== 'error') this.#judge.archived(this.name, archived?.id ?? '', stanzaId);
     } else if (type === 'chat') this.#judge.heard(this.name, id, message.getChild('stanza-id')?.attrs.id);
     else if (type === 'groupchat') this.heardInRoom = message.getChild('body')?.getText() ?? this.heardInRoom;
-    else if (type === 'error' && from !== room)
-      this.#judge.violations.push(`${id} has come back: ${String(message.getChild('error'))}`);
+    else if (type === 'error' && from === room) this.#judge.settledInRoom(id);
+    else if (type === 'error') this.#judge.returned(id, String(message.getChild('error')));
   }
 
   #enter(): void {
@@ -125,10 +141,11 @@ export class Person implements User, View {
     );
   }
 
-  #askForPage(): void {
-    const after = this.#lastArchived === undefined ? '' : `<after>${this.#lastArchived}</after>`;
+  #askForPage(whose: string): void {
+    const last = this.#lastArchived.get(whose);
+    const after = last === undefined ? '' : `<after>${last}</after>`;
     this.client.send(
-      `<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'>`
+      `<iq type='set' id='${whose}'${whose === 'room' ? ` to='${room}'` : ''}><query xmlns='urn:xmpp:mam:2'>`
         + `<set xmlns='http://jabber.org/protocol/rsm'><max>250</max>${after}</set></query></iq>`,
     );
   }

@@ -1,11 +1,11 @@
-/** Plays rounds on one cluster: faults while people chat, repair, and the judge. It stops at the first round that is
+/** Plays rounds on one server: faults while people chat, repair, and the judge. It stops at the first round that is
  *  wrong, and keeps the logs. @module */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Client } from './client.ts';
 import { Company } from './company.ts';
 import { Dice } from './dice.ts';
-import { inflict, schedule } from './faults.ts';
+import { inflict, restarts, schedule } from './faults.ts';
 import type { Kind } from './faults.ts';
 import type { Site } from './site.ts';
 
@@ -22,8 +22,8 @@ export async function play(
   { rounds, seed, kinds }: Plan,
 ): Promise<{ readonly isRight: boolean; readonly conclusion: string }> {
   const dice = new Dice(seed);
-  const company = new Company(site.hosts, seed);
-  const coming = schedule(kinds, dice);
+  const company = new Company(site, seed);
+  const coming = site.nodes.length > 1 ? schedule(kinds, dice) : restarts(kinds, site.peer !== undefined, dice);
   let title = 'the start';
   try {
     await site.start();
@@ -61,7 +61,8 @@ function totalsOf({ judge: { totals }, people }: Company): string {
     people.reduce((count, { client }) => count + client.totals[what], 0);
   return (
     `${Math.round(process.uptime())} s: ${totals.acknowledged} acknowledged, `
-    + `${totals.heard} heard, ${totals.heardAgain} heard again, ${sum('sentAgain')} sent again, `
+    + `${totals.heard} heard, ${totals.returned} of ${totals.remote} remote returned, ${totals.inRoom} in the room, `
+    + `${totals.heardAgain} heard again, ${sum('sentAgain')} sent again, `
     + `${sum('resumed')} resumptions, ${sum('sessions') - people.length} new sessions`
   );
 }

@@ -8,7 +8,7 @@ import { missingPrograms } from './needs.ts';
 import { Network } from './network.ts';
 import { play } from './rounds.ts';
 import type { Plan } from './rounds.ts';
-import { Site } from './site.ts';
+import { Site, forms } from './site.ts';
 
 function count(text: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1.');
@@ -18,14 +18,27 @@ function count(text: string): number {
 const command = new Command('npm run faults --')
   .option('--rounds <number>', 'five have each kind of fault once', count, 5)
   .option('--seed <text>', 'decides the faults', '1')
+  .addOption(
+    new Option('--form <name>', 'the server; all but nodes are only stopped and killed')
+      .choices(Object.keys(forms))
+      .default('nodes'),
+  )
+  .option('--remote', 'people of a second server take part')
   .option('--lease-ms <number>', 'nodes.leaseMs; faults last about as long', count, 1_000)
   .addOption(new Option('--kinds <kinds...>', 'the faults').choices(kinds).default(kinds, 'all'))
   .option('--settings <json>', 'further keys for the configuration of the nodes', (text) => JSON.parse(text) as object)
   .option('--before <directory>', 'the first node runs this checkout, such as one of the last release')
   .addOption(new Option('--network <name>').hideHelp());
-const options = command
-  .parse()
-  .opts<Plan & { leaseMs: number; settings?: object; before?: string; network?: string }>();
+const options = command.parse().opts<
+  Plan & {
+    form: keyof typeof forms;
+    remote?: boolean;
+    leaseMs: number;
+    settings?: object;
+    before?: string;
+    network?: string;
+  }
+>();
 
 async function runHere(plan: Plan, network?: Network): Promise<boolean> {
   const site = new Site({ ...options, shards: 6, network });
@@ -56,9 +69,9 @@ async function runInNetwork(): Promise<boolean> {
 
 function run(): Promise<boolean> {
   if (options.network !== undefined) return runHere(options, new Network(options.network));
-  return options.kinds.some(needsNetwork) ? runInNetwork() : runHere(options);
+  return options.form === 'nodes' && options.kinds.some(needsNetwork) ? runInNetwork() : runHere(options);
 }
 
-const missing = missingPrograms();
+const missing = 'nodes' in forms[options.form] ? missingPrograms() : undefined;
 if (missing !== undefined) command.error(missing);
 process.exit((await run()) ? 0 : 1);

@@ -1,5 +1,5 @@
-/** PostgreSQL, NATS and three nodes, each a process that is started as an operator would: on loopback, or on the
- *  machines of a network. @module */
+/** A server whose processes are started as an operator would: PostgreSQL, NATS and three nodes, on loopback or on the
+ *  machines of a network; or one machine with SQLite. Another server may be beside it. @module */
 import { randomBytes, randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,9 +16,18 @@ import { until } from './until.ts';
 const mainOf = (checkout = join(import.meta.dirname, '../..')): string => resolve(checkout, 'src/cli/main.ts');
 
 /** Below those that the system hands out, and each on an address of its own: nobody takes one during a restart. */
-export const ports = { nats: 14_222, c2sTls: 15_223, http: 15_280 } as const;
+export const ports = { nats: 14_222, c2sTls: 15_223, http: 15_280, s2s: 15_269 } as const;
+
+export const PEER_DOMAIN = 'mantua.test';
+
+/** How many nodes each form of the server has, or how many workers. */
+export const forms = { nodes: { nodes: 3 }, node: { nodes: 1 }, workers: { workers: 2 }, process: {} } as const;
 
 export interface SiteOptions {
+  /** Three nodes unless given. */
+  readonly form?: keyof typeof forms;
+  /** A second server, which is one process, federates with this one. */
+  readonly remote?: boolean;
   readonly leaseMs: number;
   /** A multiple of three. */
   readonly shards: number;
@@ -34,8 +43,12 @@ export class Site {
   readonly directory = mkdtempSync(join(tmpdir(), 'waystate-cluster-'));
   readonly leaseMs: number;
   readonly network: Network | undefined;
+  readonly isCluster: boolean;
+  /** These two are started only for a cluster. */
   readonly database: Database;
   readonly nats: Daemon;
+  readonly peer: Daemon | undefined;
+  readonly peerHost: string | undefined;
   readonly nodes: readonly Daemon[];
   /** Of the nodes, in their order. */
   readonly hosts: readonly string[];
@@ -43,14 +56,18 @@ export class Site {
   outage: Promise<void> | undefined;
   readonly #shards: number;
 
-  constructor({ leaseMs, shards, network, settings, before }: SiteOptions) {
+  constructor({ form = 'nodes', remote = false, leaseMs, shards, network, settings, before }: SiteOptions) {
     const { directory } = this;
     const loopback = `127.${randomInt(150, 200)}.${randomInt(256)}`;
     const host = network?.host ?? `${loopback}.1`;
     this.leaseMs = leaseMs;
     this.#shards = shards;
     this.network = network;
-    this.hosts = nodeNames.map((_, index) => network?.hostOf(index) ?? `${loopback}.${index + 2}`);
+    const { nodes: count, workers }: { nodes?: number; workers?: number } = forms[form];
+    const names = nodeNames.slice(0, count ?? 1);
+    this.isCluster = count !== undefined;
+    this.peerHost = remote ? host : undefined;
+    this.hosts = names.map((_, index) => network?.hostOf(index) ?? `${loopback}.${index + 2}`);
     this.database = new Database(host);
     this.nats = new Daemon({
       name: 'nats',
@@ -59,47 +76,45 @@ export class Site {
       ready: 'Server is ready',
     });
     writeFileSync(join(directory, 'secret'), randomBytes(32).toString('hex'), { mode: 0o600 });
-    this.nodes = nodeNames.map((name, index) => {
-      writeFileSync(
-        join(directory, `${name}.json`),
-        JSON.stringify({
-          data: name,
-          host: this.hosts[index],
-          ports: { c2s: false, c2sTls: ports.c2sTls, http: ports.http, https: false },
-          inspector: { port: false },
-          store: this.database.url,
-          nodes: { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs },
-          files: { enabled: false },
-          openRegistration: true,
-          auth: { iterations: 4096 },
-          rooms: { openAfterMs: 0 },
-          ...settings,
-        }),
-      );
-      return new Daemon({
-        name,
-        directory,
-        command: [
-          ...(network?.on(name) ?? []),
-          process.execPath,
-          mainOf(index === 0 ? before : undefined),
-          'serve',
-          '--config',
-          `${name}.json`,
-        ],
-        ready: '"msg":"serving"',
-      });
+    const linkTo = (domain: string, address?: string): object =>
+      remote ? { s2s: { targets: { [domain]: `${address}:${ports.s2s}` } } } : {};
+    this.nodes = names.map((name, index) => {
+      const nodes = { nats: `nats://${host}:${ports.nats}`, name, secretFile: 'secret', shards, leaseMs };
+      const keys = { host: this.hosts[index], ...linkTo(PEER_DOMAIN, host), ...settings };
+      const own = this.isCluster ? { store: this.database.url, nodes } : { workers };
+      return this.#server(name, { ...own, ...keys }, network?.on(name), index === 0 ? before : undefined);
     });
+    this.peer = remote
+      ? this.#server('peer', { domain: PEER_DOMAIN, host, ...linkTo('localhost', this.hosts[0]) })
+      : undefined;
+  }
+
+  /** @param prefix of its command, which puts it on a machine of the network */
+  #server(name: string, keys: object, prefix: readonly string[] = [], checkout?: string): Daemon {
+    const { directory } = this;
+    const { c2sTls, http, s2s } = ports;
+    const config = {
+      data: name,
+      ports: { c2s: false, c2sTls, http, https: false, ...('s2s' in keys && { s2s, s2sTls: false }) },
+      inspector: { port: false },
+      files: { enabled: false },
+      openRegistration: true,
+      auth: { iterations: 4096 },
+      rooms: { openAfterMs: 0 },
+      ...keys,
+    };
+    writeFileSync(join(directory, `${name}.json`), JSON.stringify(config));
+    const command = [...prefix, process.execPath, mainOf(checkout), 'serve', '--config', `${name}.json`];
+    return new Daemon({ name, directory, command, ready: '"msg":"serving"' });
   }
 
   get complaints(): readonly string[] {
-    return [this.nats, ...this.nodes].flatMap(({ complaints }) => complaints);
+    return this.#daemons.flatMap(({ complaints }) => complaints);
   }
 
   async start(): Promise<void> {
-    await this.database.create();
-    await this.nats.start();
-    await Promise.all(this.nodes.map((node) => this.startNode(node)));
+    if (this.isCluster) await this.database.create().then(() => this.nats.start());
+    await Promise.all([...this.nodes.map((node) => this.startNode(node)), this.peer?.start()]);
     await this.untilShared();
   }
 
@@ -118,9 +133,11 @@ export class Site {
   untilShared(): Promise<void> {
     return until(async () => {
       if (this.complaints.length > 0) throw new Error(this.complaints.join('\n'));
+      if (!this.isCluster) return [];
       const owners = [...(await this.#owners()).values()];
-      return nodeNames
-        .filter((name) => owners.filter((owner) => owner === name).length < this.#shards / nodeNames.length)
+      return this.nodes
+        .map(({ name }) => name)
+        .filter((name) => owners.filter((owner) => owner === name).length < this.#shards / this.nodes.length)
         .map((name) => `${name} does not get its share of the shards`);
     }, 150);
   }
@@ -150,9 +167,13 @@ export class Site {
   }
 
   async dispose({ keepsLogs = false } = {}): Promise<void> {
-    await Promise.all([this.nats, ...this.nodes].map((daemon) => daemon.dispose()));
+    await Promise.all(this.#daemons.map((daemon) => daemon.dispose()));
     await this.database.dispose();
     if (!keepsLogs) rmSync(this.directory, { recursive: true, force: true });
+  }
+
+  get #daemons(): readonly Daemon[] {
+    return [this.nats, ...this.nodes, ...(this.peer ? [this.peer] : [])];
   }
 
   async #owners(): Promise<ReadonlyMap<number, string>> {

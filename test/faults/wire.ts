@@ -11,11 +11,12 @@ export class Wire {
   readonly #connection: Connection;
   readonly #record: (line: string) => void;
 
-  constructor(host: string, record: (line: string) => void) {
+  constructor(host: string, domain: string, record: (line: string) => void) {
     this.#record = record;
     record(`connects to ${host}`);
     // Each node has made its own certificate.
-    this.#connection = new Connection(connect({ host, port: ports.c2sTls, rejectUnauthorized: false }).setNoDelay());
+    const socket = connect({ host, port: ports.c2sTls, rejectUnauthorized: false }).setNoDelay();
+    this.#connection = new Connection(socket, domain);
     // A fault may freeze a node for any time.
     this.#connection.patienceMs = Infinity;
   }

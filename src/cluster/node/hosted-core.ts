@@ -35,6 +35,12 @@ const requestOf = {
 
 const operationOf = (effect: StoreEffect): StoreRequest | HomeRequest | HomeNotice => effect.operation;
 
+/** Whether other homes may hear of a step only once this request has been carried out. */
+function isAwaitedNote(effect: StoreEffect): boolean {
+  const operation = operationOf(effect);
+  return operation.op === 'note.write' && operation.mayLag !== true;
+}
+
 const isForPacking = (told: Input | AnyOrder): boolean =>
   'request' in told || (told.type === 'errand.arrived' && told.errand.type === 'home.pack');
 
@@ -149,7 +155,7 @@ export class HostedCore {
     const { at } = this.#context;
     const effects = isOrder(told) ? (this.core.order?.(told, at) ?? []) : this.core.step(told, at);
     for (const effect of effects)
-      if (effect.type === 'store' && operationOf(effect).op === 'note.write') this.sender.noteAsked(effect.request);
+      if (effect.type === 'store' && isAwaitedNote(effect)) this.sender.noteAsked(effect.request);
     // The core is not stepped again before the whole batch is under way.
     let later: (() => void)[] | undefined;
     for (const effect of effects) {
@@ -174,12 +180,15 @@ export class HostedCore {
   }
 
   get #isAtRest(): boolean {
-    return this.sender.open + this.#requests + this.#shardRequests.size + this.#streams.unclosedClients === 0;
+    // What is left unanswered then has not been acknowledged, or has a note.
+    const asked = this.#state.context.isLast ? this.sender.answerable : this.sender.open;
+    return asked + this.#requests + this.#shardRequests.size + this.#streams.unclosedClients === 0;
   }
 
   get #isDone(): boolean {
     switch (this.state) {
       case 'draining':
+        if (this.#state.context.isLast) return this.sender.open + this.#streams.unclosedClients === 0;
         if (this.#state.context.isMoving) return this.#streams.unclosedClients === 0;
         return this.sender.open + this.#streams.clients === 0;
       case 'settling':
@@ -271,8 +280,7 @@ export class HostedCore {
     this.#requests += 1;
     this.#context.request(effect, (input) => {
       this.#requests -= 1;
-      if (!this.#isDropped && effect.type === 'store' && operationOf(effect).op === 'note.write')
-        this.sender.noteWritten(effect.request);
+      if (!this.#isDropped && effect.type === 'store' && isAwaitedNote(effect)) this.sender.noteWritten(effect.request);
       this.feed({ ...input, request: effect.request });
     });
   }

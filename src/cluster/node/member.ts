@@ -82,7 +82,8 @@ export class RunningMember implements Member {
   }
 
   drain(shard: number, isMoving: boolean): Promise<void> {
-    this.#tell({ type: 'shard.draining', shard, isMoving: isMoving || this.#savesSessions });
+    const isLast = !isMoving && this.#savesSessions;
+    this.#tell({ type: 'shard.draining', shard, isMoving: isMoving || isLast, isLast });
     return this.#until(() => this.node.stateOf(shard) !== 'draining', this.#drainMs);
   }
 

@@ -23,7 +23,8 @@ export type NodeOrder =
   | { readonly type: 'node.deposed' }
   | { readonly type: 'nodes.met'; readonly names: readonly string[] }
   | { readonly type: 'shard.taken'; readonly shard: number; readonly epoch: number }
-  | { readonly type: 'shard.draining'; readonly shard: number; readonly isMoving: boolean }
+  /** `isLast`: the whole server stops, so the home moves to the next start. */
+  | { readonly type: 'shard.draining'; readonly shard: number; readonly isMoving: boolean; readonly isLast?: boolean }
   | { readonly type: 'shard.closing'; readonly shard: number }
   /** The home has not closed in time, and ends as if it had died. */
   | { readonly type: 'shard.dropped'; readonly shard: number }
@@ -207,10 +208,10 @@ export class Node implements Core {
       case 'shard.closing': {
         const hosted = this.#hosted.get(told.shard);
         if (hosted !== undefined) this.#leaving.add(hosted);
-        return hosted?.leave({
-          type:
-            told.type === 'shard.closing' ? 'close.requested' : told.isMoving ? 'move.requested' : 'drain.requested',
-        });
+        if (told.type === 'shard.closing') return hosted?.leave({ type: 'close.requested' });
+        return hosted?.leave(
+          told.isMoving ? { type: 'move.requested', isLast: told.isLast === true } : { type: 'drain.requested' },
+        );
       }
       case 'shard.dropped':
         return this.#drop(told.shard);

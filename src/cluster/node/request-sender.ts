@@ -49,6 +49,13 @@ export class RequestSender {
     return this.#byId.size;
   }
 
+  /** The number of unanswered requests that are not for a home that has moved. */
+  get answerable(): number {
+    const hasMoved = (shard: number): boolean =>
+      this.#moved.get(shard) === (this.#context.homes.get(shard)?.epoch ?? -1);
+    return [...this.#byShard].reduce((sum, [shard, { asked }]) => sum + (hasMoved(shard) ? 0 : asked.size), 0);
+  }
+
   openFor(shard: number): number {
     return this.#byShard.get(shard)?.asked.size ?? 0;
   }

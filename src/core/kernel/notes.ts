@@ -66,8 +66,8 @@ export class Notes {
     this.#home = home;
   }
 
-  /** Notes something that is owed; a node lets no request of this step go before the note is durable. Without
-   *  `content`, it is done in this step.
+  /** Notes something that is owed; a node lets no request of this step go before a goodbye's note is durable.
+   *  Without `content`, it is done in this step.
    *  @param debtor a resource, a room or a message
    *  @param name distinguishes the note from the debtor's other notes */
   owe(debtor: object, owner: BareJid, name: string, content: RecoveryNote | undefined): void {
@@ -80,7 +80,9 @@ export class Notes {
     // No key comes twice, so the end of one session never removes a note of the next.
     const note = { owner, text, key: known?.key ?? `${epoch} ${shard} ${(this.#lastNote += 1)}` };
     this.#owed.set(debtor, notes.set(name, note));
-    this.#keep({ op: 'note.write', shard, ...note });
+    // The task of a message waits for its own note.
+    const mayLag = content.type === 'unreceived' || content.type === 'outbound';
+    this.#keep({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) });
   }
 
   /** Settles a debtor's note, if it has one: what was owed is done in this step. */

@@ -17,6 +17,7 @@ export const theoremNames = {
   T12: 'Machines are well-formed',
   T13: 'Every device has every message',
   T14: 'Nobody waits for a flood',
+  T15: 'An acknowledged message survives a restart',
   T15: 'Acknowledged messages survive a restart',
   T16: 'Push wakes absent devices',
 };
