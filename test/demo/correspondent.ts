@@ -113,7 +113,7 @@ export class Correspondent {
   }
 
   async #register(): Promise<readonly string[]> {
-    const wire = new Wire(this.#site.hosts[this.#node] ?? '', () => {});
+    const wire = new Wire(this.#site.hosts[this.#node] ?? '', 'localhost', () => {});
     await wire.open();
     const error = (await wire.register(this.name.toLowerCase(), password)).getChild('error');
     wire.cut();
