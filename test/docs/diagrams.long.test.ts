@@ -35,7 +35,10 @@ describe.each(catalogue)('docs: the drawing of $name', (entry) => {
     const { states, transitions, titles } = read(files.get(`${entry.name}.svg`) ?? '');
     expect(states.sort()).toEqual(model.states.map(({ id }) => id).sort());
     expect(transitions.sort()).toEqual(model.transitions.map(({ id }) => id).sort());
-    for (const { id, description, spec } of model.states) expect(titles).toContain(`${id}: ${description} ${spec}`);
+    for (const { id, description, spec } of model.states) {
+      const standards = spec.replaceAll(/DESIGN D\d+(, )?/g, '').replace(/, $/, '');
+      expect(titles).toContain(`${id}: ${description} ${standards}`.trim());
+    }
     expect(titles).toHaveLength(1 + states.length + transitions.length);
   });
 

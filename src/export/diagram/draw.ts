@@ -8,11 +8,12 @@ import type { Box, Layout, PlacedEdge, PlacedStart, PlacedState } from './layout
 import type { MachineTransition } from '../model.ts';
 import { wayOf } from './way.ts';
 import { styleOf } from './style.ts';
-import { shortened } from './text.ts';
+import { shortened, standardsIn } from './text.ts';
 
 /** The drawing of a machine, a whole SVG file. */
 export function draw({ model, width, height, states, edges, starts }: Layout): string {
-  const { name, about, spec } = model;
+  const { name, about } = model;
+  const spec = standardsIn(model.spec);
   const size = `${states.length} states, ${model.transitions.length} transitions.`;
   const id = name.replaceAll(/[^\w-]/g, '_');
   return [
@@ -40,7 +41,7 @@ function stateOf(placed: PlacedState): string {
   const bottom = hasBody ? y + head : `${y + height - 10}q0 10 -10 10H${x + 10}q-10 0 -10 -10`;
   return [
     tag('g', { class: classes, 'data-state': id, role: 'graphics-object group' }),
-    `<title>${escape(`${id}: ${description} ${spec}`.replace(/:?\s+$/, ''))}</title>`,
+    `<title>${escape(`${id}: ${description} ${standardsIn(spec)}`.replace(/:?\s+$/, ''))}</title>`,
     rect('box', placed, 10),
     `<path class="tint" d="M${x} ${y + head}V${y + 10}q0 -10 10 -10H${x + width - 10}q10 0 10 10V${bottom}Z"/>`,
     ...(kind === 'final' ? [rect('inner', { x: x + 4, y: y + 4, width: width - 8, height: height - 8 }, 7)] : []),
@@ -85,7 +86,8 @@ function transitionOf({ transition, y, height, spans }: Label, left: number, top
 
 function titleOf({ source, event, guard, target, effects, spec }: MachineTransition): string {
   const on = `${source} on ${event}${guard === undefined ? '' : ` when ${guard}`}`;
-  return `${on}: ${target === undefined ? 'stays' : `to ${target}`}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. ${spec}`;
+  return `${on}: ${target === undefined ? 'stays' : `to ${target}`}${effects.length === 0 ? '' : `; ${effects.join(', ')}`}. `
+    + standardsIn(spec);
 }
 
 /** A circle with hands, in the room that the label leaves for it. */

@@ -8,7 +8,7 @@ import { blockOf, faces } from './label.ts';
 import type { Block } from './label.ts';
 import type { MachineModel, MachineState, MachineTransition } from '../model.ts';
 import { withoutLongEdges } from './long-edges.ts';
-import { shortened, widthOf, wrap } from './text.ts';
+import { shortened, widthOf, wrap, standardsIn } from './text.ts';
 
 /** A rectangle on the sheet, in pixels. */
 export interface Box {
@@ -167,7 +167,7 @@ interface Plate {
 
 function plateOf(state: MachineState, transitions: readonly MachineTransition[]): Plate {
   const stays = blockOf(transitions, MOST_IN_STATE);
-  const cited = state.spec.split(/(?<=,) /).filter((spec) => spec !== '');
+  const cited = standardsIn(state.spec).split(/(?<=,) /).filter((spec) => spec !== '');
   const specs = [...wrap(cited, faces.spec, 230), ...(state.notes ?? [])].map(shortened);
   const name = widthOf(shortened(state.name), faces.name);
   const width = Math.max(name, stays.width, ...specs.map((line) => widthOf(line, faces.spec)));

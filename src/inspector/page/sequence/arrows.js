@@ -1,6 +1,7 @@
 /** A sequence diagram as data: who takes part, and who tells whom what, made of the entries of a session that is open or
  *  of the steps of a trace. Not here: how it is drawn (sequence.js), where it lies (rows.js). @module */
 import { eventName } from '../shared/sheets.js';
+import { withRuleTitles } from '../shared/names.js';
 import { openingOf, stanzaWords } from './stanza.js';
 
 /** @import { CitedEntry } from '../../views/view.ts' */
@@ -143,7 +144,9 @@ function fateArrows({ n, turn, at, xml }, name, messages) {
   const isOut = found.fate === 'delivered' || found.fate === 'routed';
   return [{
     n: n + 0.5, turn, at, from: 'stream', to: isOut ? 'peers' : 'stream', text: found.fate, kind: isOut ? 'effect' : 'note',
-    detail: { facts: found.why.map(({ step, text, spec }) => [step, `${text} (${spec})`]) },
+    detail: {
+      facts: found.why.map(({ step, text, spec }) => [step, spec ? `${text} (${withRuleTitles(spec)})` : text]),
+    },
   }];
 }
 

@@ -52,6 +52,10 @@ export function titled(statement) {
  *  @param {string} name */
 export const titledInGroup = (name) => name.replace(/(?<=: ).*/, titled);
 
+/** Citations as plain text, with design rules by their names.
+ *  @param {string} spec such as `RFC 6120 §4.4, DESIGN D5` */
+export const withRuleTitles = (spec) => spec.replaceAll(/(?:DESIGN )?\b(D\d+)\b/g, (_, number) => ruleTitle(number));
+
 /** How a design rule is shown.
  *  @param {string} number such as `D7` */
 export const ruleTitle = (number) => `Design rule: ${ruleNames[number] ?? number}`;

@@ -39,7 +39,7 @@ async function load(document) {
 export function foldedSection(citation, isOpen) {
   const title = h('span', {});
   const body = h('div', {});
-  const folded = h('details.section', { open: isOpen, toggle: () => folded.open && fill() }, h('summary', {}, h('b', {}, nameOf(citation)), ' ', title), body);
+  const folded = h('details.section', { open: isOpen, toggle: () => folded.open && fill() }, h('summary', {}, h('b', {}, titleOf(citation)), ' ', title), body);
   let isFilled = false;
   const fill = async () => {
     if (isFilled) return;
@@ -52,7 +52,11 @@ export function foldedSection(citation, isOpen) {
 }
 
 /** @param {Place} place */
-const nameOf = ({ document, number }) => (number === '' ? document : document === 'DESIGN' ? ruleTitle(number) : `${document} §${number}`);
+const nameOf = ({ document, number }) => (number === '' ? document : document === 'DESIGN' ? `DESIGN ${number}` : `${document} §${number}`);
+
+/** The same for a reader.
+ *  @param {Place} place */
+const titleOf = (place) => (place.document === 'DESIGN' ? ruleTitle(place.number) : nameOf(place));
 
 /** What a section says, and where it is from.
  *  @param {Place} place */
@@ -127,14 +131,14 @@ function close() {
  *  @param {Place} place */
 export async function openSection(place) {
   if (!panel.isConnected) document.body.append(panel);
-  label.textContent = nameOf(place);
+  label.textContent = titleOf(place);
   title.textContent = '';
   content.replaceChildren();
   if (!panel.open) panel.showModal();
   panel.scrollTop = 0;
   title.focus();
   const [file, body, citers, required] = await Promise.all([fileFor(place.document), bodyOf(place), citersOf(place), requiredIn(place)]);
-  if (label.textContent !== nameOf(place)) return; // another has been asked for
+  if (label.textContent !== titleOf(place)) return; // another has been asked for
   title.textContent = file?.sections[place.number]?.title ?? '';
   content.replaceChildren(...body, ...citers, ...required);
 }
