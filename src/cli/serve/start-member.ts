@@ -90,12 +90,16 @@ export async function startMember(
   };
 }
 
-/** All homes together keep about as many steps as one process does. */
+/** All homes together keep about as many steps and messages as one process does. */
 const recorderOf = ({ inspector }: Config, shards: number, core: Core): Recorder =>
   new Recorder(
     core,
     { keepBodies: inspector.bodies },
-    { ...recorderLimits, total: Math.max(2_000, Math.ceil(recorderLimits.total / shards)) },
+    {
+      ...recorderLimits,
+      total: Math.max(2_000, Math.ceil(recorderLimits.total / shards)),
+      fates: Math.max(100, Math.ceil(recorderLimits.fates / shards)),
+    },
   );
 
 async function openInspector(
