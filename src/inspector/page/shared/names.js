@@ -18,7 +18,6 @@ export const theoremNames = {
   T13: 'Every device has every message',
   T14: 'Nobody waits for a flood',
   T15: 'An acknowledged message survives a restart',
-  T15: 'Acknowledged messages survive a restart',
   T16: 'Push wakes absent devices',
 };
 
