@@ -55,6 +55,7 @@ test.each([
   ['the page', '/'],
   ['the source of a machine', '/machines/route.ts'],
   ['its drawing', '/machines/route.svg'],
+  ['a drawing with a collapsed state, from a thread of its own', '/diagram.svg?machine=stream&collapse=negotiating'],
   ['an example', '/traces/example:article'],
   ['a counterexample, from a thread of its own', '/traces/control:no-drain'],
   ['the code to play with', '/code/src/inspector/play/machines.js'],
