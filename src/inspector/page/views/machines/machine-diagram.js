@@ -48,7 +48,7 @@ function tablesOf(sheet) {
       h('thead', {}, h('tr', {}, ...['State', 'Meaning', 'Section'].map((text) => h('th', { scope: 'col' }, text)))),
       h('tbody', {}, ...sheet.states.map((state) => stateRow(sheet.name, state))))),
     h('h2', {}, 'Transitions'),
-    h('p.hint', {}, 'A state ignores every event that its list does not have.'),
+    h('p.hint', {}, 'A state ignores every event that neither its list nor that of a state around it has.'),
     ...sheet.states.map((state) => eventsOf(sheet, state)));
 }
 
