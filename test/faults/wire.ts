@@ -7,6 +7,18 @@ import { ports } from './site.ts';
 /** The stream has ended, or the server has refused what was asked. */
 export class Lost extends Error {}
 
+/** A server that stops just after `<success/>` sends its next header at once, before the reader is restarted. */
+class TolerantConnection extends Connection {
+  protected override take(text: string): void {
+    try {
+      super.take(text);
+    } catch (error) {
+      if (!text.includes('<success')) throw error;
+      this.drop();
+    }
+  }
+}
+
 export class Wire {
   readonly #connection: Connection;
   readonly #record: (line: string) => void;
@@ -16,7 +28,7 @@ export class Wire {
     record(`connects to ${host}`);
     // Each node has made its own certificate.
     const socket = connect({ host, port: ports.c2sTls, rejectUnauthorized: false }).setNoDelay();
-    this.#connection = new Connection(socket, domain);
+    this.#connection = new TolerantConnection(socket, domain);
     // A fault may freeze a node for any time.
     this.#connection.patienceMs = Infinity;
   }

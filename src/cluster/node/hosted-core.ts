@@ -188,7 +188,8 @@ export class HostedCore {
   get #isDone(): boolean {
     switch (this.state) {
       case 'draining':
-        if (this.#state.context.isLast) return this.sender.open + this.#streams.unclosedClients === 0;
+        // A client's last stanza may need another home, which is there only as long as this one drains.
+        if (this.#state.context.isLast) return this.#streams.unclosedClients === 0 && this.core.census().streams === 0;
         if (this.#state.context.isMoving) return this.#streams.unclosedClients === 0;
         return this.sender.open + this.#streams.clients === 0;
       case 'settling':

@@ -131,7 +131,9 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
     put(kernel, first, xml, tracked(first, notice, undefined));
     copy?.(holders);
   } else {
-    const isAcknowledged = holders.some(({ outbox }) => outbox !== undefined);
+    // A chat state that every client defers has its fate only with a receipt, too.
+    const isAcknowledged =
+      holders.some(({ outbox }) => outbox !== undefined) || ready.every(({ deferred }) => deferred?.mayReplace(xml));
     const underWay = { xml, to, at: kernel.at, about: aboutOf(kernel, message, to), notice };
     if (first?.outbox !== undefined && holders.length === 1 && copy === undefined) {
       return put(kernel, first, xml, receiptOf(kernel, first, underWay)) as undefined;
