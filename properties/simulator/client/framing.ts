@@ -28,7 +28,7 @@ export function tcpFraming(): Framing {
     const end = sasl === 'begun' ? bytes.indexOf('>') + 1 : 0;
     if (end === 0) return reader.push(bytes);
     const events = reader.push(bytes.subarray(0, end));
-    if (events.some((event) => event.type === 'element' && event.element.name === 'success')) {
+    if (events.some((event) => event.type === 'element' && event.element.is('success', NS.sasl))) {
       sasl = 'succeeded';
       reader.restart();
     }
