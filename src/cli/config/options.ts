@@ -76,3 +76,6 @@ function helpOf(key: string, note?: string): string {
   const facts = [...(note ? [note] : []), `key ${key}`, ...(node?.default ? [`default ${String(node.default)}`] : [])];
   return `${node ? summary(node) : ''} (${facts.join('; ')})`;
 }
+
+/** The keys that say which store a command is about. */
+export const storeKeys = ['data', 'store.url', 'store.passwordFile'];

@@ -1,4 +1,4 @@
-/** What a command of the command line came to: data, printed by program.ts. @module */
+/** What a command of the command line came to: data, printed by output.ts. @module */
 
 /** 0: done. 1: it could not be done, or a replay differs. 2: the command line, the configuration or the trace is wrong. */
 export type ExitCode = 0 | 1 | 2;
