@@ -33,6 +33,8 @@ test('a scene is played again and again while somebody looks: people come, lose 
     );
     expect(heard.at(-1)?.list.dropped.faults).toBe(0);
     demo.stop();
+    // The demo's timers repeat, so they would outlast this; a timeout that another test file has left does not.
+    await vi.advanceTimersByTimeAsync(3_600_000);
     expect(vi.getTimerCount()).toBe(0);
   } finally {
     vi.useRealTimers();

@@ -57,7 +57,7 @@ describe('ways of the composed system', () => {
   });
 
   test('simulated worlds are some, with their faults and crashes', async () => {
-    const traces = await Promise.all([1, 2, 3].map((seed) => traceOf(historyOf(seed))));
+    const traces = await Promise.all([1, 2, 3, 4, 5, 6].map((seed) => traceOf(historyOf(seed))));
     const sum = sumOf(traces.flatMap(acceptTrace));
     expect(sum.refused, wordsOf(sum)).toBeUndefined();
     expect(sum.resources).toBeGreaterThan(10);

@@ -39,6 +39,8 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
   let isOver = false;
   /** A reply does not say what it answers. */
   const sealedRequests = new Set<number>();
+  /** The request with which a start reads its notes. */
+  let recovery: number | undefined;
   const leave = core.observe({
     onTransition: (transition) => void transitions.push(redacted(transition, redaction) as Transition),
     onDecision: (decision) => void decisions.push(redacted(forTrace(decision), redaction) as Decision),
@@ -47,10 +49,12 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
     if (isOver) return tell(core, told, at);
     // Before the step: the core stamps what it is given (RFC 6120 §8.1.2.1).
     const isReplySealed = 'request' in told && sealedRequests.delete(told.request) && 'reply' in told;
-    const before = isReplySealed ? { ...told, reply: sealedReply(told.reply, redaction) } : redacted(told, redaction);
+    const sealedReply = isReplySealed && (told.request === recovery ? notesIn(told.reply, redaction) : REDACTED);
+    const before = sealedReply === false ? redacted(told, redaction) : { ...told, reply: sealedReply };
     const label = labelOf(told);
     const effects = tell(core, told, at);
     for (const effect of effects) if (effect.type === 'store' && isSealed(effect.operation)) sealedRequests.add(effect.request);
+    if (told.type === 'server.starting') recovery = effects.find((effect) => effect.type === 'store')?.request;
     steps += 1;
     const shown = effects.map((effect) => shownOf(redacted(effect, redaction) as Effect));
     const begun = begunWith(transitions, core);
@@ -74,10 +78,8 @@ export function recorded(core: Core, listen: StepListener, redaction: Redaction)
 }
 
 /** A replay recovers from the notes that its start has read. Saved sessions are left out: they are full of secrets. */
-function sealedReply(reply: unknown, redaction: Redaction): unknown {
-  const isNote = (item: unknown): item is Note => typeof item === 'object' && item !== null && 'key' in item;
-  if (!Array.isArray(reply) || !reply.every(isNote)) return REDACTED;
-  return reply.filter(({ key }) => key !== HANDOFF_KEY)
+function notesIn(reply: unknown, redaction: Redaction): readonly Note[] {
+  return (reply as readonly Note[]).filter(({ key }) => key !== HANDOFF_KEY)
     .map((note) => ({ ...note, text: JSON.stringify(redacted(JSON.parse(note.text), redaction)) }));
 }
 

@@ -17,6 +17,8 @@ const exceptions: Record<string, readonly [type: string, reason: string]> = {
   [`${NS.mucRoomConfig} muc#roomconfig_enablearchiving`]: ['boolean', 'the name under which clients look for it'],
   [`${NS.upload} max-file-size`]: ['text-single', 'XEP-0363 §3'],
   [`${NS.admin} contacts`]: ['text-multi', 'for clients that show the form of a result and not its roster'],
+  'urn:waystate:admin#own-room roomjid': ['jid-single', 'a command of our own'],
+  'urn:waystate:admin#destroy-room roomjid': ['jid-single', 'a command of our own'],
 };
 
 const registered: Record<string, Record<string, string>> = registries;
@@ -121,6 +123,7 @@ test('forms: every field is registered, has its registered type, and as many val
     }
   }
   expect([...faults]).toEqual([]);
-  expect([...types].sort()).toEqual([...Object.keys(registries), NS.upload].sort());
+  const own = ['urn:waystate:admin#own-room', 'urn:waystate:admin#destroy-room'];
+  expect([...types].sort()).toEqual([...Object.keys(registries), NS.upload, ...own].sort());
   expect([...excepted].sort()).toEqual(Object.keys(exceptions).sort());
 });

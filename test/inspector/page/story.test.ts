@@ -63,7 +63,11 @@ test('of two simulated servers every state is what a fold from the beginning say
   const last = new Map<string, string>();
   for (const { label, transitions } of steps) for (const { machine, of, to } of transitions) if (machine === 'stream') last.set(`${label.split(': ')[0]}: ${of}`, statePath(to));
   expect(last.size).toBeGreaterThan(3);
-  for (const [owner, state] of last) expect(statesAt(story, owner, steps.length)[0]).toMatch(new RegExp(`^stream ${state}( \\*)?$`));
+  for (const [owner, state] of last) {
+    // Before a restart, a component's stream may have had the same name.
+    const states = statesAt(story, owner, steps.length).filter((each) => each.startsWith('stream '));
+    expect(states).toEqual([expect.stringMatching(new RegExp(`^stream ${state}( \\*)?$`))]);
+  }
   expect([...story.owners.keys()].some((owner) => story.nameOf(owner).includes('/'))).toBe(true);
 });
 

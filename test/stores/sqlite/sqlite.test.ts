@@ -209,15 +209,16 @@ describe('sqlite, the thread', () => {
   });
 
   test('thread: the built store starts its built thread', () => {
-    const sources = new URL('../../../src/stores/', import.meta.url);
+    const sources = new URL('../../../src/', import.meta.url);
+    const isForStore = (name: string): boolean => /^(stores\/.*|core\/store\/keys)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const name of readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((each) => each.endsWith('.ts'))) {
+    for (const name of readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter(isForStore)) {
       const source = readFileSync(new URL(name, sources), 'utf8');
       const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2024, rewriteRelativeImportExtensions: true };
       mkdirSync(dirname(join(directory, name)), { recursive: true });
       writeFileSync(join(directory, name.replace(/\.ts$/, '.js')), ts.transpileModule(source, { compilerOptions }).outputText);
     }
-    expect(run(join(directory, 'sqlite/sqlite.js'))).toEqual({ status: 0, stderr: '', stdout: '' });
+    expect(run(join(directory, 'stores/sqlite/sqlite.js'))).toEqual({ status: 0, stderr: '', stdout: '' });
   });
 
   /** Opens a store in a process of its own, one with flags that no thread could take. */

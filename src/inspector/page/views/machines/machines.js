@@ -2,7 +2,6 @@
  *  source. The address says which machine, and what of it: `#/machines/route/open`, `#/machines/route/matrix`,
  *  and for a machine of the user `#/machines/own/door`. @module */
 import { cites, h, hueOf } from '../../shared/dom.js';
-import { titled } from '../../shared/names.js';
 import { diagramPage } from './machine-diagram.js';
 import { matrixPage } from './matrix.js';
 import { ownMachinePage } from './own-machine.js';
@@ -10,7 +9,6 @@ import { onOwnChange, ownList } from '../../shared/own.js';
 import { referencePage } from './reference.js';
 import { sourcePage } from './source.js';
 import { machines } from '../../shared/sheets.js';
-import { theoremsOf } from '../../shared/proofs.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { MachinePage } from './machine-diagram.js' */
@@ -139,19 +137,11 @@ function headOf({ name, about, spec }, kind) {
   ];
 }
 
-/** The theorems about a machine, by what checks them, which stands before the colon of their names.
- *  @param {string} machine */
+/** @param {string} machine */
 function theoremsAbout(machine) {
   const list = h('dl', {});
   return h('details.proved', {
-    toggle: async () => {
-      const theorems = await theoremsOf(machine);
-      const groups = Map.groupBy(theorems, ({ name }) => name.split(': ', 1)[0] ?? '');
-      list.replaceChildren(...[...groups].flatMap(([group, members]) => [
-        h('dt', {}, group),
-        h('dd', {}, ...members.map(({ name, href }) => h('a', { href }, titled(name.slice(group.length + 2) || name)))),
-      ]));
-    },
+    toggle: async () => list.replaceChildren(...(await (await import('./theorem-list.js')).theoremList(machine))),
   }, h('summary', {}, 'Theorems about this machine'), list);
 }
 
