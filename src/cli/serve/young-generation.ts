@@ -1,9 +1,10 @@
 /** Bounds the young generation of the heap, which Node lets grow to 64 MB: it is otherwise a session's largest cost in
- *  memory. The flag for it counts only when a process begins. A first line
- *  `#!/usr/bin/env -S node --max-semi-space-size=8` would give it, and is not understood everywhere, such as by
+ *  memory. With less than this, messages that wait for the disk would outlive it. The flag for it counts only when a
+ *  process begins. A first line
+ *  `#!/usr/bin/env -S node --max-semi-space-size=16` would give it, and is not understood everywhere, such as by
  *  BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */
 
-const flags = ['--max-semi-space-size=8', '--expose-gc'];
+const flags = ['--max-semi-space-size=16', '--expose-gc'];
 
 /** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same
  *  process to everybody else: its number, its streams, and who hears its signals. Where that can't be done, the size

@@ -26,7 +26,7 @@ export interface WaystateOptions {
 }
 
 /** How `serve` runs Node, given here so that it need not begin anew, which a profile would show. */
-const asStarted = ['--max-semi-space-size=8'];
+const asStarted = ['--max-semi-space-size=16'];
 
 /** This repository's server. */
 export function waystate({ memory, profiles, flags = [], inspector, name = 'Waystate', root = ROOT, settings }: WaystateOptions): Recipe {

@@ -28,13 +28,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const given = '--max-semi-space-size=16';
+const given = '--max-semi-space-size=32';
 test.skipIf(process.platform === 'win32').each([
   [
     'without a size it gets one, and keeps its other flags',
     ['--no-deprecation'],
     {},
-    ['--no-deprecation', '--max-semi-space-size=8', '--expose-gc'],
+    ['--no-deprecation', '--max-semi-space-size=16', '--expose-gc'],
   ],
   ['with a size on the command line it keeps that', [given], {}, [given]],
   ['with a size in NODE_OPTIONS it keeps that', [], { NODE_OPTIONS: given }, []],
