@@ -1,5 +1,5 @@
 /** Bounds the young generation of the heap, which Node lets grow to 64 MB: it is otherwise a session's largest cost in
- *  memory. With less than this, messages that wait for the disk would outlive it. The flag for it counts only when a
+ *  memory. With less than 16, messages that wait for the disk would outlive it. The flag for it counts only when a
  *  process begins. A first line
  *  `#!/usr/bin/env -S node --max-semi-space-size=16` would give it, and is not understood everywhere, such as by
  *  BusyBox. Here too: what a start leaves behind is collected, and how far the rest of the heap grows. @module */

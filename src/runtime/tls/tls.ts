@@ -108,14 +108,41 @@ export interface HandshakeOptions {
  *  @throws (rejects) when there will be no TLS on this socket.
  *  @example
  *  const secure = await handshake(socket, { identity, timeoutMs: 10_000 }); */
-export function handshake(socket: Socket, { identity, protocol, timeoutMs, peer = 'client' }: HandshakeOptions): Promise<TLSSocket> {
-  return settled(socket, timeoutMs, () => new TLSSocket(socket, {
+export async function handshake(socket: Socket, options: HandshakeOptions): Promise<TLSSocket> {
+  const { identity, protocol, timeoutMs, peer = 'client' } = options;
+  const secureContext = identity.accepting(peer);
+  const began = performance.now();
+  await firstBytes(socket, timeoutMs);
+  return settled(socket, Math.max(1, timeoutMs - (performance.now() - began)), () => new TLSSocket(socket, {
     isServer: true,
-    secureContext: identity.accepting(peer),
+    secureContext,
     ...(peer === 'server' && { requestCert: true, rejectUnauthorized: false }),
     ...(protocol !== undefined && { ALPNProtocols: [protocol] }),
   }));
 }
+
+/** Waits until the peer has sent something, and leaves that in the socket. Node sizes a TLS connection's input buffer
+ *  by what it gets first, and keeps it for good: 64 KiB if it reads that itself, and a few if it is handed over.
+ *  @throws (rejects) when the time is over; the socket is destroyed then, as it is when the peer has hung up. */
+function firstBytes(socket: Socket, timeoutMs: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    if (socket.destroyed || socket.readableLength > 0) return resolve();
+    const deadline = setTimeout(() => {
+      reject(new Error(tooLong));
+      socket.destroy();
+    }, timeoutMs);
+    const done = (bytes?: unknown): void => {
+      clearTimeout(deadline);
+      socket.off('data', done).off('end', done).off('close', done).pause();
+      if (Buffer.isBuffer(bytes)) socket.unshift(bytes);
+      else socket.destroy();
+      resolve();
+    };
+    socket.on('data', done).on('end', done).on('close', done).resume();
+  });
+}
+
+const tooLong = 'the TLS handshake took too long';
 
 /** What a handshake as the client needs to know. */
 export interface ClientHandshakeOptions {
@@ -145,7 +172,7 @@ function settled(socket: Socket, timeoutMs: number, begin: () => TLSSocket): Pro
     if (socket.destroyed) return reject(new Error('the peer disconnected before the TLS handshake'));
     const secure = begin();
     let reason: Error | undefined;
-    const deadline = setTimeout(() => secure.destroy(new Error('the TLS handshake took too long')), timeoutMs);
+    const deadline = setTimeout(() => secure.destroy(new Error(tooLong)), timeoutMs);
     const closed = (): void => {
       clearTimeout(deadline);
       reject(reason ?? new Error('the peer disconnected during the TLS handshake'));

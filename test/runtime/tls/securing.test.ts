@@ -9,7 +9,7 @@ import { afterEach, expect, test } from 'vitest';
 import { serverEndPoint } from '../../../src/runtime/tls/channel-binding.ts';
 import { securedForClients } from '../../../src/runtime/tls/securing.ts';
 import type { Secured } from '../../../src/runtime/tls/securing.ts';
-import { Identity } from '../../../src/runtime/tls/tls.ts';
+import { handshake, Identity } from '../../../src/runtime/tls/tls.ts';
 import { certificate, politeAuthenticator } from '../running.ts';
 
 const ends: (() => void)[] = [];
@@ -64,4 +64,23 @@ test('securing: a connection is bound to the certificate that its client was sho
   expect(endPointOf(late)).toEqual(shownTo(late.client));
   expect(endPointOf(early)).toEqual(serverEndPoint(new X509Certificate(first.cert).raw));
   expect(endPointOf(late)).toEqual(serverEndPoint(new X509Certificate(second.cert).raw));
+});
+
+test.each([
+  ['says nothing', (): void => {}, 20, 'took too long'],
+  ['hangs up at once', (client: Socket) => void client.end(), 60_000, 'disconnected'],
+  ['stops amid its first record', (client: Socket) => void client.write(Buffer.of(0x16, 3)), 50, 'took too long'],
+  ['hangs up amid its first record', (client: Socket) => void client.end(Buffer.of(0x16, 3)), 60_000, 'disconnected'],
+])('securing: a client that %s loses its connection', async (_, act, timeoutMs, reason) => {
+  const identity = new Identity(await certificate());
+  const server = createServer().listen(0, '127.0.0.1');
+  ends.push(() => server.close());
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => {});
+  const closed = new Promise((resolve) => client.resume().once('close', resolve));
+  const [plain] = (await once(server, 'connection')) as [Socket];
+  const securing = handshake(plain, { identity, timeoutMs });
+  act(client);
+  await expect(securing).rejects.toThrow(reason);
+  await closed;
 });
