@@ -49,6 +49,7 @@ export const scenarios: readonly Scenario[] = [
       { measure: 'realistic', unit: '% of a core', goal: { ratio: 0.25, to: 'best' } },
       { measure: 'realistic, memory', unit: 'KiB per session', goal: { ratio: 0.7, to: 'best' } },
       { measure: 'realistic, latency', unit: 'ms, 99 % of deliveries' },
+      { measure: 'realistic, at first', unit: 'MiB without clients' },
     ],
     fresh: true,
   },

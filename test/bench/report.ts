@@ -31,11 +31,12 @@ export function comparison(
 
 /** The second table: rates, latencies and who was busy, which depend on the machine and its other work. */
 export function indications(chosen: readonly Scenario[], servers: readonly string[], results: readonly Result[]): string {
-  const columns = ['perSecond', 'p50Ms', 'p99Ms', 'serverBusy', 'generatorBusy', 'othersBusy'] as const;
+  const columns = ['perSecond', 'p50Ms', 'p99Ms', 'serverBusy', 'primaryBusy', 'generatorBusy', 'othersBusy'] as const;
   const rows = chosen.flatMap((scenario) => scenario.rows).flatMap((row) => servers.map((server) => [
     row.measure, server, ...columns.map((column) => show(median(results, server, row.measure, column))),
   ]));
-  return table(['measure', 'server', 'per second', 'p50 ms', 'p99 ms', 'server busy', 'generator busy', 'others busy'], rows.filter((row) => row[2] !== ''));
+  const busy = ['server', 'primary', 'generator', 'others'].map((who) => `${who} busy`);
+  return table(['measure', 'server', 'per second', 'p50 ms', 'p99 ms', ...busy], rows.filter((row) => row[2] !== ''));
 }
 
 /** The value in the middle, or the mean of the two there. */

@@ -52,6 +52,8 @@ export interface Measure {
   readonly serverBusy?: number;
   readonly generatorBusy?: number;
   readonly othersBusy?: number;
+  /** The part of `serverBusy` that is the server's first process: with workers, the primary. */
+  readonly primaryBusy?: number;
 }
 
 /** The measures of one scenario by their names in the plan. */

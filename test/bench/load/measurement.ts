@@ -37,6 +37,7 @@ export function measureOf(reading: Reading, count: number, latencies?: Latencies
     perSecond: count / reading.seconds,
     ...(latencies === undefined ? {} : { p50Ms: latencies.quantile(0.5), p99Ms: latencies.quantile(0.99) }),
     serverBusy: reading.serverBusy,
+    primaryBusy: reading.primaryBusy,
     generatorBusy: reading.generatorBusy,
     othersBusy: reading.othersBusy,
   };

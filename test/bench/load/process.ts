@@ -12,6 +12,8 @@ export interface Reading {
   readonly span: readonly [from: number, to: number];
   readonly cpuUs: number;
   readonly serverBusy: number;
+  /** Of the server's first process alone: with workers, that is the primary. */
+  readonly primaryBusy: number;
   readonly generatorBusy: number;
   readonly othersBusy: number;
 }
@@ -57,7 +59,12 @@ const familyOf = (pid: number, all: ReturnType<typeof parents>): number[] => [pi
 /** CPU time of all living threads so far. Read from the scheduler, which counts in
  *  nanoseconds, because /proc/PID/stat counts in ticks of 10 ms. */
 export function cpuMicros(processes: Processes): number {
-  const threads = withDescendants(processes).flatMap((pid) => unlessEnded(() => readdirSync(`/proc/${pid}/task`)).map((thread) => `/proc/${pid}/task/${thread}`));
+  return microsOf(withDescendants(processes));
+}
+
+function microsOf(pids: readonly number[]): number {
+  const threads = pids
+    .flatMap((pid) => unlessEnded(() => readdirSync(`/proc/${pid}/task`)).map((id) => `/proc/${pid}/task/${id}`));
   return threads.reduce((nanoseconds, thread) => nanoseconds + Number(wordsIn(`${thread}/schedstat`)[0] ?? 0), 0) / 1000;
 }
 
@@ -77,6 +84,8 @@ function machineMicros(): number {
  *  stop it. */
 export function startWatch(pid: Processes): () => Reading {
   const cpu = cpuMicros(pid);
+  const primary = [pid].flat().slice(0, 1);
+  const primaryUs = microsOf(primary);
   const machine = machineMicros();
   const own = process.cpuUsage();
   const start = performance.now();
@@ -92,6 +101,7 @@ export function startWatch(pid: Processes): () => Reading {
       span: [end - seconds, end],
       cpuUs,
       serverBusy: busy(cpuUs),
+      primaryBusy: busy(microsOf(primary) - primaryUs),
       generatorBusy: busy(generatorUs),
       othersBusy: busy(machineMicros() - machine - cpuUs - generatorUs),
     };

@@ -57,6 +57,7 @@ export async function realistic(job: Job): Promise<Outcome> {
   return {
     realistic: { ...measureOf(reading, actions, deliveries.latencies), value: 100 * reading.serverBusy },
     'realistic, memory': { value: (resident - empty) / (DEVICES * people.length) },
+    'realistic, at first': { value: empty / 1024 },
     'realistic, latency': { value: deliveries.latencies.quantile(0.99) },
   };
 }

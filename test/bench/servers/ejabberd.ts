@@ -1,7 +1,7 @@
 /** A throw-away ejabberd as the benchmark's peer: on loopback, limits off, no epmd. Runs as
  *  its own user when root runs the benchmark. @module */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { installed } from '../server.ts';
 import type { Recipe } from '../server.ts';
@@ -18,17 +18,12 @@ export const ejabberd: Recipe = {
     mkdirSync(file('log'), { recursive: true });
     if (certificate !== undefined) writeFileSync(file('certificate.pem'), certificate.key + certificate.cert, { mode: 0o600 });
     writeFileSync(file('ejabberd.yml'), configuration(port, archive, certificate && file('certificate.pem')));
-    if (archive && hasSqlite()) appendFileSync(file('ejabberd.yml'), sqlite(file('db/archive.db')));
     writeFileSync(file('ejabberdctl.cfg'), control(directory, port));
     writeFileSync(file('inetrc'), '');
     const options = ['--config-dir', directory, '--ctl-config', file('ejabberdctl.cfg'), '--config', file('ejabberd.yml'), '--spool', file('db'), '--logs', file('log'), 'foreground'];
     return { argv: [...asUser(directory), 'ejabberdctl', ...options], env: { HOME: directory }, pidFile: file('pid') };
   },
 };
-
-/** In Mnesia, its default store, an archive gets slower with each message of a user; its manual advises SQL. */
-const hasSqlite = (): boolean => globSync('/usr/lib/erlang/lib/*sqlite3*').length > 0;
-const sqlite = (file: string): string => `sql_type: sqlite\nsql_database: ${JSON.stringify(file)}\n`;
 
 /** ejabberdctl's own change of user lowers the limit on open files; setpriv leaves it. */
 function asUser(directory: string): string[] {
@@ -75,7 +70,7 @@ modules:
   mod_carboncopy: {}
   mod_client_state: {}
   mod_disco: {}
-  mod_last: {}${archive ? `\n  mod_mam: { default: always, db_type: ${hasSqlite() ? 'sql' : 'mnesia'} }` : ''}
+  mod_last: {}${archive ? '\n  mod_mam: { default: always }' : ''}
   mod_muc: { host: "rooms.localhost", access: [{ allow: all }], access_create: local, default_room_options: { mam: ${archive} } }
   mod_offline: { access_max_user_messages: max_user_offline_messages }
   mod_ping: {}

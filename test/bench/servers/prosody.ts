@@ -30,6 +30,7 @@ c2s_direct_tls_interfaces = { "127.0.0.1" }
 ssl = { key = ${lua(keyFile)}; certificate = ${lua(certFile)} }`;
 }
 
+// The two caches hold all users and rooms of the realistic scenario.
 // `run_as_root`: Prosody otherwise gives up the rights to this folder when root runs the benchmark.
 const configuration = (directory: string, data: string, ports: string, archive: boolean): string => `
 run_as_root = true
@@ -47,6 +48,8 @@ allow_unencrypted_plain_auth = true
 c2s_timeout = 600
 authentication = "internal_hashed"
 storage = "internal"
+storage_archive_item_limit_cache_size = 10000
+muc_room_cache_size = 1000
 allow_registration = true
 modules_enabled = {
   "disco"; "roster"; "saslauth"; "blocklist"; "bookmarks"; "carbons"; "pep"; "private"; "smacks";
