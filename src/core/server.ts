@@ -39,6 +39,7 @@ import { placesOf, standingOf, waitingIn } from './watching/standing.ts';
 import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
+import type { Task } from './store/task.ts';
 import { Federation } from './federation/federation.ts';
 import { detachClients } from './homes/leaving.ts';
 import { finish, start } from './homes/restart.ts';
@@ -127,7 +128,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     arrive: (stanza, to) => arrive(of, stanza, to),
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
-    transmit: (stanza, from, to) => federation.transmit(stanza, from, to),
+    transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
   }));
   if (config.push === true) kernel.push = new Notifier(kernel);
   const federation = new Federation(kernel);

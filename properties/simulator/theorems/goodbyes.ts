@@ -26,7 +26,8 @@ export const goodbye: Theorem = {
   exempt:
     'a client that has stopped reading, or needs longer than `limits.lingerMs`; '
     + 'a crash; a session that goes on without its stream. At a stop, a client that '
-    + 'may resume reads the goodbyes but no closing tag, at which it would forget its session; with `resumption.acrossRestarts` its session goes on',
+    + 'may resume reads the goodbyes but no closing tag, at which it would forget its session; with '
+    + '`resumption.acrossRestarts` its session goes on',
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
   judge: (world, check) => {
     const judgeOf = judgesOf();

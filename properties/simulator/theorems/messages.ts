@@ -51,7 +51,7 @@ export function lostInSockets(world: World): Set<string> {
   return ids;
 }
 
-/** The assumptions of T15: the message is of a kind that is archived, the archive is on, and the store has not failed. */
+/** The assumptions of T15: the message is of a kind that is archived, the archive is on, and the store works. */
 export const survivesRestarts = ({ conditions, config }: World, message: Message): boolean =>
   isDurable(message)
   && contents[message.content].isArchived

@@ -25,8 +25,8 @@ export const survival: Theorem = {
     + 'Every copy has the same stanza id.',
   exempt:
     'with the archive off; after a failure of the store; what a dead socket without stream management had accepted; a '
-    + 'blocked sender; a removed account; an error that finds the offline store full, or no link to its sender. Another '
-    + 'server gives a message that it gets twice two ids',
+    + 'blocked sender; a removed account; an error that finds the offline store full, or no link to its sender. '
+    + 'Another server gives a message that it gets twice two ids',
   spec: ['XEP-0198 §4', 'XEP-0359 §3', 'RFC 6120 §10.4.3'],
   judge: (world, check) => ({
     rested(phase) {

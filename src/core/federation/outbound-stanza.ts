@@ -28,7 +28,8 @@ export interface Sender {
   takeBack(stanzas: readonly OutboundStanza[]): void;
 }
 
-/** Whether a stanza has a note until the other server has it (THEOREMS T15). What a room says to all is in its archive. */
+/** Whether a stanza has a note until the other server has it (THEOREMS T15). What a room says to all its occupants
+ *  is in its archive. */
 export function isDurable(kernel: Kernel, stanza: Element, from: Jid): boolean {
   const { type } = stanza.attrs;
   if (kernel.notes === undefined || stanza.name !== 'message' || type === 'headline') return false;

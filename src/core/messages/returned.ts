@@ -1,4 +1,4 @@
-/** Errors that return an archived message to its sender. The server has acknowledged that message, so its error must
+/** Errors that return a message of a kind that is archived. The server has acknowledged that message, so its error must
  *  not be dropped when the sender's session has ended, as RFC 6121 §8.5.3.2.1 has it for other errors: it is archived,
  *  and then goes the way of a normal message. Spec: THEOREMS T15, RFC 6120 §8.3.2. Not here: the archiving (accept.ts).
  *  @module */
@@ -12,7 +12,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
-import { isArchived } from './content.ts';
+import { isArchived, isLasting } from './content.ts';
 
 /** How many messages of a conversation are searched for the one that another server returns. */
 const SEARCHED = 100;
@@ -20,11 +20,15 @@ const SEARCHED = 100;
 const keepsErrors = ({ notes, config: { archive } }: Kernel): boolean =>
   notes !== undefined && archive !== undefined && archive.accounts !== false;
 
+/** The archive of an account, or that of a room. */
+const isForAnyArchive = (message: Element): boolean =>
+  message.attrs.type === 'groupchat' ? isLasting(message) : isArchived(message);
+
 /** Names this server as the author of an error that is to be kept, so that the sender's home knows it for one. */
 export function signError(kernel: Kernel, error: Element, message: Element, sender: Jid): void {
   const child = error.getChild('error');
   const isForAccount = isOfDomain(kernel, sender) && sender.local !== undefined;
-  if (child !== undefined && isForAccount && keepsErrors(kernel) && isArchived(message))
+  if (child !== undefined && isForAccount && keepsErrors(kernel) && isForAnyArchive(message))
     child.attrs['by'] = kernel.config.domain;
 }
 

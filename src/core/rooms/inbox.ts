@@ -5,6 +5,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
 import { reportRefusal, settle } from '../messages/fate.ts';
 import { messageNameOf } from '../messages/report.ts';
+import { signError } from '../messages/returned.ts';
 import { deliverCopies } from '../routing/arrive.ts';
 import { beyond } from '../stanzas/error.ts';
 import { refuse } from './state/answer.ts';
@@ -133,11 +134,12 @@ export class RoomInbox {
     }
   }
 
-  #deliver({ stanza, to }: Sent): void {
+  #deliver({ stanza, to, refusal }: Sent): void {
     const [only] = to;
     if (to.length > 1) return deliverCopies(this.#kernel, stanza, to);
     if (only === undefined) return;
     stanza.attrs.to = addressOf(only);
+    if (refusal?.of.name === 'message') signError(this.#kernel, stanza, refusal.of, only);
     deliver(this.#kernel, stanza, only);
   }
 }

@@ -30,7 +30,7 @@ export function refuse(
     ? rule
     : { code: 'room-refused', ...(rule !== undefined && { rule }), ...(text !== undefined && { text }) };
   const bounce = bounceOf(stanza, error);
-  return bounce === undefined ? [] : [{ stanza: bounce, to: [from], refusal: { condition, reason } }];
+  return bounce === undefined ? [] : [{ stanza: bounce, to: [from], refusal: { of: stanza, condition, reason } }];
 }
 
 /** Answers a request that asks for something. */

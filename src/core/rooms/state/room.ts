@@ -29,7 +29,7 @@ export interface Sent {
   /** Who has really said it, where it is archived before it goes out; then it gets its identifier (XEP-0359). */
   readonly archive?: BareJid;
   /** Why the stanza that the room has received is refused, where this is its error. */
-  readonly refusal?: { readonly condition: StanzaErrorCondition; readonly reason: FateReason };
+  readonly refusal?: { readonly of: Element; readonly condition: StanzaErrorCondition; readonly reason: FateReason };
 }
 
 /** A stanza as it came. */
