@@ -88,7 +88,8 @@ function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   const fault = faultOfFile(file);
   if (fault !== undefined || file === undefined) return fault;
   const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');
-  const strange = words.find((word) => word.startsWith('--') && !new RegExp(`['\\s{]${word.slice(2)}'?: |'${word} <`).test(text));
+  const isKnown = (word: string): boolean => new RegExp(`['\\s{]${word.slice(2)}'?: |'${word}( <|')`).test(text);
+  const strange = words.find((word) => word.startsWith('--') && !isKnown(word));
   return strange === undefined ? undefined : `${file} has no option ${strange}`;
 }
 
