@@ -70,7 +70,7 @@ describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`package: in 
     const [address] = await once(createInterface(child.stdout), 'line') as [string];
     const page = await open(address);
     await page.evaluate("location.hash = '#/play/server'");
-    await page.getByRole('button', { name: 'The finding' }).click();
+    await page.getByRole('button', { name: 'Show delivery without presence' }).click();
     await page.locator('.play-turn').first().getByText('It has sent no presence').waitFor();
     child.kill();
     expect(complaints).toEqual([]);

@@ -50,14 +50,15 @@ const addressedIn = ({ isToFull, to }: Decision, routes: readonly Route[]): Rout
  *  resource that takes it. */
 function wayOf(decision: Decision, routes: readonly Route[]): keyof Count | undefined {
   const { type, isToFull, reach, eligible, chosen } = decision;
-  const isLike = (among: readonly Route[], addressed: Route | 'bare' | undefined): boolean => {
-    const way = decided(type, among, addressed);
+  const isLike = (among: readonly Route[], addressed: Route | 'bare' | undefined, as = type): boolean => {
+    const way = decided(as, among, addressed);
     return (
       way.reach === reach && way.chosen.length === chosen.length && way.chosen.every(({ jid }) => chosen.includes(jid))
     );
   };
   if (isLike(routes, addressedIn(decision, routes))) return 'explored';
-  const isKept = isToFull && type === 'normal' && isLike(routes, 'bare');
+  // An error that the archive keeps goes the way of a normal message (decision 0033).
+  const isKept = isToFull && (type === 'normal' || type === 'error') && isLike(routes, 'bare', 'normal');
   const isScreened =
     reach === 'eligible'
     && isLike(

@@ -39,7 +39,7 @@ describe.runIf(isInstalled)('a page on which nothing happens yet', () => {
 
   test('without a server the page speaks of actors only, and shows those that a program reports', async () => {
     const page = await open(listening.address);
-    await page.getByText('createWebSocketInspector({ url').waitFor();
+    await page.getByText('createReporter({ url').waitFor();
     expect(
       await page
         .getByRole('group', { name: 'What is listed' })
