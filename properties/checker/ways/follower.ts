@@ -66,7 +66,8 @@ export class Follower {
   /** By stream, what the composed system has put out and the client has not been sent yet. */
   readonly #owed = new Map<string, Said[]>();
   #stream = '';
-  #views: (View | undefined)[] = [];
+  /** A resource that is bound in a step had no route when that step began. */
+  #views: (View | undefined)[] = [undefined];
 
   /** @param peers who is ever told of it, by their numbers */
   constructor(peers: readonly Peer[]) {
