@@ -67,7 +67,8 @@ export function addToolCommands(program: Command): void {
     .option('--tls', 'Use TLS from the start. Otherwise STARTTLS is used if the server offers it.')
     .option(
       '--ca <file>',
-      'The certificates that vouch for the server, as PEM. On loopback any certificate is accepted without this option.',
+      'The certificates that vouch for the server, as PEM. '
+        + 'On loopback any certificate is accepted without this option.',
     )
     .option(
       '--as-server <domain>',
