@@ -623,7 +623,10 @@ describe('moves at arbitrary points', () => {
   const seeds = ids(6).map((id) => Number(id) + 1);
 
   test.each(seeds)('change nothing that clients hear (seed %i)', async (seed) => {
-    expect(await play(seed, true)).toEqual(await play(seed, false));
+    // An error for a detached sender is archived first (decision 0033), and so has a stanza id.
+    const ofError = /(<message type=\\"error\\"[^>]*>)<stanza-id [^>]*>/g;
+    const withoutIdsOfErrors = (heard: unknown): unknown => JSON.parse(JSON.stringify(heard).replace(ofError, '$1'));
+    expect(withoutIdsOfErrors(await play(seed, true))).toEqual(withoutIdsOfErrors(await play(seed, false)));
   });
 
   test.each(seeds)('lose, double and reorder nothing while everybody talks (seed %i)', async (seed) => {

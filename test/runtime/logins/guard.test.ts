@@ -43,7 +43,12 @@ async function guarded(maxDelayMs = 10_000) {
   }
 
   async function finished<T>(work: Promise<T>): Promise<T> {
-    await vi.runAllTimersAsync();
+    // Not all timers: a server that another test file has left may have one that repeats for ever.
+    let isSettled = false;
+    const settle = (): void => void (isSettled = true);
+    work.then(settle, settle);
+    await vi.advanceTimersByTimeAsync(0);
+    while (!isSettled) await vi.advanceTimersToNextTimerAsync();
     return work;
   }
 
