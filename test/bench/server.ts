@@ -23,7 +23,7 @@ export interface Recipe {
   missing(): string | undefined;
   /** Writes its configuration into an own folder and tells the command that serves `localhost` on a
    *  port of loopback; accounts in the folder survive a restart. */
-  prepare(directory: string, port: number, terms: Terms): Command;
+  prepare(directory: string, port: number, terms: Terms): Command | Promise<Command>;
 }
 
 /** A server of several commands, which starts them itself. */
@@ -121,7 +121,7 @@ function allowedCores(): string[] {
 export async function start(recipe: Recipe, directory: string, pin: Pin, terms: Terms): Promise<Running> {
   mkdirSync(directory, { recursive: true });
   const port = await freePort();
-  const { argv, env, pidFile } = recipe.prepare(directory, port, terms);
+  const { argv, env, pidFile } = await recipe.prepare(directory, port, terms);
   if (pidFile !== undefined) rmSync(pidFile, { force: true });
   const output = join(directory, 'output.txt');
   const file = openSync(output, 'a');

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { freePort } from '../../network/free-port.ts';
 import { installed } from '../server.ts';
 import type { Recipe } from '../server.ts';
 
@@ -12,13 +13,13 @@ const USER = 'ejabberd';
 export const ejabberd: Recipe = {
   name: 'ejabberd',
   missing: () => (installed('ejabberdctl') ? undefined : 'ejabberd is not installed (Debian: apt-get install ejabberd)'),
-  prepare(directory, port, { certificate, archive = false }) {
+  async prepare(directory, port, { certificate, archive = false }) {
     const file = (name: string): string => join(directory, name);
     mkdirSync(file('db'), { recursive: true });
     mkdirSync(file('log'), { recursive: true });
     if (certificate !== undefined) writeFileSync(file('certificate.pem'), certificate.key + certificate.cert, { mode: 0o600 });
     writeFileSync(file('ejabberd.yml'), configuration(port, archive, certificate && file('certificate.pem')));
-    writeFileSync(file('ejabberdctl.cfg'), control(directory, port));
+    writeFileSync(file('ejabberdctl.cfg'), control(directory, await freePort()));
     writeFileSync(file('inetrc'), '');
     const options = ['--config-dir', directory, '--ctl-config', file('ejabberdctl.cfg'), '--config', file('ejabberd.yml'), '--spool', file('db'), '--logs', file('log'), 'foreground'];
     return { argv: [...asUser(directory), 'ejabberdctl', ...options], env: { HOME: directory }, pidFile: file('pid') };
@@ -34,18 +35,20 @@ function asUser(directory: string): string[] {
   return ['setpriv', '--reuid', USER, '--regid', USER, '--init-groups'];
 }
 
-const control = (directory: string, port: number): string => `
+const control = (directory: string, distributionPort: number): string => `
 EJABBERD_PID_PATH=${directory}/pid
 EJABBERD_CONFIG_PATH=${directory}/ejabberd.yml
 ERLANG_NODE=peerbench@localhost
-ERL_DIST_PORT=${port + 1}
+ERL_DIST_PORT=${distributionPort}
 INET_DIST_INTERFACE=127.0.0.1
 `;
 
 // The backlog of 5 that is the default loses connections when 50 arrive at once.
+// The caches hold all sessions of the realistic scenario.
 const configuration = (port: number, archive: boolean, certificate?: string): string => `
 hosts: [localhost]${certificate === undefined ? '' : `\ncertfiles: [${JSON.stringify(certificate)}]`}
 loglevel: warning
+cache_size: 20000
 auth_password_format: scram
 listen:
   - port: ${port}
