@@ -50,6 +50,18 @@ export function partOf({ frames }: Pick<Sample, 'frames'>): string {
 const functionsOf = ({ frames }: Sample): string[] =>
   frames.filter(isScript).map((frame) => frame.replace(/^JS:[*^~+']*| \(.*$/g, '').replace(/file:\S*\//, ''));
 
+/** Native code is named with the function that has called it: a slow path of V8 is the caller's to avoid. */
+function innermostOf(sample: Sample): string {
+  const [frame = ''] = sample.frames;
+  const [caller = ''] = functionsOf(sample);
+  return isScript(frame)
+    ? caller
+    : `${frame
+        .replace(/[(<].*| \[.*/, '')
+        .trim()
+        .slice(-40)} < ${caller.split(' ')[0]}`;
+}
+
 /** Tables of what a measure consists of: by part, by thread, and by function. */
 export function partsOf(all: readonly Sample[], { value, span: [from, to] = [0, 0] }: Measure): string {
   const samples = all.filter(({ at }) => at >= from && at <= to);
@@ -72,6 +84,7 @@ export function partsOf(all: readonly Sample[], { value, span: [from, to] = [0, 
     by('part', (sample) => [partOf(sample)]),
     by('thread', ({ thread }) => [thread]),
     by('function', (sample) => functionsOf(sample).slice(0, 1)),
+    by('innermost frame', (sample) => [innermostOf(sample)], 2 * SHOWN),
     by('function, with all that it calls', (sample) => new Set(functionsOf(sample)), 3 * SHOWN),
   ].join('\n\n');
 }
