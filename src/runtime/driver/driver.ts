@@ -96,6 +96,10 @@ export function createDriver(options: DriverOptions, clock: Clock = systemClock)
 /** How long a destroyed socket may take to say that it is gone. */
 const destroyedGraceMs = 1_000;
 
+/** Each client that acknowledges is asked a second after a stanza (XEP-0198 §4). With this slack the questions, their
+ *  answers and the commits that follow from these come in ten batches a second, however many clients there are. */
+const timerSlackMs = 100;
+
 /** An input that waits, and the stream whose input asked for it. */
 interface Waiting {
   readonly input: Input | AnyOrder;
@@ -114,7 +118,8 @@ class CoreDriver implements StartableDriver {
   #onStep: (() => void) | undefined;
 
   constructor(options: DriverOptions, clock: Clock) {
-    const { store, authenticator, deriveCredentials, log, connect, timers = new Timers(clock) } = options;
+    const { store, authenticator, deriveCredentials, log, connect } = options;
+    const { timers = new Timers(clock, timerSlackMs) } = options;
     this.#options = options;
     this.turn = new Turn(options.clock ?? Date.now, log, clock);
     this.#performer = new Performer({
