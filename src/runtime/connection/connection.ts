@@ -326,9 +326,8 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
 
   #pressed(): Pressed {
     const feed = (type: 'stream.congested' | 'stream.relieved'): void => this.surroundings.driver.feed({ type, stream: this.#stream });
-    const waiting = (): number => this.#output.length + this.unsent;
     return {
-      get waiting() { return waiting(); },
+      waiting: () => this.#output.length + this.unsent,
       whenWritten: (done) => this.#output.whenWritten((isSent) => void (isSent && done())),
       hold: () => this.#holdIntake(),
       goOn: () => this.#goOn(),

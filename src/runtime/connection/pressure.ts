@@ -13,7 +13,7 @@ const mostUnsent = 65_536;
 /** A connection under pressure. */
 export interface Pressed {
   /** What waits to be written, and what was written and hasn't reached the kernel yet. */
-  readonly waiting: number;
+  waiting(): number;
   /** Calls back when the kernel has all that was written before; not at all if the connection ends. */
   whenWritten(done: () => void): void;
   /** Nothing more of what the peer sends is worked on, until `goOn`. */
@@ -48,14 +48,14 @@ export class Pressure {
   /** Looks at the queue after something was added to it. A peer breaks no rule by reading slowly, so too much is no
    *  policy-violation (RFC 6120 §4.9.3.14): the server lacks the memory to go on serving it (§4.9.3.17). */
   check(): void {
-    const { waiting } = this.#peer;
+    const waiting = this.#peer.waiting();
     if (waiting > this.#limit * burst) this.#peer.tooSlow();
     else if (waiting > this.#limit && this.#patience === undefined) this.#wait();
   }
 
   /** Looks at the queue when the socket is found full. */
   blocked(): void {
-    if (this.#isCongested || this.#peer.waiting <= mostUnsent) return;
+    if (this.#isCongested || this.#peer.waiting() <= mostUnsent) return;
     this.#isCongested = true;
     this.#peer.congested(true);
     this.#peer.whenWritten(() => {
@@ -86,7 +86,7 @@ export class Pressure {
   /** What one turn brings may be more than a peer can have read by now; what is there a second later is not. */
   #lookAgain(): void {
     this.#patience = undefined;
-    if (this.#peer.waiting > this.#limit) this.#peer.tooSlow();
+    if (this.#peer.waiting() > this.#limit) this.#peer.tooSlow();
     this.#peer.goOn();
   }
 }
