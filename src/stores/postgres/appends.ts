@@ -12,9 +12,9 @@ export interface Sendable {
   /** A JSON object; with `rows`, that many JSON arrays and commas between them. */
   readonly text: string;
   /** How many entries there are, if the request can share its statements with others. */
-  readonly rows?: number;
+  readonly rows?: number | undefined;
   /** The request neither reads nor changes archives, accounts or rooms, so entries may pass it in a transaction. */
-  readonly isApart?: boolean;
+  readonly isApart?: boolean | undefined;
 }
 
 /** The entries of a request as rows; undefined where they have to go one by one.
@@ -22,12 +22,14 @@ export interface Sendable {
 export function rowsOf(entries: readonly ArchiveEntry[]): Sendable | undefined {
   if (entries.length === 0 || entries.some(({ offline, at }) => offline !== undefined || !Number.isSafeInteger(at)))
     return undefined;
-  const rows = entries.map(({ owner, peer, sender, xml, formerId, at }) => [
+  const rows = entries.map(({ owner, peer, sender, xml, formerId, at }, index) => {
     // UTF-8 has no lone surrogates.
-    ...[owner, ...partsOf(peer), sender, xml, formerId].map((text) => text?.toWellFormed()),
-    at,
-    firstAt(at),
-  ]);
+    const [bare, resource] = partsOf(peer.toWellFormed());
+    // The two sides of a message have one text, and to parse it is much of what a row costs.
+    const text = xml === entries[index - 1]?.xml ? null : xml.toWellFormed();
+    const [own, author, former] = [owner.toWellFormed(), sender?.toWellFormed(), formerId?.toWellFormed()];
+    return [own, bare, resource, author, text, former, at, firstAt(at)];
+  });
   return { text: JSON.stringify(rows).slice(1, -1), rows: rows.length };
 }
 
@@ -70,18 +72,18 @@ const numbersOf = (table: 'owner' | 'peer', use: Use): string =>
   `ARRAY(SELECT (SELECT id FROM ${table} WHERE jid = wanted ${held(use)}) FROM unnest(_${table}_jids) AS wanted)`;
 
 /** The function that archives rows, and answers the number of each: null where there is no such owner. Numbers
- *  follow `numberAt` (../archive.ts).
+ *  follow `numberAt` (../archive.ts). A row without a text has that of the row before it.
  *  @internal */
 export const appendFunction = (use: Use): string =>
   define(
     'append_rows(_rows jsonb) RETURNS jsonb',
     `
     DECLARE
-      _owner_jids text[]; _peer_jids text[]; _leasts bigint[]; _owners bigint[]; _peers bigint[]; _ids bigint[];
-      _count bigint; _id bigint; _last bigint;
+      _owner_jids text[]; _peer_jids text[]; _texts text[]; _leasts bigint[]; _owners bigint[]; _peers bigint[];
+      _ids bigint[]; _count bigint; _id bigint; _last bigint;
     BEGIN
-      SELECT array_agg(value->>0), array_agg(value->>1), array_agg((value->7)::bigint)
-      INTO _owner_jids, _peer_jids, _leasts FROM jsonb_array_elements(_rows);
+      SELECT array_agg(value->>0), array_agg(value->>1), array_agg(value->>4), array_agg((value->7)::bigint)
+      INTO _owner_jids, _peer_jids, _texts, _leasts FROM jsonb_array_elements(_rows);
       _owners := ${numbersOf('owner', use)};
       IF array_position(_owners, NULL) IS NOT NULL THEN
         INSERT INTO owner (jid) SELECT DISTINCT wanted FROM unnest(_owner_jids, _owners) AS entry (wanted, known)
@@ -101,6 +103,7 @@ export const appendFunction = (use: Use): string =>
       -- First the numbers as if there were none before, then above the last one.
       _id := 0; _count := 0; _ids := array_fill(NULL::bigint, ARRAY[cardinality(_owners)]);
       FOR _n IN 1 .. cardinality(_owners) LOOP
+        IF _texts[_n] IS NULL THEN _texts[_n] := _texts[_n - 1]; END IF;
         CONTINUE WHEN _owners[_n] IS NULL;
         _id := greatest(_id + 1, _leasts[_n]); _ids[_n] := _id; _count := _count + 1;
       END LOOP;
@@ -111,10 +114,10 @@ export const appendFunction = (use: Use): string =>
         _last := greatest(_last + 1, _ids[_n]); _ids[_n] := _last;
       END LOOP;
       INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
-      SELECT id, owner, peer, value->>2, value->>3, value->>4, value->>5,
+      SELECT id, owner, peer, value->>2, value->>3, xml, value->>5,
         CASE WHEN ${timeOfSql('id')} - (value->6)::bigint > ${toleranceMs} THEN (value->6)::bigint END
-      FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids), unnest(_owners), unnest(_peers))
-        AS entry (value, id, owner, peer)
+      FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids), unnest(_owners), unnest(_peers), unnest(_texts))
+        AS entry (value, id, owner, peer, xml)
       WHERE id IS NOT NULL;
       RETURN to_jsonb(_ids);
     END`,

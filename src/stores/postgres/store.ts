@@ -104,11 +104,11 @@ export class GroupedStore implements FullStore {
     return this.#add({ text }, writes);
   }
 
-  #add(sendable: Sendable, writes: boolean, owners?: Pending['owners']): Promise<unknown> {
+  #add({ text, rows, isApart }: Sendable, writes: boolean, owners?: Pending['owners']): Promise<unknown> {
     if (this.#refusal !== undefined) return Promise.reject(this.#refusal);
     this.#wake();
     return new Promise((resolve, reject) =>
-      this.#queue.add({ writes, owners, at: performance.now(), resolve, reject, ...sendable }),
+      this.#queue.add({ writes, owners, at: performance.now(), resolve, reject, text, rows, isApart }),
     );
   }
 

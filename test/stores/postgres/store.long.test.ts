@@ -62,6 +62,19 @@ withPostgres('postgres', (cluster, open) => {
     expect(messages.map(({ xml }) => xml)).toEqual(['a', '\ufffd', 'c', 'd', 'e']);
   });
 
+  test('entries with one text each keep it, also behind an entry without an owner', async () => {
+    const store = await open();
+    await create((request) => store.perform(request));
+    const entry = (owner: typeof juliet, xml: string) => ({ owner, peer: romeo, at: 1, xml });
+    const requests = [
+      [entry(jid('nobody@d.example'), 'a'), entry(juliet, 'a'), entry(juliet, 'a'), entry(juliet, '')],
+      [entry(juliet, ''), entry(juliet, 'b')],
+    ];
+    await Promise.all(requests.map((entries) => store.perform({ op: 'archive.append', entries })));
+    const rows = await cluster.sql('SELECT xml FROM archive ORDER BY id');
+    expect(rows).toEqual(['a', 'a', '', '', 'b'].map((xml) => ({ xml })));
+  });
+
   test('a quiet account is answered with the first group, behind any crowd', async () => {
     const store = await open();
     let answered = 0;
