@@ -21,11 +21,14 @@ interface ShardQueue {
   length: number;
 }
 
-const lengthOf = (part: Packed | string): number =>
-  typeof part === 'string'
-    ? part.length
-    : Object.values(part[1]).reduce((sum, value = '') => sum + value.length, 64)
-      + part[2].reduce((sum, child) => sum + lengthOf(child), 0);
+function lengthOf(part: Packed | string): number {
+  if (typeof part === 'string') return part.length;
+  const [, attrs, children] = part;
+  let length = 64;
+  for (const name in attrs) length += attrs[name]?.length ?? 0;
+  for (const child of children) length += lengthOf(child);
+  return length;
+}
 
 export class RequestSender {
   readonly #context: NodeContext;

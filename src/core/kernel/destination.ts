@@ -64,7 +64,8 @@ export function keepsOrderFor(kernel: Kernel, to: Jid): boolean {
 /** Has the home of an address take a stanza, and waits until it answers for it.
  *  @param doubtedSince when it may have got it before, in milliseconds since the epoch */
 export function* handOver(home: Home, stanza: Element, to: Jid, doubtedSince?: number): Task {
-  yield* home.ask(home.shardOf(to), { type: 'stanza.route', stanza: pack(stanza), to: to.full ?? to.bare, ...(doubtedSince !== undefined && { doubtedSince }) });
+  const request = { type: 'stanza.route', stanza: pack(stanza), to: to.full ?? to.bare } as const;
+  yield* home.ask(home.shardOf(to), doubtedSince === undefined ? request : { ...request, doubtedSince });
 }
 
 /** Sends a stanza for which nobody waits. */

@@ -4,9 +4,18 @@ import { Element } from 'ltx';
 /** Name, attributes, children. */
 export type Packed = readonly [string, Element['attrs'], readonly (Packed | string)[]];
 
+/** The reader's attributes have no usual prototype, and V8 spreads such an object in its slowest way. */
+function copyOf(attrs: Element['attrs']): Element['attrs'] {
+  // An attribute may have this name (tag.ts), which an assignment would lose.
+  if (Object.hasOwn(attrs, '__proto__')) return { ...attrs };
+  const copy: Element['attrs'] = {};
+  for (const name in attrs) copy[name] = attrs[name] as string;
+  return copy;
+}
+
 export const pack = ({ name, attrs, children }: Element): Packed => [
   name,
-  { ...attrs },
+  copyOf(attrs),
   children.map((child) => (typeof child === 'string' ? child : pack(child))),
 ];
 
