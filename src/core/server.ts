@@ -171,9 +171,11 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     observe: (observer) => kernel.wiring.observe(observer),
     standing(stream) {
       const one = stream === undefined ? undefined : kernel.streams.get(stream);
+      // Monitors ask this at each login, when thousands of sessions may be detached.
+      if (one !== undefined) return [standingOf(one)];
       // The stream that a session has lost stands for it until it has another.
       const lost = [...kernel.detached].map((resource) => resource.stream).filter(({ id }) => stream === undefined || id === stream);
-      return [...(stream === undefined ? kernel.streams.values() : one === undefined ? [] : [one]), ...lost].map(standingOf);
+      return [...(stream === undefined ? kernel.streams.values() : []), ...lost].map(standingOf);
     },
     places: () => placesOf(kernel, () => federation.places()),
     waiting: () => waitingIn(kernel, () => federation.places()),
