@@ -7,8 +7,19 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** Hash state and buffers, reused for each MAC so that an archived message allocates none. */
 const [blank, hash] = [sha256.create(), sha256.create()];
-const [letters, digest] = [new Uint8Array(16), new Uint8Array(sha256.outputLen)];
+const digest = new Uint8Array(sha256.outputLen);
 const mac = digest.subarray(0, 8);
+/** A buffer for each length that the text of a number can have. */
+const buffers = Array.from({ length: 12 }, (_, length) => new Uint8Array(length));
+
+const fiveDigits = 36 ** 5;
+
+/** The same as `toString(36)`, which takes a floating-point division for each digit of a number beyond 32 bits. */
+function base36(number: number): string {
+  const high = Math.floor(number / fiveDigits);
+  const low = (number - high * fiveDigits).toString(36);
+  return high === 0 ? low : high.toString(36) + low.padStart(5, '0');
+}
 
 /** The identifiers of one archive.
  *  @example
@@ -25,7 +36,7 @@ export class ArchiveIds {
   }
 
   idOf(number: number): string {
-    const text = number.toString(36);
+    const text = base36(number);
     return `${text}-${this.#macOf(text)}`;
   }
 
@@ -41,8 +52,9 @@ export class ArchiveIds {
   }
 
   #macOf(text: string): string {
+    const letters = buffers[text.length] ?? new Uint8Array(text.length);
     for (let at = 0; at < text.length; at += 1) letters[at] = text.charCodeAt(at);
-    blank._cloneInto(hash).update(this.#key).update(letters.subarray(0, text.length)).digestInto(digest);
+    blank._cloneInto(hash).update(this.#key).update(letters).digestInto(digest);
     return bytesToHex(mac);
   }
 }

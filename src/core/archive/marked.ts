@@ -10,7 +10,7 @@ import type { OfflineMessage } from '../store/store.ts';
 import { stampOf } from '../stanzas/time.ts';
 import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
-import { serialize } from '../xml/writer.ts';
+import { attributeXml, serialize } from '../xml/writer.ts';
 import { ArchiveIds } from './ids.ts';
 
 /** The identifiers of the archive of an account. */
@@ -25,7 +25,8 @@ export function idsOf({ accounts, archiveIds, config: { secret, isRedacted } }: 
   return ids;
 }
 
-const markOf = (by: BareJid, id: string): Element => new Element('stanza-id', { xmlns: NS.stanzaIds, by, id });
+const markXml = (by: BareJid, id: string): string =>
+  `<stanza-id xmlns="${NS.stanzaIds}"${attributeXml('by', by)}${attributeXml('id', id)}/>`;
 
 const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean =>
   name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
@@ -49,24 +50,26 @@ export function dropClaims(message: Element, by: BareJid): void {
  *  @param xml the same message, written
  *  @returns that with the identifier */
 export function mark(kernel: Kernel, message: Element, xml: string, by: BareJid, number: number): string {
-  const id = markOf(by, idsOf(kernel, by).idOf(number));
+  const id = idsOf(kernel, by).idOf(number);
+  const child = new Element('stanza-id');
+  child.attrs = { xmlns: NS.stanzaIds, by, id };
   // Copies for other accounts may share the list.
-  message.children = [id, ...message.children];
-  return withFirst(xml, id);
+  message.children = message.children.toSpliced(0, 0, child);
+  return withFirst(xml, markXml(by, id));
 }
 
 /** Adds the `<stanza-id/>` to a serialised message. */
 export const marked = (kernel: Kernel, xml: string, by: BareJid, number: number): string =>
-  withFirst(xml, markOf(by, idsOf(kernel, by).idOf(number)));
+  withFirst(xml, markXml(by, idsOf(kernel, by).idOf(number)));
 
 /** A message with nothing in it is written without an end tag, and so without a place for a child. */
 const withEndTag = (xml: string): string => (xml.endsWith('/>') ? `${xml.slice(0, -2)}></message>` : xml);
 
-function withFirst(written: string, child: Element): string {
+function withFirst(written: string, child: string): string {
   const xml = withEndTag(written);
   // No attribute has this character unescaped (xml/writer.ts).
   const at = xml.indexOf('>') + 1;
-  return flat(xml.slice(0, at) + serialize(child) + xml.slice(at));
+  return flat(xml.slice(0, at) + child + xml.slice(at));
 }
 
 /** The identifier that an account has given a message. */
@@ -85,7 +88,7 @@ export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived, form
   const delay = serialize(
     new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
   );
-  const text = withFirst(xml, markOf(owner, idsOf(kernel, owner).idOfMessage({ id: archived, formerId })));
+  const text = withFirst(xml, markXml(owner, idsOf(kernel, owner).idOfMessage({ id: archived, formerId })));
   const end = text.lastIndexOf('</');
   return text.slice(0, end) + delay + text.slice(end);
 }

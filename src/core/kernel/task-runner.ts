@@ -14,7 +14,7 @@ interface Pending {
   /** The stream whose socket it waits for. */
   readonly after?: StreamId | undefined;
   /** Called behind `replied` or `failed`. */
-  waiters?: (() => void)[];
+  waiters?: (() => void)[] | undefined;
   replied: (reply: StoreReply | Credentials) => void;
   failed: () => void;
 }
@@ -201,16 +201,16 @@ export class TaskRunner {
     return this.#lastRequest;
   }
 
-  #take(request: number): Pending | undefined {
+  #take(request: number): Pick<Pending, 'replied' | 'failed' | 'waiters'> | undefined {
     const pending = this.#pending.get(request);
     this.#pending.delete(request);
     this.concerned = pending?.stream;
     if (pending === undefined) return undefined;
-    const taken = { ...pending };
+    const { replied, failed, waiters } = pending;
     // The tables that a Map has outgrown keep their entries until V8's next full collection. Through them, each task
     // and its stanza would be copied into the old generation.
     pending.operation = undefined;
     pending.replied = pending.failed = nothing;
-    return taken;
+    return { replied, failed, waiters };
   }
 }

@@ -174,14 +174,16 @@ function* archive(
   { author, own, theirs, xml, onward, privateMessage }: Sides,
 ): Task {
   const recipient = theirs === undefined ? undefined : kernel.accounts.get(to.bare);
-  const arrive = recipient === undefined ? () => {} : expect(kernel, recipient, message, theirs?.offline === undefined);
+  const senders = sendersOf(message);
+  if (recipient !== undefined) expect(recipient, senders, theirs?.offline === undefined);
   if (theirs?.offline !== undefined && recipient !== undefined) recipient.kept += 1;
   const turn = recipient?.accepted;
   const kept = theirs?.offline === undefined ? undefined : (kernel.kept += 1);
   const watched = kernel.notes && theirs && kept === undefined ? watchOver(kernel, kernel.notes, theirs) : undefined;
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
-    outcomes = yield* ask({ op: 'archive.append', entries: [own, theirs].filter((entry) => entry !== undefined) });
+    const entries = own && theirs ? [own, theirs] : [(own ?? theirs) as ArchiveEntry];
+    outcomes = yield* ask({ op: 'archive.append', entries });
   } catch (failure) {
     // On a full disk people go on talking; what can't wait for somebody either is answered with an error then.
     if (!(failure instanceof StoreFailure)) throw failure;
@@ -194,10 +196,13 @@ function* archive(
   if (privateMessage !== undefined && typeof outcome === 'object') privateMessage.number = outcome.id;
   try {
     // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
-    if (outcome === undefined && kept !== undefined && kept !== kernel.kept) bounceUnstored(kernel, message, to);
-    else yield* hasArrived(kernel, message, to, xml, { outcome, onward, turn });
+    const rest =
+      outcome === undefined && kept !== undefined && kept !== kernel.kept
+        ? bounceUnstored(kernel, message, to)
+        : hasArrived(kernel, message, to, xml, { outcome, onward, turn });
+    if (rest !== undefined) yield* rest;
   } finally {
-    arrive();
+    if (recipient !== undefined) expectNoMore(kernel, recipient, senders, turn);
   }
 }
 
@@ -206,7 +211,7 @@ const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveO
 
 /** Sends on what is archived, or could not be.
  *  @param arrival `outcome`: of the recipient's entry */
-function* hasArrived(
+function hasArrived(
   kernel: Kernel,
   message: Element,
   to: Jid,
@@ -216,36 +221,40 @@ function* hasArrived(
     onward,
     turn,
   }: { readonly outcome: ArchiveOutcome | undefined; readonly onward: Onward; readonly turn: number | undefined },
-): Task {
+): Task | undefined {
   if (outcome === 'no-owner') {
     // An anonymous user has sessions, and no archive (XEP-0175 §3).
     const account = kernel.accounts.get(to.bare);
     return account?.exists === false && account.resources.size > 0
-      ? yield* hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn })
+      ? hasArrived(kernel, message, to, xml, { outcome: undefined, onward, turn })
       : refuseUnknown(kernel, message, to);
   }
-  if (outcome === 'guarded') return yield* whenScreenable(kernel, message, to, () => accept(kernel, message, to));
+  if (outcome === 'guarded') return whenScreenable(kernel, message, to, () => accept(kernel, message, to));
   if (outcome?.id === 0) return bounceOverLimit(kernel, message, to); // it is not archived either
   const text = outcome === undefined ? xml : mark(kernel, message, xml, to.bare, outcome.id);
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
   if (outcome?.waits === true) return hasBeenStored(kernel, message, to);
-  const task = onward(kernel, message, to, text, turn);
-  if (task !== undefined) yield* task;
+  return onward(kernel, message, to, text, turn);
 }
 
 /** Takes note that a message is on its way: what is not archived, and comes of the same sender behind it, waits
  *  (RFC 6120 §10.1).
- *  @param isUndecided whether it is stored, if need be, after the archive has it
- *  @returns to be called when it has arrived */
-function expect(kernel: Kernel, account: Account, message: Element, isUndecided: boolean): () => void {
-  const number = (account.accepted += 1);
-  const senders = sendersOf(message);
-  const lists = isUndecided ? [account.arriving, account.undecided] : [account.arriving];
-  for (const list of lists) for (const sender of senders) list.set(sender, number);
+ *  @param isUndecided whether it is stored, if need be, after the archive has it */
+function expect(account: Account, senders: readonly string[], isUndecided: boolean): void {
+  const turn = (account.accepted += 1);
+  for (const sender of senders) {
+    account.arriving.set(sender, turn);
+    if (isUndecided) account.undecided.set(sender, turn);
+  }
   account.users += 1;
-  return () => {
-    for (const list of lists) for (const sender of senders) if (list.get(sender) === number) list.delete(sender);
-    noteArrival(kernel, account);
-    release(kernel, account);
-  };
+}
+
+/** Takes note that an expected message has arrived. */
+function expectNoMore(kernel: Kernel, account: Account, senders: readonly string[], turn: number | undefined): void {
+  for (const sender of senders) {
+    if (account.arriving.get(sender) === turn) account.arriving.delete(sender);
+    if (account.undecided.get(sender) === turn) account.undecided.delete(sender);
+  }
+  noteArrival(kernel, account);
+  release(kernel, account);
 }

@@ -26,7 +26,7 @@ import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { isKeptError, reachOf } from './reach.ts';
 import { mayBeReturn } from './returned.ts';
-import { aboutOf, bounce, bounceOverLimit, bounceUnstored, refuseUnknown, settle } from './fate.ts';
+import { aboutOf, bounce, bounceOverLimit, bounceUnstored, fateOf, refuseUnknown, settle } from './fate.ts';
 import { deliveredTo, followUp, lostOn, writtenTo } from './report.ts';
 
 /** Delivers a message, or does what the rules say instead; a task when it takes the store.
@@ -168,7 +168,7 @@ export function recipientsOf(
 }
 
 const received = (kernel: Kernel, route: Resource, { xml, to, about }: UnderWay): void =>
-  kernel.onFate?.({ ...about, to: to.full ?? to.bare, ...deliveredTo(route, xml) });
+  kernel.onFate?.(fateOf(about, to, deliveredTo(route, xml)));
 
 /** Decides once more about a message that nobody has received; it says since when it has been on its way (XEP-0203). */
 export function decideAgain(kernel: Kernel, owed: OwedMessage): void {

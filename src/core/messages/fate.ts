@@ -19,6 +19,11 @@ import { parseJid } from '../stanzas/jid.ts';
 /** What the code that decides says about the end of a message. */
 export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
 
+/** What a fate says of its message. */
+export type About = Omit<Fate, 'fate' | 'to'>;
+
+type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
+
 const neverAnswered = 'RFC 6120 §8.3.1: an error is not answered';
 
 /** Ends a message that could be neither delivered nor stored when it was accepted. */
@@ -98,19 +103,31 @@ export const rejectUnprocessed = (kernel: Kernel, stanza: Element): void =>
 export function settle(kernel: Kernel, message: Element, to: Jid, ending: Ending): undefined {
   const isRefused = ending.fate === 'bounced' || ending.fate === 'dropped';
   if (isRefused && kernel.onMessage !== undefined) kernel.refused.add(message);
-  kernel.onFate?.({ ...aboutOf(kernel, message, to), to: to.full ?? to.bare, ...ending });
+  kernel.onFate?.(fateOf(aboutOf(kernel, message, to), to, ending));
+}
+
+/** The report of a fate. This runs for each copy of a message, where spreading the two parts would take as long as
+ *  the delivery. */
+export function fateOf(about: About, to: Jid, { fate, reason, routes, rule, condition }: Ending): Fate {
+  const { type, id, from, archived, copies } = about;
+  const report: Writable<Fate> = { type, id, from, to: to.full ?? to.bare, fate, reason };
+  if (routes !== undefined) report.routes = routes;
+  if (archived !== undefined) report.archived = archived;
+  if (copies !== undefined) report.copies = copies;
+  if (rule !== undefined) report.rule = rule;
+  const named = condition ?? about.condition;
+  if (named !== undefined) report.condition = named;
+  return report;
 }
 
 /** Which message it is; and for whoever watches, who else can read it, and the condition of an error. */
-export function aboutOf(kernel: Kernel, message: Element, to: Jid | undefined): Omit<Fate, 'fate' | 'to'> {
-  const about = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
+export function aboutOf(kernel: Kernel, message: Element, to: Jid | undefined): About {
+  const about: Writable<About> = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
   if (kernel.onFate === undefined) return about;
   const archived = to && idIn(message, to.bare);
   const copies = kernel.copied.get(message);
-  return {
-    ...about,
-    ...(archived !== undefined && { archived }),
-    ...(copies !== undefined && { copies }),
-    ...(about.type === 'error' && { condition: conditionOf(message.getChild('error')) }),
-  };
+  if (archived !== undefined) about.archived = archived;
+  if (copies !== undefined) about.copies = copies;
+  if (about.type === 'error') about.condition = conditionOf(message.getChild('error'));
+  return about;
 }

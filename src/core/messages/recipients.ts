@@ -2,11 +2,11 @@
  *  exactly when none of them has it and none will. Spec: XEP-0198 §4, DESIGN D11. Not here: the decision (deliver.ts),
  *  what a dead socket gives back (congested.ts). @module */
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Fate } from '../kernel/observer.ts';
 import { whenSent } from '../kernel/write.ts';
 import type { Notice, OwedMessage, Receipt } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
 import { detached } from '../xml/detached.ts';
+import type { About } from './fate.ts';
 import { reportReturn } from './report.ts';
 
 /** So many records, or characters of them, gather for one socket before the core asks whether they have left. */
@@ -16,7 +16,7 @@ const MOST_CHARACTERS = 32_768;
 /** What is kept of a message until somebody has received it: no more than it takes to decide again, and to report its
  *  fate. */
 export interface UnderWay extends OwedMessage {
-  readonly about: Omit<Fate, 'fate' | 'to'>;
+  readonly about: About;
 }
 
 /** What follows from the receipts of one message. */

@@ -1,6 +1,7 @@
 /** Writes elements as they go over a stream: what is read again is what was written. Spec: RFC 6120
  *  §11.1, §11.3; XML 1.0 §2.4, §2.11, §3.3.3. Not here: what the content namespace is (the framing). @module */
 import type { Element } from 'ltx';
+import { flat } from './detached.ts';
 
 /** Stands for what is no character of XML. */
 const replacement = '\ufffd';
@@ -77,6 +78,7 @@ export function serialize(element: Element): string {
  *  presence('romeo@example.net') // '<presence to="romeo@example.net" from="juliet@example.com/balcony"/>' */
 export function fanOut(element: Element): (to: string) => string {
   const head = `<${element.name} to="`;
-  const tail = `"${attributesOf(element, 'to')}${restOf(element)}`;
+  // In one piece, or each copy would be put together from all pieces again.
+  const tail = flat(`"${attributesOf(element, 'to')}${restOf(element)}`);
   return (to) => head + escape(to, attributeReferences) + tail;
 }

@@ -15,3 +15,9 @@ test.each([
     undefined,
   ]);
 });
+
+test('an id begins with its number in base 36, also around each power of 36', () => {
+  const ids = new ArchiveIds('secret', 'juliet@capulet.lit' as BareJid);
+  const numbers = Array.from({ length: 11 }, (_, power) => [36 ** power - 1, 36 ** power, 2 * 36 ** power - 1]).flat();
+  expect(numbers.map((number) => ids.idOf(number).split('-')[0])).toEqual(numbers.map((each) => each.toString(36)));
+});
