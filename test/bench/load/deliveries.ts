@@ -28,6 +28,8 @@ export class Deliveries {
 
   /** @param connectedAt since when the device has been connected; its time away is not the server's latency */
   arrived(number: number, device: object, connectedAt: number): void {
+    // At the logins a server delivers what was not acknowledged when the run before ended it.
+    if (this.#last === 0) return;
     const owed = this.#owed.get(number);
     if (owed?.devices.delete(device) !== true) throw new Error(`message ${number} came twice, or to the wrong device`);
     if (owed.devices.size === 0) this.#owed.delete(number);
