@@ -10,6 +10,7 @@ import type { Clock } from '../clock.ts';
 import type { Log } from '../log.ts';
 import { claimedAccount } from './claimed-account.ts';
 import { KnownNetworks } from './known-networks.ts';
+import type { Standing } from './known-networks.ts';
 import { loginThrottle } from './throttle.ts';
 import type { CountAttempt, ThrottleOptions } from './throttle.ts';
 
@@ -32,7 +33,7 @@ export interface LoginAttempt {
 }
 
 type Verdict = Exclude<SaslOutcome, { type: 'challenge' }>;
-type Claim = LoginAttempt & { readonly account: BareJid | undefined };
+type Claim = LoginAttempt & { readonly account: BareJid | undefined; readonly standing: Standing };
 
 const refusal: Verdict = {
   type: 'failure',
@@ -59,13 +60,13 @@ export class LoginGuard {
 
   /** Wraps an exchange. The result rejects when the exchange does, or the store fails. */
   guard(exchange: SaslExchange, attempt: LoginAttempt): SaslExchange {
-    let claim: Claim = { ...attempt, account: undefined };
+    let claim: Claim = { ...attempt, account: undefined, standing: 'unknown' };
     let keys: readonly string[] | undefined;
     return {
       respond: async (data) => {
         if (keys === undefined || (claim.account === undefined && data !== undefined)) {
-          claim = { ...attempt, account: claimedAccount(attempt.mechanism, data ?? '', attempt.domain) };
-          keys = await this.#keysOf(claim);
+          claim = await this.#claimOf(attempt, data ?? '');
+          keys = keysOf(claim);
           // Refusing here spares the authenticator, which may hash a password or ask a directory.
           if ((await this.#count(keys, false)) === 'refused') return this.#refuse(claim);
         }
@@ -85,15 +86,13 @@ export class LoginGuard {
     };
   }
 
-  /** An attempt from one of the user's own networks has a count of its own, which strangers elsewhere can't raise. */
-  async #keysOf({ account, address, usesToken }: Claim): Promise<readonly string[]> {
-    if (usesToken) return [];
-    const network = networkOf(address);
-    if (account === undefined) return [network];
-    return (await this.#known.has(account, network)) ? [`${account} ${network}`] : [network, account];
+  async #claimOf(attempt: LoginAttempt, data: string): Promise<Claim> {
+    const account = claimedAccount(attempt.mechanism, data, attempt.domain);
+    if (account === undefined || attempt.usesToken) return { ...attempt, account, standing: 'unknown' };
+    return { ...attempt, account, standing: await this.#known.standingOf(account, networkOf(attempt.address)) };
   }
 
-  async #conclude(verdict: Verdict, { address, mechanism, account: claimed }: Claim): Promise<Verdict> {
+  async #conclude(verdict: Verdict, { address, mechanism, account: claimed, standing }: Claim): Promise<Verdict> {
     if (verdict.type === 'failure') {
       this.#log.info({ address, account: claimed, mechanism, condition: verdict.condition }, 'login failed');
       return verdict;
@@ -104,6 +103,8 @@ export class LoginGuard {
       return { type: 'failure', condition: 'account-disabled' };
     }
     this.#log.info({ address, account, mechanism }, 'login succeeded');
+    // Most logins come from a recent network, whose list need not be read again.
+    if (standing === 'recent' && account === claimed) return verdict;
     this.#known.add(account, networkOf(address)).catch((error: unknown) => {
       this.#log.debug({ err: error, account }, 'the network of a login could not be stored');
     });
@@ -118,6 +119,14 @@ export class LoginGuard {
   async #sleep(ms: number): Promise<void> {
     if (ms > 0) await new Promise<void>((resolve) => void this.#clock.setTimeout(resolve, ms).unref());
   }
+}
+
+/** An attempt from one of the user's own networks has a count of its own, which strangers elsewhere can't raise. */
+function keysOf({ account, address, usesToken, standing }: Claim): readonly string[] {
+  if (usesToken) return [];
+  const network = networkOf(address);
+  if (account === undefined) return [network];
+  return standing === 'unknown' ? [network, account] : [`${account} ${network}`];
 }
 
 /** Whether the exchange has ended without judging the client. */
