@@ -66,7 +66,8 @@ export async function realistic(job: Job): Promise<Outcome> {
 function fillRooms(job: Job, people: readonly Person[]): Promise<Room[]> {
   const groups = Map.groupBy(people, (_, index) => Math.floor(index / ROOM_SIZE));
   return inParallel(10, [...groups], async ([number, group]) => {
-    const jid = `team${process.pid}-${number}@${roomsOf(job.domain)}`;
+    // The same rooms in each run: they are persistent, and Waystate's default limit is 1,000.
+    const jid = `team${number}@${roomsOf(job.domain)}`;
     const occupants = group.map(({ desktop }) => desktop);
     for (const [index, { client }] of occupants.entries()) {
       const entered = client.wait((xml) => /code=['"]110/.test(xml), `entry into ${jid}`);
