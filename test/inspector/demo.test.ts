@@ -5,6 +5,15 @@ import type { Line } from '../../src/inspector/http/line.ts';
 import { queryOf } from '../../src/inspector/views/view.ts';
 import type { List } from '../../src/inspector/views/view.ts';
 
+/** Lets promises settle, but never the event loop turn: there a timer that another test file has left in this process
+ *  could fire, and start again as one of the fake timers. */
+async function advance(ms: number): Promise<void> {
+  for (let passed = 0; passed < ms; passed += 50) {
+    vi.advanceTimersByTime(50);
+    for (let turn = 0; turn < 200; turn += 1) await Promise.resolve();
+  }
+}
+
 test('a scene is played again and again while somebody looks: people come, lose the network, return and leave', async () => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'setTimeout', 'clearTimeout', 'Date'] });
   try {
@@ -19,7 +28,7 @@ test('a scene is played again and again while somebody looks: people come, lose 
     };
     demo.feed.join(line, queryOf(new URLSearchParams({ kind: 'session' })));
     demo.go();
-    await vi.advanceTimersByTimeAsync(60_000);
+    await advance(60_000);
     const states = heard.flatMap(({ list }) =>
       list.rows.map((row) => `${row.name.split('/')[0]} ${row.states['route']}`),
     );
@@ -33,8 +42,6 @@ test('a scene is played again and again while somebody looks: people come, lose 
     );
     expect(heard.at(-1)?.list.dropped.faults).toBe(0);
     demo.stop();
-    // The demo's timers repeat, so they would outlast this; a timeout that another test file has left does not.
-    await vi.advanceTimersByTimeAsync(3_600_000);
     expect(vi.getTimerCount()).toBe(0);
   } finally {
     vi.useRealTimers();
