@@ -18,6 +18,12 @@ export interface DiskOptions {
   readonly storeLatencyMs: number;
 }
 
+/** A request that the disk has refused, and the simulated time of that. */
+export interface Refusal {
+  readonly at: number;
+  readonly request: AnyRequest;
+}
+
 type Perform = (request: AnyRequest) => Promise<unknown>;
 
 export class Disk {
@@ -29,6 +35,9 @@ export class Disk {
   /** When the last request is answered: by account for the memory store, which may reorder others as PostgreSQL
    *  does. */
   readonly #busyUntil = new Map<string, number>();
+  readonly #failures: Refusal[] = [];
+  /** The requests that are not answered yet, of each process. */
+  readonly #processes: { readonly isRunning: () => boolean; underWay: number }[] = [];
   #stalledUntil = 0;
   #failingUntil = 0;
   #failureRate = 0;
@@ -41,13 +50,28 @@ export class Disk {
     this.direct = wrap(options.store === 'sqlite' ? sqliteInMemory() : memoryStore());
   }
 
+  /** Each request that was refused because the disk failed, oldest first. */
+  get failures(): readonly Refusal[] {
+    return this.#failures;
+  }
+
+  /** Whether a running process waits for the answer to a request. */
+  get isBusy(): boolean {
+    return this.#processes.some(({ isRunning, underWay }) => underWay > 0 && isRunning());
+  }
+
   /** The store as one process of the server has it. Once that has ended, nothing is carried out or answered. */
   open(isRunning: () => boolean): FullStore {
+    const process = { isRunning, underWay: 0 };
+    this.#processes.push(process);
     const perform: Perform = (request) =>
       new Promise((resolve, reject) => {
+        process.underWay += 1;
         this.#loop.io(this.#delayOf(request), () => {
+          process.underWay -= 1;
           if (!isRunning()) return;
           const isFailing = this.#loop.now < this.#failingUntil && this.#random.chance(this.#failureRate);
+          if (isFailing) this.#failures.push({ at: this.#loop.now, request });
           if (isFailing) reject(new DiskFailure('the disk fails'));
           else (this.direct.perform as Perform)(request).then(resolve, reject);
         });
