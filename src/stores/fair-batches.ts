@@ -42,13 +42,22 @@ function ownersOfEntries(entries: readonly ArchiveEntry[]): readonly string[] {
  *  @internal */
 export const batchSize = 256;
 
-/** An account with up to so many waiting requests is quiet. */
-const quietLength = 8;
-/** From so many requests on, quiet accounts have to wait for the next batch too. */
-const quietLimit = 4_096;
-/** The most requests of a busy account in one turn. Neighbours in an archive share the pages of its indexes, and their
- *  recipient gets them in one write, so short turns would make each message dearer. */
-const turnLength = 64;
+/** The sizes that decide a batch, in requests. With small ones a simulation reaches in a few requests what takes
+ *  hundreds otherwise.
+ *  @internal */
+export interface BatchLimits {
+  readonly batchSize: number;
+  /** An account with up to so many waiting requests is quiet. */
+  readonly quietLength: number;
+  /** From so many requests on, quiet accounts have to wait for the next batch too. */
+  readonly quietLimit: number;
+  /** The most requests of a busy account in one turn. Neighbours in an archive share the pages of its indexes, and
+   *  their recipient gets them in one write, so short turns would make each message dearer. */
+  readonly turnLength: number;
+}
+
+/** @internal */
+export const batchLimits: BatchLimits = { batchSize, quietLength: 8, quietLimit: 4_096, turnLength: 64 };
 
 interface Entry<Item> {
   readonly item: Item;
@@ -73,6 +82,7 @@ interface Line<Item> {
  *  @internal */
 export class FairBatches<Item> {
   readonly #ownersOf: (item: Item) => readonly string[] | undefined;
+  readonly #limits: BatchLimits;
   /** The items since the last batch. While all fit into one batch, none needs an entry. */
   #added: Item[] = [];
   /** The line whose turn is next comes first. */
@@ -84,8 +94,9 @@ export class FairBatches<Item> {
   #entries = 0;
   #numbers = 0;
 
-  constructor(owners: (item: Item) => readonly string[] | undefined) {
+  constructor(owners: (item: Item) => readonly string[] | undefined, limits = batchLimits) {
     this.#ownersOf = owners;
+    this.#limits = limits;
   }
 
   get size(): number {
@@ -98,11 +109,12 @@ export class FairBatches<Item> {
 
   /** Takes the next batch out, in the order in which its items were added.
    *  @param size how far it is filled; with `Infinity` it has all items */
-  take(size = batchSize): Item[] {
+  take(size = this.#limits.batchSize): Item[] {
     const added = this.#added;
     this.#added = [];
     if (this.#entries === 0 && added.length <= size) return added;
     for (const item of added) this.#enter(item);
+    const { quietLength, quietLimit, turnLength } = this.#limits;
     const batch: Entry<Item>[] = [];
     for (const [account, line] of this.#lines) {
       if (batch.length >= quietLimit) break;

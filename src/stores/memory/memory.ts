@@ -50,18 +50,7 @@ interface Memory {
  *  await store.perform({ op: 'account.list', domain: 'capulet.lit' }); // ['juliet@capulet.lit']
  *  await store.close(); */
 export function memoryStore(): FullStore {
-  const memory: Memory = { accounts: new Map(), rooms: new Map(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
-  const operations: Operations = {
-    ...accountOperations(memory),
-    ...rosterOperations(memory),
-    ...offlineOperations(memory),
-    ...documentOperations(memory),
-    ...privacyOperations(memory),
-    ...roomOperations(memory),
-    ...archiveOperations(memory),
-    ...nodeOperations(memory),
-    ...noteOperations(),
-  };
+  const operations = memoryOperations();
   let closed = false;
   return {
     keepsArchives: true,
@@ -75,6 +64,23 @@ export function memoryStore(): FullStore {
     async close() {
       closed = true;
     },
+  };
+}
+
+/** The operations on new, empty maps.
+ *  @internal */
+export function memoryOperations(): Operations {
+  const memory: Memory = { accounts: new Map(), rooms: new Map(), archives: new Archives(), nodes: new Nodes(), retiredVersion: 0, retiredSequence: 0 };
+  return {
+    ...accountOperations(memory),
+    ...rosterOperations(memory),
+    ...offlineOperations(memory),
+    ...documentOperations(memory),
+    ...privacyOperations(memory),
+    ...roomOperations(memory),
+    ...archiveOperations(memory),
+    ...nodeOperations(memory),
+    ...noteOperations(),
   };
 }
 

@@ -1,9 +1,9 @@
 /** A store whose work another thread does. The requests of one turn of the event loop travel as one
  *  message; while it is under way the next ones gather, so that the batches grow with the load.
- *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (sqlite-worker.ts). @module */
-import type { Worker } from 'node:worker_threads';
+ *  Not here: which requests go first (../fair-batches.ts), what the thread does with a batch (batch-handler.ts). @module */
 import type { AnyRequest, FullStore } from '../../core/store/operations.ts';
-import { FairBatches, ownersOf } from '../fair-batches.ts';
+import { batchLimits, FairBatches, ownersOf } from '../fair-batches.ts';
+import type { BatchLimits } from '../fair-batches.ts';
 import { isWrite, storeClosed } from '../operations.ts';
 import type { KnownOperations, Operation, Reply } from '../operations.ts';
 import { commitIntervalMs } from '../pace.ts';
@@ -20,6 +20,36 @@ interface Pending {
 /** The most replies in one turn of the event loop. Each sets off work, such as a delivery, and no socket is read meanwhile. */
 export const repliesPerTurn = 32;
 
+/** What the store needs of its thread; a `Worker` has it.
+ *  @internal */
+export interface StoreThread {
+  postMessage(message: ToThread): void;
+  on(event: 'message', listener: (message: PackedOutcome[] | WriteReport | null) => void): unknown;
+  on(event: 'error', listener: (error: unknown) => void): unknown;
+  on(event: 'exit', listener: (code: number) => void): unknown;
+}
+
+/** The event loop's time, as an argument: a simulation runs the store on a clock of its own.
+ *  @internal */
+export interface StoreClock {
+  /** Milliseconds since an arbitrary moment. */
+  now(): number;
+  /** Runs once the sockets of this turn of the event loop have been read. */
+  afterReading(run: () => void): void;
+  setTimeout(run: () => void, delayMs: number): unknown;
+}
+
+const systemClock: StoreClock = {
+  now: () => performance.now(),
+  afterReading: (run) => void setImmediate(run),
+  setTimeout: (run, delayMs) => setTimeout(run, delayMs),
+};
+
+/** @internal */
+export interface StoreLimits extends BatchLimits {
+  readonly repliesPerTurn: number;
+}
+
 /** The near side of a store thread.
  *  @internal */
 export class BatchedStore implements FullStore {
@@ -31,11 +61,13 @@ export class BatchedStore implements FullStore {
   readonly opened: Promise<void>;
   /** Settles when the thread has ended without having been told to, or amid that; never otherwise. */
   readonly failure: Promise<Error>;
-  readonly #worker: Worker;
+  readonly #worker: StoreThread;
+  readonly #clock: StoreClock;
+  readonly #repliesPerTurn: number;
   readonly #opening = Promise.withResolvers<void>();
   readonly #ended = Promise.withResolvers<void>();
   readonly #failed = Promise.withResolvers<Error>();
-  readonly #waiting = new FairBatches<Pending>(({ request }) => ownersOf(request));
+  readonly #waiting: FairBatches<Pending>;
   /** What is not answered yet of the last batch. */
   #underway: Pending[] = [];
   /** What became of these, once the thread has said so. */
@@ -48,14 +80,17 @@ export class BatchedStore implements FullStore {
   #isClosing = false;
   #problem: string | undefined;
 
-  constructor(worker: Worker) {
+  constructor(worker: StoreThread, clock = systemClock, limits: StoreLimits = { ...batchLimits, repliesPerTurn }) {
     this.#worker = worker;
+    this.#clock = clock;
+    this.#repliesPerTurn = limits.repliesPerTurn;
+    this.#waiting = new FairBatches(({ request }) => ownersOf(request), limits);
     this.opened = this.#opening.promise;
     this.failure = this.#failed.promise;
     let cause: unknown;
     worker.on('error', (error) => (cause = error));
     worker.on('exit', (code) => this.#end(code, cause));
-    worker.on('message', (message: PackedOutcome[] | WriteReport | null) => {
+    worker.on('message', (message) => {
       if (message !== null && 'problem' in message) this.#problem = message.problem;
       else this.#settle(message);
     });
@@ -88,9 +123,9 @@ export class BatchedStore implements FullStore {
   #flushSoon(): void {
     if (this.#isFlushDue || this.#underway.length > 0) return;
     this.#isFlushDue = true;
-    const restMs = this.#dueAt - performance.now();
-    if (restMs > 0) setTimeout(() => this.#flush(), restMs);
-    else setImmediate(() => this.#flush());
+    const restMs = this.#dueAt - this.#clock.now();
+    if (restMs > 0) this.#clock.setTimeout(() => this.#flush(), restMs);
+    else this.#clock.afterReading(() => this.#flush());
   }
 
   #flush(): void {
@@ -106,7 +141,7 @@ export class BatchedStore implements FullStore {
     try {
       this.#worker.postMessage(batch.map(({ request }) => packRequest(request)) satisfies ToThread);
       this.#underway = batch;
-      this.#dueAt = performance.now() + commitIntervalMs(batch.filter(({ request }) => isWrite[request.op]).length);
+      this.#dueAt = this.#clock.now() + commitIntervalMs(batch.filter(({ request }) => isWrite[request.op]).length);
     } catch (error) {
       this.#sortOut(batch, error);
     }
@@ -128,8 +163,8 @@ export class BatchedStore implements FullStore {
   }
 
   #replyInTurns(): void {
-    this.#reply(repliesPerTurn);
-    if (this.#outcomes.length > 0) setImmediate(() => this.#replyInTurns());
+    this.#reply(this.#repliesPerTurn);
+    if (this.#outcomes.length > 0) this.#clock.afterReading(() => this.#replyInTurns());
     else if (this.#waiting.size > 0 || this.#isClosing) this.#flushSoon();
   }
 

@@ -1,12 +1,10 @@
 /** The thread of the SQLite store: takes batches, carries them out, answers when they are durable.
  *  Started by sqlite.ts only; the other end of its port is batched-store.ts. @module */
 import { parentPort, workerData } from 'node:worker_threads';
-import type { AnyRequest } from '../../core/store/operations.ts';
-import { packOutcome, unpackRequest } from '../packed.ts';
 import type { PackedRequest } from '../packed.ts';
+import { BatchHandler, hasRemains } from './batch-handler.ts';
 import { batchRunner } from './sqlite-batch.ts';
 import { own } from './owner.ts';
-import { removalBatchSize } from './sqlite-archive.ts';
 import { openDatabase } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
 import { sqliteOperations } from './sqlite-operations.ts';
@@ -32,30 +30,15 @@ const letGo = options.exclusive ? own(options) : () => {};
 const database = openDatabase(options);
 const run = batchRunner(database, sqliteOperations(database));
 const watch = new WriteWatch(options.directory, (problem) => port.postMessage({ problem } satisfies WriteReport));
-let clearing: NodeJS.Timeout | undefined;
-port.on('message', (message: ToThread) => {
-  if (message === null) return close();
-  const batch = message.map(unpackRequest);
-  const outcomes = watch.note(run(batch));
-  port.postMessage(outcomes.map((outcome, index) => packOutcome(batch[index] as AnyRequest, outcome)));
-  if (batch.some(({ op }) => op === 'account.remove' || op === 'room.remove')) clearSoon();
-});
-if (database.prepare("SELECT 1 FROM owner WHERE jid IS NULL UNION ALL SELECT 1 FROM node WHERE owner = ''").get() !== undefined) clearSoon();
+const handler = new BatchHandler(run, { setTimeout, clearTimeout }, (outcomes) => watch.note(outcomes));
+port.on('message', (message: ToThread) => (message === null ? close() : port.postMessage(handler.answer(message))));
+if (hasRemains(database)) handler.clearSoon();
 port.postMessage(null);
-
-/** A big archive of somebody who is gone, and many items, go little by little, so that nobody has to wait for long. */
-function clearSoon(): void {
-  clearing ??= setTimeout(() => {
-    clearing = undefined;
-    const [outcome] = run([{ op: 'archive.expire', before: 0, limit: removalBatchSize }]);
-    if (outcome !== undefined && 'reply' in outcome && outcome.reply === removalBatchSize) clearSoon();
-  }, 100);
-}
 
 /** The last connection to a database writes its log back and removes it; one that isn't the last
  *  writes back what it can. */
 function close(): void {
-  clearTimeout(clearing);
+  handler.stop();
   watch.stop();
   database.exec('PRAGMA wal_checkpoint');
   database.close();
