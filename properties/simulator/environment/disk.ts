@@ -1,20 +1,23 @@
-/** The real memory store or the real SQLite operations, behind a simulated delay. The store can stall and fail, and
- *  outlives a crash of its server. Spec: src/core/store/store.ts. @module */
-import { DatabaseSync } from 'node:sqlite';
+/** A real store behind a simulated delay. It can stall and fail, and outlives a crash of its server.
+ *  Spec: src/core/store/store.ts. Not here: what it keeps (database.ts), its thread (store-thread.ts). @module */
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
-import { migrate } from '../../../src/stores/sqlite/schema.ts';
-import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';
-import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.ts';
+import type { StoreLimits } from '../../../src/stores/sqlite/batched-store.ts';
 import { accountsOf } from '../../world/contents.ts';
 import type { Random } from '../../world/random.ts';
+import { memoryDatabase, sqliteDatabase } from './database.ts';
+import type { Database } from './database.ts';
 import type { EventLoop } from './event-loop.ts';
+import { batchedStore } from './store-thread.ts';
 
 /** The error of a request that the history has made fail. */
 export class DiskFailure extends Error {}
 
 export interface DiskOptions {
-  readonly store: 'memory' | 'sqlite';
+  /** `memory` answers each request by itself, and may reorder those of different accounts as PostgreSQL does. `sqlite`
+   *  is the embedded store, with its batches; `batched` is the same over the memory store's operations. */
+  readonly store: 'memory' | 'batched' | 'sqlite';
+  /** The longest time for a request, or for a batch. */
   readonly storeLatencyMs: number;
 }
 
@@ -26,14 +29,24 @@ export interface Refusal {
 
 type Perform = (request: AnyRequest) => Promise<unknown>;
 
+/** Accounts take turns only when more requests wait than fit into a batch, and three people seldom have hundreds. So
+ *  two processes in three have small limits in place of the real ones. */
+const limits: readonly { readonly limits: StoreLimits | undefined }[] = [
+  { limits: undefined },
+  { limits: { batchSize: 2, quietLength: 1, quietLimit: 4, turnLength: 1, repliesPerTurn: 1 } },
+  { limits: { batchSize: 8, quietLength: 2, quietLimit: 16, turnLength: 3, repliesPerTurn: 3 } },
+];
+
 export class Disk {
-  /** The store without delay and faults. */
+  /** The store without batches, delay and faults. */
   readonly direct: FullStore;
   readonly #loop: EventLoop;
   readonly #random: Random;
-  readonly #options: DiskOptions;
-  /** When the last request is answered: by account for the memory store, which may reorder others as PostgreSQL
-   *  does. */
+  readonly #latencyMs: number;
+  readonly #wrap: (store: FullStore) => FullStore;
+  /** Of the stores that have batches. */
+  readonly #database: Database | undefined;
+  /** When the last request of each account is answered, without batches. */
   readonly #busyUntil = new Map<string, number>();
   readonly #failures: Refusal[] = [];
   /** The requests that are not answered yet, of each process. */
@@ -42,12 +55,14 @@ export class Disk {
   #failingUntil = 0;
   #failureRate = 0;
 
-  /** @param wrap puts a wrong store in place of the real one */
+  /** @param wrap puts a wrong store in place of the real one; with batches it is in front of them */
   constructor(loop: EventLoop, random: Random, options: DiskOptions, wrap = (store: FullStore): FullStore => store) {
     this.#loop = loop;
     this.#random = random;
-    this.#options = options;
-    this.direct = wrap(options.store === 'sqlite' ? sqliteInMemory() : memoryStore());
+    this.#latencyMs = options.storeLatencyMs;
+    this.#wrap = wrap;
+    this.#database = { memory: undefined, batched: memoryDatabase, sqlite: sqliteDatabase }[options.store]?.();
+    this.direct = wrap(this.#database === undefined ? memoryStore() : directStore(this.#database));
   }
 
   /** Each request that was refused because the disk failed, oldest first. */
@@ -60,52 +75,84 @@ export class Disk {
     return this.#processes.some(({ isRunning, underWay }) => underWay > 0 && isRunning());
   }
 
-  /** The store as one process of the server has it. Once that has ended, nothing is carried out or answered. */
+  /** The store as one process of the server has it. Once that has ended, nothing is carried out or answered. What is
+   *  stored outlives its `close`. */
   open(isRunning: () => boolean): FullStore {
+    const store =
+      this.#database === undefined ? this.#openSingle(isRunning) : this.#openBatched(this.#database, isRunning);
     const process = { isRunning, underWay: 0 };
+    const onAnswer = (): void => void (process.underWay -= 1);
     this.#processes.push(process);
-    const perform: Perform = (request) =>
-      new Promise((resolve, reject) => {
-        process.underWay += 1;
-        this.#loop.io(this.#delayOf(request), () => {
-          process.underWay -= 1;
-          if (!isRunning()) return;
-          const isFailing = this.#loop.now < this.#failingUntil && this.#random.chance(this.#failureRate);
-          if (isFailing) this.#failures.push({ at: this.#loop.now, request });
-          if (isFailing) reject(new DiskFailure('the disk fails'));
-          else (this.direct.perform as Perform)(request).then(resolve, reject);
-        });
-      });
-    return { ...this.direct, perform } as FullStore;
+    const perform: Perform = (request) => {
+      const answer = (store.perform as Perform)(request);
+      process.underWay += 1;
+      answer.then(onAnswer, onAnswer);
+      return answer;
+    };
+    return { ...store, perform } as FullStore;
   }
 
   stall(forMs: number): void {
     this.#stalledUntil = this.#loop.now + forMs;
   }
 
-  /** @param rate the share of the requests that fail */
+  /** @param rate the share of the commits that fail; with a commit, all requests of its batch fail */
   fail(forMs: number, rate: number): void {
     this.#failingUntil = this.#loop.now + forMs;
     this.#failureRate = rate;
   }
 
+  #openSingle(isRunning: () => boolean): FullStore {
+    const perform: Perform = (request) =>
+      new Promise((resolve, reject) => {
+        this.#loop.io(this.#delayOf(request), () => {
+          if (!isRunning()) return;
+          const failure = this.#failureOf([request]);
+          if (failure === undefined) (this.direct.perform as Perform)(request).then(resolve, reject);
+          else reject(failure);
+        });
+      });
+    return { ...this.direct, perform, close: async () => {} } as FullStore;
+  }
+
+  #openBatched(database: Database, isRunning: () => boolean): FullStore {
+    const store = batchedStore({
+      loop: this.#loop,
+      isRunning,
+      commit: (batch) => database.commit(batch, this.#failureOf(batch)),
+      hasRemains: database.reopen(),
+      delays: () => {
+        const latencyMs = this.#random.below(this.#latencyMs + 1);
+        const answerMs = this.#random.below(latencyMs + 1);
+        return [Math.max(0, this.#stalledUntil - this.#loop.now) + latencyMs - answerMs, answerMs];
+      },
+      ...this.#random.pick(limits),
+    });
+    return this.#wrap({ ...this.direct, perform: store.perform.bind(store), close: () => store.close() } as FullStore);
+  }
+
+  /** Decides whether a commit fails now. */
+  #failureOf(requests: readonly AnyRequest[]): DiskFailure | undefined {
+    const at = this.#loop.now;
+    if (at >= this.#failingUntil || !this.#random.chance(this.#failureRate)) return undefined;
+    for (const request of requests) this.#failures.push({ at, request });
+    return new DiskFailure('the disk fails');
+  }
+
   #delayOf(request: AnyRequest): number {
     const { now } = this.#loop;
-    const queues = this.#options.store === 'sqlite' ? [''] : accountsOf(request as Parameters<typeof accountsOf>[0]);
-    const earliest = Math.max(now, this.#stalledUntil) + this.#random.below(this.#options.storeLatencyMs + 1);
+    const queues = accountsOf(request as Parameters<typeof accountsOf>[0]);
+    const earliest = Math.max(now, this.#stalledUntil) + this.#random.below(this.#latencyMs + 1);
     const at = Math.max(earliest, ...queues.map((queue) => this.#busyUntil.get(queue) ?? 0));
     for (const queue of queues) this.#busyUntil.set(queue, at);
     return at - now;
   }
 }
 
-/** What the thread of the embedded store does, on this thread and without a file. */
-function sqliteInMemory(): FullStore {
-  const database = new DatabaseSync(':memory:');
-  migrate(database);
-  const run = batchRunner(database, sqliteOperations(database));
+/** Carries out each request at once, in a transaction of its own. */
+function directStore(database: Database): FullStore {
   const perform: Perform = async (request) => {
-    const [outcome] = run([request]);
+    const [outcome] = database.commit([request]);
     if (outcome === undefined || 'error' in outcome) throw outcome?.error;
     return outcome.reply;
   };

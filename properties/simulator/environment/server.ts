@@ -1,6 +1,6 @@
 /** One process of the server that people run, in a simulated world. Configuration, core, monitors, driver, SASL and
  *  connections are the real ones, made by the functions that `waystate serve` uses. Simulated are the clock, the
- *  sockets, the TLS handshake and the delay of the store. @module */
+ *  sockets, the TLS handshake and the store's disk and thread. @module */
 import type { IncomingMessage } from 'node:http';
 import { WebSocketServer } from 'ws';
 import type { Config } from '../../../src/cli/config/config.ts';
@@ -12,7 +12,7 @@ import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
-import type { Credentials } from '../../../src/core/store/store.ts';
+import type { Credentials, Store } from '../../../src/core/store/store.ts';
 import { tell } from '../../../src/core/traces/recording.ts';
 import { Monitors } from '../../../src/monitors/monitors.ts';
 import type { Authenticator } from '../../../src/runtime/authenticator.ts';
@@ -91,6 +91,7 @@ export class Server {
   readonly driver: StartableDriver;
   readonly sockets = new Set<SimulatedSocket>();
   readonly #config: Config;
+  readonly #store: Store;
   readonly #clock: ProcessClock;
   readonly #surroundings: (kind: PeerKind) => Surroundings;
   readonly #webSockets: WebSocketServer;
@@ -115,6 +116,7 @@ export class Server {
     const sasl = saslAuthenticator({ ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now });
     const authenticator = inThreadsOf(loop, sasl);
     this.#config = config;
+    this.#store = store;
     this.#clock = loop.clock(() => random.below(parts.timerLatenessMs + 1));
     this.core = new Monitors(core, {
       onViolation: ({ theorem, sentence }) => onError('monitor', `${theorem}: ${sentence}`),
@@ -159,6 +161,7 @@ export class Server {
   async stop(): Promise<boolean> {
     this.state = 'stopping';
     await this.driver.stop(stopTimeoutOf(this.#config));
+    await this.#store.close();
     const isAlive = this.state === 'stopping';
     this.kill();
     return isAlive;

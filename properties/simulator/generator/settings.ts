@@ -116,7 +116,7 @@ export const settings: fc.Arbitrary<Settings> = fc.record({
     { weight: 2, arbitrary: fc.array(change, { minLength: 3, maxLength: 12 }).map(Object.fromEntries) },
   ),
   contacts: oneOf('none', 'both', 'any'),
-  store: oneOf('memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'memory', 'sqlite'),
+  store: oneOf('memory', 'memory', 'memory', 'memory', 'batched', 'batched', 'sqlite', 'sqlite'),
   storeLatencyMs: oneOf(0, 2, 2, 40),
   latencyMs: oneOf(0, 2, 2, 30),
   timerLatenessMs: oneOf(0, 0, 50),
