@@ -7,20 +7,16 @@
 const flags = ['--max-semi-space-size=16', '--expose-gc'];
 
 /** Begins this process anew with the flags, unless whoever has started it has set a size already. It stays the same
- *  process to everybody else: its number, its streams, and who hears its signals. Where that can't be done, the size
- *  stays what it is: under Windows, and with a channel to a parent, which would end (`fork`).
+ *  process to everybody else: its number, its environment, its streams, and who hears its signals. Where that can't be
+ *  done, the size stays what it is: under Windows, and with a channel to a parent, which would end (`fork`).
  *  @param program gives the file to begin with */
 export function boundYoungGeneration(program: () => string): void {
   const given = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');
   if (/semi[-_]space/.test(given) || process.connected) return;
   try {
-    process.execve?.(process.execPath, [
-      process.execPath,
-      ...process.execArgv,
-      ...flags,
-      program(),
-      ...process.argv.slice(2),
-    ]);
+    const args = [process.execPath, ...process.execArgv, ...flags, program(), ...process.argv.slice(2)];
+    // Some releases of Node, such as 22.15 and 24.9, empty the environment unless it is given.
+    process.execve?.(process.execPath, args, process.env);
   } catch {
     // Under Windows `execve` exists, and throws.
   }

@@ -58,3 +58,19 @@ test('heap: whoever has a channel to its parent keeps it', async () => {
   expect(told).toEqual({ pid: child.pid, flags: [], args: [], heard: '' });
   child.disconnect();
 });
+
+test.skipIf(process.platform === 'win32')('heap: the environment stays, also where Node would empty it', async () => {
+  const withoutDefault = join(directory, 'without-default.mjs');
+  writeFileSync(
+    withoutDefault,
+    `
+    import { boundYoungGeneration } from ${JSON.stringify(begun)};
+    const { execve } = process;
+    process.execve = (file, args, env = {}) => execve(file, args, env);
+    boundYoungGeneration(() => process.argv[1]);
+    console.log(process.execArgv.length, process.env.PGPASSWORD);
+  `,
+  );
+  const child = spawn(process.execPath, [withoutDefault], { env: { PGPASSWORD: 'a=b ü' } });
+  expect(await text(child.stdout)).toBe('2 a=b ü\n');
+});
