@@ -36,6 +36,8 @@ export interface Imported {
   readonly tally: Tally;
   /** The imported accounts that no password opens, by the reason. */
   readonly locked: ReadonlyMap<string, readonly BareJid[]>;
+  /** The imported accounts that the old server had banned or disabled, and that are disabled here. */
+  readonly disabled: readonly BareJid[];
   readonly coverage: KeyCoverage;
   readonly settings: readonly Setting[];
 }
@@ -64,13 +66,13 @@ export async function importFrom(path: string, { config, now, open, onProgress }
       hashing,
       onProgress: (step, done, all) => onProgress(`${step}: ${done} of ${all}`),
     });
-    const keyless = [...plan.accounts]
-      .filter(([account, skipped]) => skipped === undefined && plan.families.get(account)?.length === 0)
-      .map(([account]) => account);
+    const accounts = [...plan.accounts].filter(([, skipped]) => skipped === undefined).map(([account]) => account);
+    const keyless = accounts.filter((account) => plan.families.get(account)?.length === 0);
+    const disabled = accounts.filter((account) => staging.get('disabled', account));
     const locked = Map.groupBy(keyless, (account) => staging.get('locked', account) ?? 'the export has no password');
     const coverage = coverageOf(plan.families);
     const settings = settingsFor({ ...needs, now, roomDomain: plan.roomDomain, family: coverage.family }, config);
-    return { formats, tally, locked, coverage, settings };
+    return { formats, tally, locked, disabled, coverage, settings };
   } finally {
     staging.close();
   }

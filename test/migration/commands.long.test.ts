@@ -10,7 +10,8 @@ import { ejabberd, exported, folderWith, imported, juliet, openfire, prosody } f
 import { scramXml, serverData, sha256, wholeUser } from './fixtures.ts';
 
 test('a dry run reports locked accounts and those that need PLAIN, and like a broken file makes no store', async () => {
-  const more = `<user name="a">${scramXml()}</user><user name="b">${scramXml(sha256)}</user><user name="\u202e"/>`;
+  const disabled = `<user name="a">${scramXml()}<disabled xmlns="urn:waystate:disabled"/></user>`;
+  const more = `${disabled}<user name="b">${scramXml(sha256)}</user><user name="\u202e"/>`;
   const folder = folderWith({
     'export/a.xml': openfire,
     'export/b.xml': serverData(more),
@@ -22,6 +23,7 @@ test('a dry run reports locked accounts and those that need PLAIN, and like a br
   expect(stdout).toMatch(/^This would import from XEP-0227 and Openfire's own export, .*\n {2}4 accounts\n/);
   expect(stdout).toContain('1 account: not a valid user name (\\u202e)');
   expect(stdout).toMatch(/Locked, because the password in the export is the user name.*\n {2}romeo@localhost\n/);
+  expect(stdout).toMatch(/Disabled, as on the old server.*\n {2}a@localhost\n\nOpenfire's export doesn't say who/);
   expect(stdout).toMatch(/offers only PLAIN[^]*a new password:\n {2}b@localhost\n/);
   expect(stdout).toMatch(/"strangersMayAsk": true\n}\n\nNothing was changed.\n$/);
   expect(await waystate(['import', join(folder, 'dump'), '--data', data])).toMatchObject({

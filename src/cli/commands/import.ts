@@ -65,7 +65,7 @@ const explanations = {
 const list = (lines: readonly string[]): string => lines.map((line) => `\n  ${printable(line)}`).join('');
 
 function reportOf(imported: Imported, config: Config, isDryRun: boolean): string {
-  const { tally, locked, coverage, settings } = imported;
+  const { tally, locked, disabled, coverage, settings } = imported;
   const counts = nouns.flatMap((noun) =>
     tally.imported.has(noun) ? [counted(tally.imported.get(noun) ?? 0, noun)] : [],
   );
@@ -78,6 +78,10 @@ function reportOf(imported: Imported, config: Config, isDryRun: boolean): string
     `${isDryRun ? 'This would import' : 'Imported'} from ${source}, for ${config.domain}, into ${placeOf(config)}:`
       + list(counts.length > 0 ? counts : ['nothing']),
     skipped.length > 0 && `Skipped:${list(skipped)}`,
+    disabled.length > 0
+      && 'Disabled, as on the old server (`waystate account enable` lets one in again):' + list(disabled),
+    imported.formats.includes('openfire')
+      && "Openfire's export doesn't say who is locked out. Disable those accounts with `waystate account disable`.",
     ...[...locked].map(([reason, accounts]) => `Locked, because ${reason}:${list(accounts)}`),
     locked.size > 0
       && 'No password opens a locked account. Set one with `waystate account passwd`, or let the server check logins\n'

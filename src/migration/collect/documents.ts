@@ -1,7 +1,7 @@
 /** Stages vCards and private XML. Spec: XEP-0227 §4.6, §4.7, XEP-0292 §5. @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { ownChildren, ownText } from '../../core/stanzas/stanza.ts';
+import { childElements, ownChildren, ownText } from '../../core/stanzas/stanza.ts';
 import { NS } from '../../core/xml/namespaces.ts';
 import { serialize } from '../../core/xml/writer.ts';
 import type { Collector } from './collector.ts';
@@ -20,6 +20,10 @@ export function addVcard(
   staging[standing === 'original' ? 'put' : 'putDefault']('vcard', owner, serialize(vcard));
 }
 
+/** The namespaces of the private document in which ejabberd records a ban. It empties the document to lift the ban. */
+const banNamespaces: ReadonlySet<string> = new Set(['jabber:ejabberd:banned', 'ejabberd:banned']);
+
+/** Stages a private document. A ban disables the account and is not kept, since it may have the former password. */
 export function addPrivate(
   collector: Collector,
   account: BareJid,
@@ -29,6 +33,10 @@ export function addPrivate(
   const { staging, tally } = collector;
   const { xmlns = '' } = document.attrs;
   if (xmlns === '' || xmlns === NS.client) return tally.skip('private document', 'without a namespace', account);
+  if (banNamespaces.has(xmlns)) {
+    if (childElements(document).length > 0) staging.put('disabled', account, true);
+    return;
+  }
   if (xmlns === NS.bookmarkStorage)
     for (const { attrs } of ownChildren(document, 'conference')) collector.noteBookmark(attrs.jid);
   const key = `${xmlns} ${document.name}`;

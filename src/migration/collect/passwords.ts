@@ -44,9 +44,15 @@ export function addKeys({ staging, tally }: Collector, account: BareJid, keys: S
   staging.put('keys', account, staged, { key: family });
 }
 
+/** Older releases of ejabberd ban an account by giving it a password that begins with this. */
+const banPrefix = 'BANNED_ACCOUNT--';
+
 /** Stages a password in plain text. */
 export function addPassword({ staging }: Collector, account: BareJid, password: string): void {
-  if (preparePassword(password).ok) staging.put('password', account, password);
+  if (password.startsWith(banPrefix)) {
+    staging.put('disabled', account, true);
+    staging.put('locked', account, 'a ban has replaced the password');
+  } else if (preparePassword(password).ok) staging.put('password', account, password);
   else staging.put('locked', account, 'the password is empty, too long, or has control characters');
 }
 

@@ -96,11 +96,13 @@ export class Xep0227Reader {
     };
   }
 
-  #user({ attrs: { name, password } }: Element, host: string): Visit {
+  #user({ attrs }: Element, host: string): Visit {
+    const { name, password } = attrs;
     if (name === undefined) throw new Malformed('a user has no attribute name');
     const collector = this.#collector;
     const account = collector.addAccount(name, host);
     if (account === undefined) return undefined;
+    if (isDisabledByProsody(attrs)) collector.staging.put('disabled', account, true);
     // ejabberd wrote keys into this attribute until 2021, after an optional name of the hash.
     if (password?.startsWith('scram:')) {
       const [storedKey = '', serverKey = '', salt = '', count] = password.slice('scram:'.length).split(',').slice(-4);
@@ -113,6 +115,12 @@ export class Xep0227Reader {
     return this.#collector.tally.skip('other record', 'not known to this server', `<${name} xmlns="${attrs.xmlns}">`);
   }
 }
+
+const isDisabledByProsody = (attrs: Element['attrs']): boolean =>
+  Object.entries(attrs).some(([key, value]) => {
+    const [prefix, name] = key.split(':');
+    return name === 'disabled' && value !== 'false' && attrs[`xmlns:${prefix}`] === pie.prosody;
+  });
 
 /** Decodes `%41`; a text that is no valid encoding stays as it is. */
 export function percentDecoded(text: string): string {
