@@ -135,6 +135,17 @@ describe.skipIf(!hasSlapd)("with Debian's slapd (skipped where it is not install
     await expect(served({ filter: '(uid=' })).rejects.toThrow('ldap.filter is not an LDAP filter');
   });
 
+  test.each(['j\\c3\\bcrgen*', 'jürgen\\28it\\29\\2a,=+\\5cx', 'j\\C3\\BCrgen\\28it\\29\\2a,=+\\5cx'])(
+    'a filter with %s means the entry with an umlaut (RFC 4515 §3)',
+    async (value) => {
+      const admits = async (filter: string) => {
+        const directory = await directoryOf(configWith(settingsWith({ filter })).ldap!);
+        return directory.check(...people[3], AbortSignal.timeout(30_000));
+      };
+      expect([await admits(`(uid=${value})`), await admits(`(!(uid=${value}))`)]).toEqual([true, false]);
+    },
+  );
+
   test('waystate check tries the search', async () => {
     expect(await checkLdap(configWith(settingsWith()))).toMatchObject([{ level: 'ok' }]);
     const [finding] = await checkLdap(configWith(settingsWith({ bindDn: dnOf(0) })));

@@ -4,9 +4,10 @@ import { connect as connectPlain, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
-import { AndFilter, Client, EqualityFilter, FilterParser, ResultCodeError } from 'ldapts';
+import { AndFilter, Client, EqualityFilter, ResultCodeError } from 'ldapts';
 import type { Entry, Filter } from 'ldapts';
 import { prepareLocalpart } from '../../core/stanzas/jid.ts';
+import { parseFilter } from './filter.ts';
 
 /** Where the directory is, and how users are found in it. */
 export interface DirectoryOptions {
@@ -48,7 +49,7 @@ export class Directory {
   constructor(options: DirectoryOptions) {
     this.#options = options;
     try {
-      this.#filters = options.filter === undefined ? [] : [FilterParser.parseString(options.filter)];
+      this.#filters = options.filter === undefined ? [] : [parseFilter(options.filter)];
     } catch (error) {
       throw new Error(`The key ldap.filter is not an LDAP filter: ${(error as Error).message}`, { cause: error });
     }
