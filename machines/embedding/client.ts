@@ -33,11 +33,13 @@ export interface HubClientOptions<Message, Status> {
   readonly onEvent?: ((event: HubEvent<Message, Status>) => void) | undefined;
   /** Gets the errors of `onEvent`, `connect` and sockets. Default: `console.error`. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** Pass `sessionStorage`, and a page that is reloaded continues its connection. For one client on a page. */
+  /** Pass `sessionStorage`, and a page that is reloaded continues its connection. For one client on a page. The
+   *  requests of a page that never connected end with it, because their user is unknown. */
   readonly storage?:
     | { getItem(key: string): string | null; setItem(key: string, text: string): void; removeItem(key: string): void }
     | undefined;
-  /** What `stop` of an earlier client returned. Use it once. */
+  /** What `stop` of an earlier client returned. Use it once. If that client has requests and never connected, use it
+   *  only for the same user. */
   readonly restore?: string | undefined;
   /** Milliseconds until the next attempt to connect; `Infinity`: only on `reconnect`. Default: doubles from 100 to
    *  5,000, less up to half at random. */
@@ -128,7 +130,8 @@ export function createHubClient<Message = unknown, Status = string>(
   const client = crypto.getRandomValues(new Uint32Array(3)).join('-');
   const fresh: Saved = { client, attempt: 0, user: null, connection: null, received: 0, seq: 0, outbox: [], seen: [] };
   const state = restored ? (JSON.parse(restored) as Saved) : fresh;
-  const outbox = new Map(state.outbox);
+  // Stored requests without a user would be sent in the name of whoever logs in next.
+  const outbox = new Map(state.user === null && !options.restore ? [] : state.outbox);
   const seen = new Set(state.seen);
   const promises = new Map<number, (error?: HubErrorCode) => void>();
   const presence = new Map<string, Status>();
@@ -141,6 +144,8 @@ export function createHubClient<Message = unknown, Status = string>(
   let timer: unknown;
   let failures = 0;
   let isAckDue = false;
+  /** The hub has named this page's user. Until then `state.user` is that of an earlier page. */
+  let isUserKnown = false;
 
   function attempt(work: () => void): boolean {
     try {
@@ -262,6 +267,7 @@ export function createHubClient<Message = unknown, Status = string>(
       rooms.clear();
     }
     Object.assign(state, { user, connection });
+    isUserKnown = true;
     Object.assign(current ?? {}, { terms });
     failures = 0;
     expectPing();
@@ -330,7 +336,10 @@ export function createHubClient<Message = unknown, Status = string>(
 
   /** A page that goes into the back-forward cache keeps its client. */
   function onPageHide({ persisted }: { readonly persisted: boolean }): void {
-    if (!persisted) storage?.setItem(STORAGE_KEY, stop());
+    if (persisted) return;
+    // Only this page's own requests have promises. They must not be stored as those of the earlier page's user.
+    if (!isUserKnown) for (const seq of promises.keys()) outbox.delete(seq);
+    storage?.setItem(STORAGE_KEY, stop());
   }
   type Listen = (type: string, listener: typeof onPageHide) => void;
   const page = globalThis as { addEventListener?: Listen; removeEventListener?: Listen };
