@@ -2,6 +2,7 @@
  *  is checked (check.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import type { WebSocket } from 'ws';
 import { NAMES } from '../arbitrary/history.ts';
 import type { TestedClient, TestedServer } from './tested-server.ts';
 
@@ -61,8 +62,14 @@ export function webSocketServer(
         for (let part = 0; part < quietParts; part += 1) await sleep(quietMs / quietParts);
       }
     };
-    for (const name of NAMES) await empty(await connect(`${name}@localhost/cleaner`, () => {}), quiet);
-    return { connect, advance: quiet, stop: () => lines.forEach((line) => line.cut()) };
+    const stop = (): void => lines.forEach((line) => line.cut());
+    try {
+      for (const name of NAMES) await empty(await connect(`${name}@localhost/cleaner`, () => {}), quiet);
+    } catch (error) {
+      stop();
+      throw error;
+    }
+    return { connect, advance: quiet, stop };
   };
 }
 
@@ -108,11 +115,20 @@ class Line implements TestedClient {
     };
   }
 
-  static open(url: string): Promise<Line> {
+  static async open(url: string): Promise<Line> {
+    // The platform's WebSocket can't be ended unless the peer agrees, and would keep the process alive.
+    const { WebSocket } = await import('ws');
     return new Promise((resolve, reject) => {
-      const socket = new WebSocket(url, 'xmpp');
-      socket.onopen = () => resolve(new Line(socket));
-      socket.onerror = () => reject(new Error(`${url} does not take a WebSocket for XMPP`));
+      const socket = new WebSocket(url, 'xmpp', { perMessageDeflate: false });
+      const timer = setTimeout(() => socket.terminate(), patienceMs);
+      socket.onopen = () => {
+        clearTimeout(timer);
+        resolve(new Line(socket));
+      };
+      socket.onerror = () => {
+        clearTimeout(timer);
+        reject(new Error(`${url} does not take a WebSocket for XMPP`));
+      };
     });
   }
 
@@ -156,6 +172,6 @@ class Line implements TestedClient {
   }
 
   cut(): void {
-    this.#socket.close();
+    this.#socket.terminate();
   }
 }

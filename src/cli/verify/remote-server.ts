@@ -115,8 +115,9 @@ export class RemoteServer implements TestedServer {
     const [name = '', resource = ''] = jid.split(/@localhost\//);
     const stream = await logIn(this.#options.access, this.#options.cast[name as keyof AccountsByName]);
     const line: ClientConnection = { jid, stream, heard: [], hear, isOver: false };
-    this.#addresses.bound(jid, await stream.bind(this.#addresses.resource(resource)));
+    // Before the binding, so that `stop` ends this connection if that fails.
     this.#lines.push(line);
+    this.#addresses.bound(jid, await stream.bind(this.#addresses.resource(resource)));
     stream.hear = (item) => this.#hear(line, item);
     return {
       send: (xml) => {

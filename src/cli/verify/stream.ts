@@ -74,10 +74,7 @@ export class ClientStream {
   /** Connects, and secures the connection.
    *  @throws (rejects) ServerFault when nobody answers, or the connection can't be trusted with a password */
   static async open(access: Access): Promise<ClientStream> {
-    const {
-      target: { host, port, isHere },
-      isDirect,
-    } = access;
+    const { host, port } = access.target;
     const socket = connect({
       host,
       port,
@@ -86,18 +83,30 @@ export class ClientStream {
     });
     await arrival(socket, 'connect', `can't connect to ${host}:${port}`);
     const stream = new ClientStream(access, socket);
-    if (isDirect) await stream.#secure();
-    const features = await stream.openStream();
-    if (isDirect) return stream;
-    if (features.getChild('starttls', NS.tls) === undefined) {
-      if (isHere) return stream;
+    try {
+      await stream.#negotiate();
+      return stream;
+    } catch (error) {
+      // An open socket would keep the process from ending.
       stream.cut();
-      throw new ServerFault(`${host}:${port} offers no TLS, and without TLS no password is sent to another machine`);
+      throw error;
     }
-    await stream.ask(`<starttls xmlns="${NS.tls}"/>`, 'proceed');
-    await stream.#secure();
-    await stream.openStream();
-    return stream;
+  }
+
+  async #negotiate(): Promise<void> {
+    const { target, isDirect } = this.#access;
+    if (isDirect) await this.#secure();
+    const features = await this.openStream();
+    if (isDirect) return;
+    if (features.getChild('starttls', NS.tls) === undefined) {
+      if (target.isHere) return;
+      throw new ServerFault(
+        `${target.host}:${target.port} offers no TLS, and without TLS no password is sent to another machine`,
+      );
+    }
+    await this.ask(`<starttls xmlns="${NS.tls}"/>`, 'proceed');
+    await this.#secure();
+    await this.openStream();
   }
 
   /** The stream features that the server offers at the moment. */
