@@ -34,7 +34,7 @@ export interface Command<O extends Options = Options> {
   readonly about: string;
   readonly options: O;
   /** The words that it takes besides options. Without this it takes none. */
-  readonly positionals?: { readonly value: string; readonly choices: readonly string[] };
+  readonly positionals?: { readonly value: string; readonly choices?: readonly string[] };
   /** The end of `--help`. */
   readonly footer?: string;
 }
@@ -114,8 +114,8 @@ function numberOf(name: string, type: 'integer' | 'number', min: number | undefi
   const number = text.trim() === '' ? NaN : Number(text);
   const isOfType = type === 'integer' ? Number.isSafeInteger(number) : !Number.isNaN(number);
   if (isOfType && number >= (min ?? -Infinity)) return number;
-  const wanted = `${type === 'integer' ? 'a whole number' : 'a number'}${min === undefined ? '' : ` of at least ${min}`}`;
-  return refuse(`${name} must be ${wanted}, not "${text}".`);
+  const wanted = type === 'integer' ? 'a whole number' : 'a number';
+  return refuse(`${name} must be ${wanted}${min === undefined ? '' : ` of at least ${min}`}, not "${text}".`);
 }
 
 function usageOf({ name, about, options, positionals, footer }: Command): string {

@@ -6,7 +6,6 @@
  *  `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { TraceError, decodeTrace, encodeTrace } from '../src/core/traces/trace.ts';
 import { checks } from './checks.ts';
 import type { Check, CheckScope } from './checker/check.ts';
@@ -27,16 +26,25 @@ import { traceOf } from './checker/trace.ts';
 import { negativeControls } from './checker/variants.ts';
 import { acceptTrace, sumOf, wordsOf } from './checker/ways/traces.ts';
 import { exploreCluster } from './cluster/commands.ts';
+import { readCommandLine } from './command-line.ts';
 
-const { values } = parseArgs({
+const { values } = readCommandLine({
+  name: 'explore',
+  about: 'Checks every interleaving of the machines and every schedule of small programs, up to stated bounds.',
   options: {
-    scope: { type: 'string', default: 'pull-request' },
-    only: { type: 'string' },
-    programme: { type: 'string' },
-    update: { type: 'boolean', default: false },
-    json: { type: 'string' },
-    accept: { type: 'string' },
-    traces: { type: 'string', default: 'traces' },
+    scope: {
+      type: 'string', value: 'NAME', choices: ['pull-request', 'full'], default: 'pull-request',
+      about: 'full takes the large scopes too',
+    },
+    only: {
+      type: 'string', value: 'NAME', about: 'run one check',
+      choices: [...new Set([...checks.map(({ name }) => name), 'core', 'two cores', 'cluster'])],
+    },
+    programme: { type: 'string', about: 'play only the programmes with this text in their name' },
+    update: { type: 'boolean', about: 'play only the programmes, and record their counts' },
+    json: { type: 'string', value: 'FILE', about: 'write a summary' },
+    accept: { type: 'string', value: 'FILE', about: 'only check whether the explored system allows this trace' },
+    traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where counterexamples are saved' },
   },
 });
 const isFull = values.scope === 'full';

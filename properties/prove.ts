@@ -3,9 +3,9 @@
  *  a failing step is saved, `--json FILE` keeps a summary. @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { encodeTrace } from '../src/core/traces/trace.ts';
 import type { Trace } from '../src/core/traces/trace.ts';
+import { readCommandLine, refuse } from './command-line.ts';
 import { contradictionOf, holdsForLists } from './prove/deliveries.ts';
 import { failingTrace } from './prove/failing-trace.ts';
 import { prove } from './prove/induction.ts';
@@ -18,12 +18,14 @@ import type { ProvedTheorem } from './prove/theorems.ts';
 import { wrongServer } from './prove/wrong.ts';
 import type { WrongServer } from './prove/wrong.ts';
 
-const { values } = parseArgs({
+const { values } = readCommandLine({
+  name: 'prove',
+  about: 'Proves theorems for any number of users, rooms, messages and steps, by induction.',
   options: {
-    theorem: { type: 'string' },
-    wrong: { type: 'string' },
-    traces: { type: 'string', default: 'traces' },
-    json: { type: 'string' },
+    theorem: { type: 'string', value: 'NAME', choices: provedTheorems.map(({ name }) => name), about: 'prove one' },
+    wrong: { type: 'string', value: 'NAME', about: 'try the proofs with a wrong server, such as no-drain' },
+    traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failing step is saved' },
+    json: { type: 'string', value: 'FILE', about: 'write a summary' },
   },
 });
 
@@ -95,11 +97,6 @@ function save(trace: Trace, name: string): string {
 
 async function run(): Promise<boolean> {
   const chosen = provedTheorems.filter(({ name }) => values.theorem === undefined || name === values.theorem);
-  if (chosen.length === 0)
-    throw new RangeError(
-      `there is no proof of "${values.theorem}"; `
-        + `there are proofs of ${provedTheorems.map(({ name }) => name).join(', ')}`,
-    );
   const wrong = values.wrong === undefined ? undefined : wrongServer(values.wrong);
   const ask = await startSolver();
   if (wrong !== undefined) console.log(`${wrong.name}: ${wrong.about}`);
@@ -115,7 +112,8 @@ async function run(): Promise<boolean> {
 try {
   process.exitCode = (await run()) ? 0 : 1;
 } catch (error) {
-  if (!(error instanceof NoSolverError || error instanceof RangeError)) throw error;
+  if (error instanceof RangeError) refuse(error.message);
+  if (!(error instanceof NoSolverError)) throw error;
   console.error(error.message);
   process.exitCode = 1;
 }

@@ -9,7 +9,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { Composed } from './checker/composed.ts';
 import { endsScopes } from './checker/ends/check.ts';
 import { Ends } from './checker/ends/ends.ts';
@@ -23,6 +22,7 @@ import type { Scope } from './checker/scope.ts';
 import { composedScopes } from './checker/scopes.ts';
 import { negativeControls } from './checker/variants.ts';
 import type { NegativeControl } from './checker/variants.ts';
+import { readCommandLine } from './command-line.ts';
 
 /** What SPIN has found in a model. */
 export interface SpinReport {
@@ -162,7 +162,19 @@ function print({ name, outcome, isBeyond, explorer, spin, seconds }: Comparison,
 
 /** Compares everything, and says how it went. */
 function main(): boolean {
-  const { values } = parseArgs({ options: { scope: { type: 'string', default: 'pull-request' }, limit: { type: 'string', default: '8000000' }, json: { type: 'string' }, keep: { type: 'string' } } });
+  const { values } = readCommandLine({
+    name: 'spin',
+    about: 'Explores the machines a second time with SPIN, and compares the results. Needs spin and gcc.',
+    options: {
+      scope: {
+        type: 'string', value: 'NAME', choices: ['pull-request', 'full'], default: 'pull-request',
+        about: 'full takes the large scopes too',
+      },
+      limit: { type: 'number', min: 1, default: 8_000_000, about: 'leave out scopes with more states' },
+      json: { type: 'string', value: 'FILE', about: 'write a summary' },
+      keep: { type: 'string', value: 'DIR', about: 'keep the models in Promela' },
+    },
+  });
   const missing = missingPrograms();
   if (missing.length > 0) {
     console.log(`Skipped: the comparison with SPIN, because there is no ${missing.join(' and no ')} (apt-get install spin gcc)`);
@@ -177,13 +189,13 @@ function main(): boolean {
   console.log('The composed system: its explorer, and SPIN');
   const wanted = composedScopes.filter(({ run, scope }) => values.scope === 'full' || (run !== 'full' && !scope.symmetry));
   const scopes = wanted.map(({ name, scope }) => {
-    const comparison = compareScope(name, scope, { limit: Number(values.limit), keep: keepAs(name) });
+    const comparison = compareScope(name, scope, { limit: values.limit, keep: keepAs(name) });
     print(comparison);
     return comparison;
   });
   console.log('\nTwo ends of a stream');
   const ends = endsScopes.filter(({ run }) => values.scope === 'full' || run !== 'full').map(({ name, scope }) => {
-    const comparison = compareEnds(name, scope, { limit: Number(values.limit), keep: keepAs(name) });
+    const comparison = compareEnds(name, scope, { limit: values.limit, keep: keepAs(name) });
     print(comparison);
     return comparison;
   });

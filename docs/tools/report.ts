@@ -2,6 +2,13 @@
  *  the theorems anew. Takes about half an hour. @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { readCommandLine } from '../../properties/command-line.ts';
+
+readCommandLine({
+  name: 'report',
+  about: 'Runs every check, and writes docs/reference/reports and the page of the theorems. Takes half an hour.',
+  options: {},
+});
 
 const root = join(import.meta.dirname, '..', '..');
 const report = (name: string): string => join('docs', 'reference', 'reports', `${name}.json`);

@@ -1,10 +1,10 @@
 /** `npm run bench`: measures this server beside Prosody (and ejabberd) on this machine, in the same run,
- *  and compares CPU time per unit of work. Never part of `npm test`. The options are in USAGE, how to
+ *  and compares CPU time per unit of work. Never part of `npm test`. `--help` has the options, how to
  *  read the tables in README.md. @module */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { readCommandLine, refuse } from '../../properties/command-line.ts';
 import { selfSignedCertificate } from '../../src/runtime/tls/certificate.ts';
 import { Contestant } from './contestant.ts';
 import type { Accounts } from './load/job.ts';
@@ -25,37 +25,35 @@ import { waystate } from './servers/waystate.ts';
 import { slowDisk } from './slow-disk.ts';
 import { runSolo, soloRunOf, soloUsage } from './solo.ts';
 
-const USAGE = `npm run bench -- [options]
-  --only LIST       scenarios, of: ${scenarios.map((scenario) => scenario.name).join(', ')}
-  --runs N          repeat and show medians (default 1)
-  --seconds S       how long a scenario measures (default 3); counts of log-ins and stored messages follow
-  --no-tls          connect over plain TCP; the default, --tls, is TLS with one certificate for all servers
-  --no-archive      no server archives messages (XEP-0313); with the default, --archive, all do
-  --size N          people of the realistic scenario (default 5,000); sessions, contacts or occupants of others
-  --slow-disk MS    each fsync of a server takes so many milliseconds longer (needs cc)
-  --full            idle sessions up to 5,000 instead of 3,000
-  --memory          Waystate keeps accounts in memory instead of SQLite
-  --servers LIST    of waystate, prosody, ejabberd, least (default waystate,prosody)
-  --ejabberd        measure ejabberd as well
-  --workers N       measure Waystate with N workers as well
-  --nodes N         measure Waystate as N nodes as well, with PostgreSQL and NATS
-  --before DIR      measure the Waystate of another checkout as well, one of before a change
-  --json FILE       write all results
-  --profile         only Waystate, with a CPU profile of each scenario
-  --perf            only Waystate, or its --workers: the shares of kernel, Node, SQLite and own code in each cost
-
-Benchmarks of Waystate alone, each with arguments of its own:
-${soloUsage}
-`;
-
-const settings = {
-  only: { type: 'string' }, runs: { type: 'string', default: '1' }, seconds: { type: 'string', default: '3' },
-  full: { type: 'boolean', default: false }, memory: { type: 'boolean', default: false },
-  servers: { type: 'string', default: 'waystate,prosody' }, ejabberd: { type: 'boolean', default: false },
-  tls: { type: 'boolean', default: true }, archive: { type: 'boolean', default: true },
-  size: { type: 'string' }, 'slow-disk': { type: 'string' },
-  before: { type: 'string' }, json: { type: 'string' }, profile: { type: 'boolean', default: false },
-  workers: { type: 'string' }, nodes: { type: 'string' }, perf: { type: 'boolean', default: false },
+const command = {
+  name: 'bench',
+  about: 'Measures Waystate beside other servers on this machine, and compares CPU time per unit of work.',
+  options: {
+    only: { type: 'string', value: 'LIST', about: `scenarios, of: ${scenarios.map(({ name }) => name).join(', ')}` },
+    runs: { type: 'integer', min: 1, default: 1, about: 'repeat and show medians' },
+    seconds: {
+      type: 'number', value: 'S', min: 0.5, default: 3,
+      about: 'how long a scenario measures; counts of log-ins and stored messages follow',
+    },
+    tls: { type: 'boolean', default: true, about: 'connect over plain TCP instead of TLS with one certificate for all' },
+    archive: { type: 'boolean', default: true, about: 'no server archives messages (XEP-0313); otherwise all do' },
+    size: {
+      type: 'integer', min: 2,
+      about: 'people of the realistic scenario (default 5,000); sessions, contacts or occupants of others',
+    },
+    'slow-disk': { type: 'number', value: 'MS', min: 1, about: 'each fsync takes so much longer (needs cc)' },
+    full: { type: 'boolean', about: 'idle sessions up to 5,000 instead of 3,000' },
+    memory: { type: 'boolean', about: 'Waystate keeps accounts in memory instead of SQLite' },
+    servers: { type: 'string', value: 'LIST', default: 'waystate,prosody', about: 'of waystate, prosody, ejabberd, least' },
+    ejabberd: { type: 'boolean', about: 'measure ejabberd as well' },
+    workers: { type: 'integer', min: 2, about: 'measure Waystate with N workers as well' },
+    nodes: { type: 'integer', min: 1, about: 'measure Waystate as N nodes as well, with PostgreSQL and NATS' },
+    before: { type: 'string', value: 'DIR', about: 'measure the Waystate of another checkout as well' },
+    json: { type: 'string', value: 'FILE', about: 'write all results' },
+    profile: { type: 'boolean', about: 'only Waystate, with a CPU profile of each scenario' },
+    perf: { type: 'boolean', about: 'only Waystate, or its --workers: the shares of kernel, Node, SQLite and own code' },
+  },
+  footer: `Benchmarks of Waystate alone, each with arguments of its own:\n${soloUsage}`,
 } as const;
 
 interface Bench {
@@ -71,10 +69,13 @@ interface Bench {
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
-function atLeast(least: number, option: string, text: string): number {
-  const value = Number(text);
-  if (!(value >= least)) throw new Error(`--${option} must be a number, at least ${least}`);
-  return value;
+/** Refuses the command line if reading it throws. */
+function chosenBy<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    return refuse((error as Error).message);
+  }
 }
 
 function temporaryFolder(): string {
@@ -88,11 +89,11 @@ function temporaryFolder(): string {
 }
 
 /** Waystate in several processes, where the options ask for it. */
-function spread(options: { readonly workers?: string; readonly nodes?: string; readonly memory: boolean }): (Recipe | Ensemble)[] {
+function spread(options: { readonly workers: number | undefined; readonly nodes: number | undefined; readonly memory: boolean }): (Recipe | Ensemble)[] {
   const withWorkers = (workers: number): Recipe => ({ ...waystate({ memory: options.memory, name: `${workers} workers`, settings: { workers } }), cores: workers });
   return [
-    ...(options.workers === undefined ? [] : [withWorkers(atLeast(2, 'workers', options.workers))]),
-    ...(options.nodes === undefined ? [] : [nodes(atLeast(1, 'nodes', options.nodes))]),
+    ...(options.workers === undefined ? [] : [withWorkers(options.workers)]),
+    ...(options.nodes === undefined ? [] : [nodes(options.nodes)]),
   ];
 }
 
@@ -101,7 +102,7 @@ function usable(names: readonly string[], more: readonly (Recipe | Ensemble)[], 
   const known: Readonly<Record<string, Recipe>> = { waystate: waystate({ memory }), before: waystate({ memory, name: 'Before', root: before }), prosody, ejabberd, least };
   const recipes = names.map((name) => {
     const recipe = known[name];
-    if (recipe === undefined) throw new Error(`no such server: ${name}; there are ${Object.keys(known).join(', ')}`);
+    if (recipe === undefined) refuse(`no such server: ${name}; there are ${Object.keys(known).join(', ')}`);
     return recipe;
   });
   const found = [...recipes, ...more].filter((recipe) => {
@@ -199,17 +200,16 @@ async function divide({ chosen, sizes, accounts, folder, pin, terms }: Bench, wo
 }
 
 async function main(): Promise<void> {
-  if (process.argv.includes('--help')) return void process.stdout.write(USAGE);
-  const solo = soloRunOf(process.argv.slice(2));
+  const solo = process.argv.includes('--help') ? undefined : chosenBy(() => soloRunOf(process.argv.slice(2)));
   if (solo !== undefined) return runSolo(solo);
-  const { values: options } = parseArgs({ options: settings, allowNegative: true });
-  const chosen = chosenScenarios(options.only, options.tls);
+  const { values: options } = readCommandLine(command);
+  const chosen = chosenBy(() => chosenScenarios(options.only, options.tls));
   const sizes: Sizes = {
-    seconds: atLeast(0.5, 'seconds', options.seconds),
+    seconds: options.seconds,
     idleSteps: options.full ? [2000, 5000] : [1000, 3000],
-    ...(options.size !== undefined && { size: atLeast(2, 'size', options.size) }),
+    ...(options.size !== undefined && { size: options.size }),
   };
-  const runs = atLeast(1, 'runs', options.runs);
+  const runs = options.runs;
   const recipes = usable(options.profile || options.perf ? ['waystate'] : [...new Set([...options.servers.split(','), ...(options.before === undefined ? [] : ['before']), ...(options.ejabberd ? ['ejabberd'] : [])])], spread(options), options.memory, options.before);
   const { pin, warning } = pinning();
   if (warning !== undefined) say(`careful: ${warning}`);
@@ -221,11 +221,11 @@ async function main(): Promise<void> {
     ...(options.tls && {
       certificate: await selfSignedCertificate({ directory: join(folder, 'certificate'), domain: 'localhost' }),
     }),
-    ...(delayMs !== undefined && { env: slowDisk(folder, atLeast(1, 'slow-disk', delayMs)) }),
+    ...(delayMs !== undefined && { env: slowDisk(folder, delayMs) }),
   };
   const bench: Bench = { chosen, sizes, accounts: accountsFor(chosen, sizes), runs, folder, pin, terms };
   if (options.profile) return profile(bench);
-  if (options.perf) return divide(bench, atLeast(1, 'workers', options.workers ?? '1'));
+  if (options.perf) return divide(bench, options.workers ?? 1);
   const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
     .finally(() => Promise.all(recipes.filter((recipe) => 'dispose' in recipe).map((recipe) => recipe.dispose())));
   const servers = recipes.map((recipe) => recipe.name);

@@ -2,8 +2,10 @@
  *  runs the file of that name in a process of its own, and hands it all other arguments. @module */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { readCommandLine } from '../../properties/command-line.ts';
+import type { Command, Option } from '../../properties/command-line.ts';
 
-/** The arguments of each, by its name. */
+/** The arguments of each, by its name. N and S are numbers. */
 const solo: Readonly<Record<string, string>> = {
   archive: '[--messages LIST] [--users N] [--turns N] [--writes N] [--directory DIR]',
   files: '',
@@ -43,8 +45,23 @@ export function soloRunOf(args: readonly string[]): SoloRun | undefined {
   return { names, rest: words.toSpliced(at, 2) };
 }
 
-/** Runs them one after the other; one that fails sets the exit status. */
+/** The command that a benchmark's line in the usage describes. */
+function commandOf(name: string): Command {
+  const usage = solo[name] ?? '';
+  const options: Record<string, Option> = {};
+  for (const [, option = '', value] of usage.matchAll(/\[--(\w+)(?: (\w+))?\]/g)) {
+    const type = value === undefined ? 'boolean' : ['N', 'S'].includes(value) ? 'number' : 'string';
+    options[option] = { type, about: `an argument of ${name}` };
+  }
+  const value = /\[([A-Z]+)\]/.exec(usage)?.[1];
+  return { name: 'bench', about: `--only ${name} ${usage}`, options, ...(value && { positionals: { value } }) };
+}
+
+/** Checks the arguments, and runs them one after the other; one that fails sets the exit status. */
 export function runSolo({ names, rest }: SoloRun): void {
+  // Those without arguments ignore the arguments of the others.
+  const readers = names.filter((name) => solo[name] !== '');
+  for (const name of readers.length > 0 ? readers : names) readCommandLine(commandOf(name), rest);
   for (const name of names) {
     if (names.length > 1) process.stdout.write(`\n# ${name}\n\n`);
     const file = join(import.meta.dirname, `${name}.ts`);

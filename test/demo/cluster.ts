@@ -1,12 +1,19 @@
 /** `npm run cluster-demo`: PostgreSQL, NATS and three nodes on loopback. Two people chat over different nodes while one
  *  is killed. The last lines are counted from what their clients have seen, and where anything is lost the
  *  demonstration fails. @module */
+import { readCommandLine } from '../../properties/command-line.ts';
 import { Judge } from '../faults/judge.ts';
 import { missingPrograms } from '../faults/needs.ts';
 import { Site } from '../faults/site.ts';
 import { until } from '../faults/until.ts';
 import { Correspondent } from './correspondent.ts';
 import { Transcript } from './transcript.ts';
+
+readCommandLine({
+  name: 'cluster-demo',
+  about: 'Starts three nodes on loopback, and kills one while two people chat. Needs PostgreSQL and NATS.',
+  options: {},
+});
 
 const leaseMs = 3_000;
 const transcript = new Transcript({

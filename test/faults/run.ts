@@ -2,7 +2,7 @@
  *  network, and runs itself on the hub of that. Not here: the rounds (rounds.ts). @module */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { readCommandLine, refuse } from '../../properties/command-line.ts';
 import { kinds, needsNetwork } from './faults.ts';
 import { missingPrograms } from './needs.ts';
 import { Network } from './network.ts';
@@ -10,35 +10,38 @@ import { play } from './rounds.ts';
 import type { Plan } from './rounds.ts';
 import { Site, forms } from './site.ts';
 
-function count(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('It must be a whole number from 1.');
-  return Number(text);
-}
+const { values } = readCommandLine({
+  name: 'faults',
+  about: 'Runs real server processes on this machine under faults, and checks what their clients see.',
+  options: {
+    rounds: { type: 'integer', min: 1, default: 5, about: 'five have each kind of fault once' },
+    seed: { type: 'string', default: '1', about: 'decides the faults' },
+    form: {
+      type: 'string',
+      value: 'NAME',
+      choices: Object.keys(forms) as (keyof typeof forms)[],
+      default: 'nodes',
+      about: 'the server; all but nodes are only stopped and killed',
+    },
+    remote: { type: 'boolean', about: 'people of a second server take part' },
+    'lease-ms': { type: 'integer', min: 1, default: 1_000, about: 'nodes.leaseMs; faults last about as long' },
+    kinds: { type: 'list', value: 'KIND', choices: kinds, default: kinds, about: 'the faults' },
+    settings: { type: 'string', value: 'JSON', about: 'further keys for the configuration of the nodes' },
+    before: { type: 'string', value: 'DIR', about: 'the first node runs this checkout, such as the last release' },
+    network: { type: 'string', hidden: true, about: 'the network on whose hub this process runs' },
+  },
+});
+const options = { ...values, leaseMs: values['lease-ms'], settings: settingsIn(values.settings ?? '{}') };
 
-const command = new Command('npm run faults --')
-  .option('--rounds <number>', 'five have each kind of fault once', count, 5)
-  .option('--seed <text>', 'decides the faults', '1')
-  .addOption(
-    new Option('--form <name>', 'the server; all but nodes are only stopped and killed')
-      .choices(Object.keys(forms))
-      .default('nodes'),
-  )
-  .option('--remote', 'people of a second server take part')
-  .option('--lease-ms <number>', 'nodes.leaseMs; faults last about as long', count, 1_000)
-  .addOption(new Option('--kinds <kinds...>', 'the faults').choices(kinds).default(kinds, 'all'))
-  .option('--settings <json>', 'further keys for the configuration of the nodes', (text) => JSON.parse(text) as object)
-  .option('--before <directory>', 'the first node runs this checkout, such as one of the last release')
-  .addOption(new Option('--network <name>').hideHelp());
-const options = command.parse().opts<
-  Plan & {
-    form: keyof typeof forms;
-    remote?: boolean;
-    leaseMs: number;
-    settings?: object;
-    before?: string;
-    network?: string;
+function settingsIn(text: string): object {
+  try {
+    const settings: unknown = JSON.parse(text);
+    if (settings instanceof Object && !Array.isArray(settings)) return settings;
+  } catch {
+    // The sentence below covers this too.
   }
->();
+  return refuse('--settings must be an object in JSON.');
+}
 
 async function runHere(plan: Plan, network?: Network): Promise<boolean> {
   const site = new Site({ ...options, shards: 6, network });
@@ -73,5 +76,5 @@ function run(): Promise<boolean> {
 }
 
 const missing = 'nodes' in forms[options.form] ? missingPrograms() : undefined;
-if (missing !== undefined) command.error(missing);
-process.exit((await run()) ? 0 : 1);
+if (missing !== undefined) console.error(missing);
+process.exit(missing === undefined && (await run()) ? 0 : 1);
