@@ -89,7 +89,8 @@ function faultOfNode([file, ...words]: readonly string[]): string | undefined {
   if (fault !== undefined || file === undefined) return fault;
   const text = readFileSync(existsSync(join(root, file)) ? join(root, file) : join(root, 'docs/examples', file), 'utf8');
   const isKnown = (word: string): boolean => new RegExp(`['\\s{]${word.slice(2)}'?: |'${word}( <|')`).test(text);
-  const strange = words.find((word) => word.startsWith('--') && !isKnown(word));
+  const isHelp = (word: string): boolean => word === '--help' && text.includes('readCommandLine(');
+  const strange = words.find((word) => word.startsWith('--') && !isKnown(word) && !isHelp(word));
   return strange === undefined ? undefined : `${file} has no option ${strange}`;
 }
 
