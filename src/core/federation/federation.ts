@@ -30,6 +30,7 @@ export class Federation {
   readonly #answers = new Answers();
   readonly #resumptions: Resumptions;
   #lastStream = 0;
+  #hasStopped = false;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
@@ -87,6 +88,7 @@ export class Federation {
 
   /** Says goodbye to other servers and to components: no client is left. */
   stop(): void {
+    this.#hasStopped = true;
     if (this.#kernel.notes !== undefined) this.#kernel.notes.hasLeftLinks = true;
     this.#resumptions.stop();
     for (const stream of [...this.#streams.values()]) stream.stop();
@@ -102,6 +104,7 @@ export class Federation {
       answers: this.#answers,
       keyOf: (keyed, id) => this.#keyOf(secret, keyed, id),
       federation,
+      hasStopped: () => this.#hasStopped,
       nextStream: () => this.#nextStream(),
       isHosted: (domain) => this.#isHosted(domain),
       rested: (rested) => void this.#links.delete(rested.name),

@@ -27,6 +27,8 @@ import type { Verification } from '../verifications.ts';
 
 /** What a link needs of the others. */
 export interface LinkHost extends LinkStreamHost {
+  /** Whether the server has said goodbye to other servers. */
+  hasStopped(): boolean;
   /** A name for a new stream. */
   nextStream(): StreamId;
   /** The link has nothing to do and nothing to wait for any more. */
@@ -205,6 +207,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     if (state.value === 'idle') this.#rest();
     else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
     else if (hasGrown) this.#advance({ type: 'stanza.queued' });
+    // A stanza that comes after the goodbye opens the link again, which must not hold up the stop.
+    if (this.isUp && this.#host.hasStopped()) this.stop();
   }
 
   #perform(effect: EffectOf<typeof stepLink.machine>, { before, event }: Cause): void {
