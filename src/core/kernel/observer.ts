@@ -138,8 +138,8 @@ export type FollowUpEvent =
   | { readonly code: 'sent-from-store'; readonly session: string }
   /** A stored message was kept from a session, whose privacy list now denies it. */
   | { readonly code: 'blocked-in-store'; readonly session: string; readonly item: DenyingItem }
-  /** A message that was reported as `written` has not left the process for a session. Unless another session has it
-   *  or is to get it, that fate is withdrawn, and a new one follows. */
+  /** A message that was reported as `written` has not left the process for a session. Unless another session has it,
+   *  that fate is withdrawn, and a new one follows. */
   | { readonly code: 'returned'; readonly session: string; readonly isFateWithdrawn: boolean };
 
 /** One such event, and its message. */

@@ -161,7 +161,8 @@ export function recipientsOf(
   { setAside, isAcknowledged }: Pick<Outcome, 'setAside'> & { readonly isAcknowledged: boolean },
 ): Recipients {
   return new Recipients(kernel, routes, message, {
-    received: isAcknowledged ? (by) => received(kernel, by, message) : undefined,
+    isReported: !isAcknowledged,
+    received: (by) => received(kernel, by, message),
     setAside,
     lost: () => decideAgain(kernel, message),
   });

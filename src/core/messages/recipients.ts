@@ -21,8 +21,10 @@ export interface UnderWay extends OwedMessage {
 
 /** What follows from the receipts of one message. */
 export interface Outcome {
-  /** The first client has received it. */
-  readonly received?: ((by: Resource) => void) | undefined;
+  /** Its fate is reported when it is written, and not with the first receipt. */
+  readonly isReported: boolean;
+  /** A client has received it while it had no fate. */
+  readonly received: (by: Resource) => void;
   /** These clients have received it, and none of the others will say so soon: it can be set aside. */
   readonly setAside: ((by: readonly Resource[]) => void) | undefined;
   /** Nobody has received it, and nobody will. */
@@ -45,15 +47,14 @@ export class Recipients {
   readonly #open: Set<Resource>;
   /** Those that have acknowledged it, or don't acknowledge and have it in their socket. */
   #receivers: readonly Resource[] = [];
-  /** The last whose socket gave it back while others were still to get it. */
-  #returnedBy: Resource | undefined;
-  #isReported = false;
+  #isReported: boolean;
   #isSetAside = false;
 
   constructor(kernel: Kernel, routes: readonly Resource[], message: OwedMessage, outcome: Outcome) {
     this.#kernel = kernel;
     this.#message = { ...message, isForAside: outcome.setAside !== undefined, isReceived: false };
     this.#outcome = outcome;
+    this.#isReported = outcome.isReported;
     this.#open = new Set(routes);
   }
 
@@ -72,19 +73,14 @@ export class Recipients {
     this.#open.delete(route);
     if (isReceived) this.#receivers = [...this.#receivers, route];
     this.#message.isReceived = this.#receivers.length > 0;
-    if (this.#receivers.length === 0) return this.#open.size === 0 ? this.#lose() : undefined;
+    if (this.#receivers.length === 0) return this.#open.size === 0 ? this.#outcome.lost() : undefined;
     if (!this.#isReported) {
       this.#isReported = true;
-      this.#outcome.received?.(route);
+      this.#outcome.received(route);
     }
     if (this.#isSetAside || [...this.#open].some(({ isHeldBack, isDetached }) => !isHeldBack && !isDetached)) return;
     this.#isSetAside = true;
     this.#outcome.setAside?.(this.#receivers);
-  }
-
-  #lose(): void {
-    if (this.#returnedBy !== undefined) reportReturn(this.#kernel, this.#message, this.#returnedBy, true);
-    this.#outcome.lost();
   }
 
   /** The message has not left the socket of a route after all.
@@ -93,8 +89,9 @@ export class Recipients {
     this.#receivers = this.#receivers.filter((each) => each !== route);
     this.#message.isReceived = this.#receivers.length > 0;
     if (this.#receivers.length + this.#open.size === 0) return this.#message;
-    this.#returnedBy = route;
-    reportReturn(this.#kernel, this.#message, route, false);
+    // A message that nobody has waits again, and its next receipt is its fate.
+    this.#isReported = this.#message.isReceived;
+    reportReturn(this.#kernel, this.#message, route, !this.#isReported);
     return undefined;
   }
 
