@@ -15,7 +15,6 @@ import { Fetched } from '../archive/fetched.ts';
 import { DeferredStanzas } from '../state/client-state.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { MOST_LATER } from '../messages/offline.ts';
 import { mapEntries, packState, refill, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
 import { Outbox } from '../state/outbox.ts';
@@ -88,10 +87,12 @@ type NothingWithoutStream = 'claim' | 'awaited' | 'written';
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
+/** Without them a message may come twice. */
+type OfPagesUnderWay = 'pages' | 'takeovers';
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
-export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | 'pages'>>;
+export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | OfPagesUnderWay>>;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<
   Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>
@@ -212,7 +213,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   Object.assign(resource.cursor, {
     seen: moved.seen,
     coming: moved.coming,
-    had: had && refill(new Recent(MOST_LATER), had),
+    had: had && refill(new Recent(kernel.config.offlineLimit), had),
     copied: copied && refill(new Recent(kernel.config.offlineLimit), copied),
   } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();

@@ -53,8 +53,17 @@ export function flush(kernel: Kernel, resource: Resource): void {
 
 /** A resource has become available: it gets what is stored, and what was set aside is forgotten once it has that. */
 export function takeOver(kernel: Kernel, resource: Resource): void {
+  resource.cursor.takeovers += 1;
   if (resource.account.canSetAside) resource.cursor.upTo = 0;
   flush(kernel, resource);
+}
+
+/** Tells later whether a resource has been available at any time since this call. It may be unavailable again before
+ *  the store or its client has answered, and has had its messages all the same. */
+export function watchAvailability(resource: Resource): () => boolean {
+  const { isAvailable, cursor } = resource;
+  const { takeovers } = cursor;
+  return () => isAvailable || resource.isAvailable || cursor.takeovers !== takeovers;
 }
 
 /** A session has come from another home: the stored messages that it was sent there are forgotten once it has them,
@@ -79,11 +88,11 @@ const canFlush = (resource: Resource): boolean => !resource.isDraining && !resou
 /** Reads the oldest messages. Only one page is on its way at a time, so a full store does not fill the memory. */
 function readPage(kernel: Kernel, resource: Resource): void {
   const { account, cursor } = resource;
-  const asked = account.kept;
+  const request = { asked: account.kept, wasAvailable: watchAvailability(resource) };
   const replied = (page?: OfflinePage): void => {
     // After a failure the held messages go out without another attempt, or each would wait for the store again.
     if (page === undefined) cursor.retryAt = kernel.at + 1;
-    if (page !== undefined && canFlush(resource)) sendPage(kernel, resource, page, asked);
+    if (page !== undefined && canFlush(resource)) sendPage(kernel, resource, page, request);
     else endReading(kernel, resource);
     release(kernel, account);
   };
@@ -92,8 +101,15 @@ function readPage(kernel: Kernel, resource: Resource): void {
   kernel.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
 }
 
-/** @param asked what `kept` of the account was when the page was asked for */
-function sendPage(kernel: Kernel, resource: Resource, { messages, more }: OfflinePage, asked: number): void {
+interface PageRequest {
+  /** What `kept` of the account was when the page was asked for. */
+  readonly asked: number;
+  /** Whether the resource has been available since. */
+  readonly wasAvailable: () => boolean;
+}
+
+function sendPage(kernel: Kernel, resource: Resource, { messages, more }: OfflinePage, request: PageRequest): void {
+  const { asked, wasAvailable } = request;
   const { account, cursor } = resource;
   const texts = messages.map((message) => textOf(kernel, account.jid, message));
   if (resource.outbox === undefined) cursor.pages = [...cursor.pages.slice(1 - MOST_PAGES), new Set(texts)];
@@ -109,8 +125,8 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
   const upTo = messages.at(-1)?.sequence ?? (account.canSetAside ? cursor.seen : 0);
   cursor.seen = Math.max(cursor.seen, upTo);
   if (upTo === 0) account.forgotten = Math.max(account.forgotten, asked);
-  else if (cursor.coming === undefined) forget(kernel, resource, upTo, more ? undefined : asked);
-  else forget(kernel, resource, Math.min(upTo, cursor.coming - 1), more ? undefined : 0);
+  else if (cursor.coming === undefined) forget(kernel, resource, upTo, more ? undefined : asked, wasAvailable);
+  else forget(kernel, resource, Math.min(upTo, cursor.coming - 1), more ? undefined : 0, wasAvailable);
   if (more) return advanceDelivery(kernel, resource, { type: 'page.sent' });
   cursor.upTo = asked;
   advanceDelivery(kernel, resource, { type: asked === account.kept ? 'reading.ended' : 'page.outdated' });
@@ -129,10 +145,16 @@ function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): bo
   return item === undefined;
 }
 
-/** Has the store forget messages once they have been received, or set them aside if the resource is not available.
+/** Has the store forget messages once they have been received, or set them aside unless the resource was available.
  *  If they do not leave, or are not forgotten, they are sent to another resource a second time rather than lost.
  *  @param all what `kept` was when these were all there were; undefined when another page follows */
-function forget(kernel: Kernel, resource: Resource, upTo: number, all: number | undefined): void {
+function forget(
+  kernel: Kernel,
+  resource: Resource,
+  upTo: number,
+  all: number | undefined,
+  wasAvailable = watchAvailability(resource),
+): void {
   const { account, cursor } = resource;
   const { pages } = cursor;
   let aside: Aside | undefined;
@@ -154,7 +176,7 @@ function forget(kernel: Kernel, resource: Resource, upTo: number, all: number | 
     release(kernel, account);
   };
   const remove = (after?: StreamId): void => {
-    aside = account.canSetAside && !resource.isAvailable ? asideOf(kernel, [resource]) : undefined;
+    aside = account.canSetAside && !wasAvailable() ? asideOf(kernel, [resource]) : undefined;
     kernel.ask({ op: 'offline.remove', account: account.jid, upTo, ...(aside && { aside }) }, forgotten, failed, after);
   };
   // A client that acknowledges has them when it says so; of others no more is known than that they were written.

@@ -7,7 +7,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { whetherToBare } from '../../../machines/whether.ts';
 import { numberIn } from '../archive/marked.ts';
 import { passesBy } from './content.ts';
-import { asideOf, flush, nameOf, noteHad } from './delivery.ts';
+import { asideOf, flush, nameOf, noteHad, watchAvailability } from './delivery.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
@@ -15,16 +15,13 @@ import { Recent } from '../recent.ts';
 import type { Account, Resource } from '../state/resources.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import { timeOf } from '../stanzas/time.ts';
-import type { StoreReply } from '../store/store.ts';
+import type { StoreOperations, StoreReply } from '../store/store.ts';
 import { StoreFailure, ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** How much may be on its way to the store of what was delivered to an account; more is not kept. */
 const COPYING_LENGTH = 4_194_304;
-
-/** Messages of which a resource remembers that they come to it by another way than the store. */
-export const MOST_LATER = 100;
 
 /** The limit for a message that the recipient's archive has. An error would tell its sender that it has not arrived,
  *  and to wait it needs only a reference to its text. */
@@ -33,22 +30,54 @@ export const NO_LIMIT = 2 ** 31 - 1;
 /** Keeps a message, stamped with the time (XEP-0160 §2, XEP-0203).
  *  @returns `guarded` when the account has privacy lists that nobody has asked; `failed` when the store does: the
  *   message has a fate then too (DESIGN D7) */
-export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<StoreReply<'offline.append'> | 'failed'> {
+export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<Kept> {
   const archived = numberIn(kernel, message, account);
-  const xml = archived === undefined ? stamped(kernel, message) : '';
-  const present = kernel.accounts.get(account);
-  if (present !== undefined) present.kept += 1;
-  kernel.kept += 1;
+  // Whoever decides about a message for an account that is at hand has asked its lists.
+  const screened = kernel.accounts.get(account)?.exists !== undefined;
+  const limit = archived === undefined ? kernel.config.offlineLimit : NO_LIMIT;
+  const entry = { account, at: sinceOf(kernel, message), limit, ...(screened && { screened }) };
+  if (archived === undefined) return yield* append(kernel, { ...entry, xml: stamped(kernel, message) });
+  const outcome = yield* append(kernel, { ...entry, xml: '', archived });
+  // A session can hold a message for longer than the archive does, and the store refuses a reference to that.
+  if (outcome !== 'failed' || !(yield* hasExpired(account, archived))) return outcome;
+  const again = yield* append(kernel, { ...entry, xml: stamped(kernel, message) });
+  offerStored(kernel, account);
+  return again;
+}
+
+type Kept = StoreReply<'offline.append'> | 'failed';
+
+function* append(kernel: Kernel, entry: StoreOperations['offline.append']['request']): Task<Kept> {
+  noteKept(kernel, entry.account);
   try {
-    // Whoever decides about a message for an account that is at hand has asked its lists.
-    const screened = present?.exists !== undefined;
-    const limit = archived === undefined ? kernel.config.offlineLimit : NO_LIMIT;
-    const optional = { ...(screened && { screened }), ...(archived !== undefined && { archived }) };
-    return yield* ask({ op: 'offline.append', account, at: sinceOf(kernel, message), xml, limit, ...optional });
+    return yield* ask({ op: 'offline.append', ...entry });
   } catch (failure) {
     if (failure instanceof StoreFailure) return 'failed';
     throw failure;
   }
+}
+
+/** Whether the archive is known not to have a message any more. */
+function* hasExpired(owner: BareJid, id: number): Task<boolean> {
+  try {
+    return (yield* ask({ op: 'archive.read', owner, ids: [id], isLast: false, limit: 0, maxLength: 0 })) === null;
+  } catch (failure) {
+    if (failure instanceof StoreFailure) return false;
+    throw failure;
+  }
+}
+
+/** To be called in the step in which the store is asked to keep messages for an account. */
+export function noteKept(kernel: Kernel, account: BareJid): void {
+  const present = kernel.accounts.get(account);
+  if (present !== undefined) present.kept += 1;
+  kernel.kept += 1;
+}
+
+/** Messages were stored late: the available resources of their account may have read the store already. */
+export function offerStored(kernel: Kernel, account: BareJid): void {
+  for (const resource of kernel.accounts.get(account)?.resources.values() ?? [])
+    if (resource.isAvailable && !resource.hasOptedOut) flush(kernel, resource);
 }
 
 function stamped(kernel: Kernel, message: Element): string {
@@ -84,13 +113,13 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
   const name = nameOf({ xml, archived });
   // It may take a while until somebody has received it.
   const since = sinceOf(kernel, message);
+  const shown = routes.map(watchAvailability);
   return (by) => {
     // One of them has shown itself since, and has it.
-    if (account.copying + xml.length > COPYING_LENGTH || routes.some(({ isAvailable }) => isAvailable)) return;
+    if (account.copying + xml.length > COPYING_LENGTH || shown.some((wasAvailable) => wasAvailable())) return;
     account.copying += xml.length;
     // The others have it when they come back, or when their turn comes; if they go before, the next session under their name is to have it.
     const later = routes.filter((route) => !by.includes(route));
-    for (const route of later) (route.cursor.had ??= new Recent(MOST_LATER)).set(name, true);
     const had = [...denied, ...by];
     // Those that have had all before it have had all with it.
     const upToDate = routes.filter(({ isHeldBack, cursor: { upTo } }) =>
@@ -99,7 +128,12 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
     for (const route of upToDate) route.cursor.upTo = account.kept;
     const done = (): void => void (account.copying -= xml.length);
     const aside = asideOf(kernel, had);
-    kernel.ask({ op: 'offline.append', account: account.jid, at: since, xml, limit: aside.limit, screened: true, aside, ...(archived !== undefined && { archived }) }, done, done);
+    const stored = (): void => {
+      // With the store's limit and at its pace, so that a resource remembers every message that a page can bring.
+      for (const route of later) (route.cursor.had ??= new Recent(aside.limit)).set(name, true);
+      done();
+    };
+    kernel.ask({ op: 'offline.append', account: account.jid, at: since, xml, limit: aside.limit, screened: true, aside, ...(archived !== undefined && { archived }) }, stored, done);
     // Somebody may have shown himself before it was received, and waits for nothing more.
     for (const other of account.resources.values()) if (other.isAvailable && !had.includes(other) && !other.hasOptedOut) flush(kernel, other);
   };

@@ -10,6 +10,8 @@ export class StoreCursor {
   seen = 0;
   /** What `kept` of the account was when all that was stored had been sent. */
   upTo = 0;
+  /** How often the resource has become available for stored messages. */
+  takeovers = 0;
   /** Until when the store is not asked again; in milliseconds since the epoch. */
   retryAt = 0;
   /** The texts of stored messages that were sent and are still in the store, page by page. A socket that gives one of
