@@ -42,7 +42,7 @@ import type { WaitingMessage } from './kernel/wait.ts';
 import type { Task } from './store/task.ts';
 import { Federation } from './federation/federation.ts';
 import { detachClients } from './homes/leaving.ts';
-import { finish, start } from './homes/restart.ts';
+import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 
 /** The core as its surroundings see it. */
@@ -277,6 +277,7 @@ function dispatch(
     case 'server.stopped':
       return kernel.notes && finish(kernel, kernel.notes);
     case 'server.stopping':
+      retryRecovery(kernel);
       // A home moves when its node says so; here it stops for good.
       if (kernel.home === undefined && kernel.notes?.handsOver === true) {
         kernel.isStopping = true;

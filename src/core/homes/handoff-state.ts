@@ -17,7 +17,7 @@ import { roomsOf } from '../rooms/service.ts';
 import { HANDOFF_KEY } from '../shards.ts';
 import type { HomeConfig, Note } from '../shards.ts';
 import type { Task } from '../store/task.ts';
-import { packAccount, unpackAccount } from './moved-account.ts';
+import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
@@ -88,6 +88,17 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
   } finally {
     for (const account of accounts) release(kernel, account);
   }
+}
+
+/** Gives up a note of the handoff state when it is too late to restore it. Its sessions end as after a death, but
+ *  their messages are not lost. */
+export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: Note): Task {
+  const { owner, key } = note;
+  yield* askNotes({ op: 'note.remove', shard: config.shard, owner, key });
+  attempt(kernel, owner, () => {
+    const { account, at } = read(config, note);
+    if (account !== undefined) abandonAccount(kernel, account, at);
+  });
 }
 
 function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {

@@ -2,11 +2,12 @@
  *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
  *  @module */
 import { parse } from 'ltx';
+import { idIn } from '../archive/marked.ts';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
-import { wait } from '../messages/deliver.ts';
+import { decideAgain, wait } from '../messages/deliver.ts';
 import { hold, resume } from '../messages/held.ts';
 import { awaitStored } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
@@ -84,6 +85,18 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
     for (const resource of account.resources.values()) awaitStored(kernel, resource);
     resume(kernel, account);
   };
+}
+
+/** Decides again about the messages of sessions that are not restored. Those that the archive has are left to the
+ *  account's note (messages/unreceived.ts).
+ *  @param at when the sessions were packed, in milliseconds since the epoch */
+export function abandonAccount(kernel: Kernel, { messages, backlog }: MovedAccount, at: number): void {
+  const held = backlog.flatMap((each) => ('to' in each ? { ...each, at } : []));
+  for (const owed of [...messages, ...held]) {
+    const [stanza, to] = [parse(owed.xml), unpackJid(owed.to)];
+    if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined)
+      decideAgain(kernel, { xml: owed.xml, to, at: owed.at });
+  }
 }
 
 function unpackHeld(

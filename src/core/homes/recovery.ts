@@ -1,7 +1,8 @@
 /** Recovery: before it serves anybody, a core reads the notes of the former one and restores the sessions and rooms
  *  that were handed over. For the others it stores the messages that may not have been received, and sends their
  *  goodbyes. Last, it sends the messages that may not have reached other servers. Spec: RFC 6121 §4.5.2, §4.6.3,
- *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts). @module */
+ *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts), when a recovery that has
+ *  failed is tried again (restart.ts). @module */
 import { parse } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
@@ -12,6 +13,7 @@ import { askNotes } from '../kernel/notes.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
 import { stamp } from '../messages/offline.ts';
 import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
+import { hearsBroadcast } from '../presence/broadcast.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
@@ -21,33 +23,74 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
-import { restoreHandoffState } from './handoff-state.ts';
+import { abandonHandoffState, restoreHandoffState } from './handoff-state.ts';
 
-export function* recover(kernel: Kernel, notes: Notes): Task {
-  const byOwner = new Map<BareJid, Note[]>();
-  const outbound: Note[] = [];
-  const all = yield* askNotes({ op: 'note.list', shard: notes.config.shard });
-  yield* restoreHandoffState(
-    kernel,
-    notes,
-    all.filter(({ key }) => key === HANDOFF_KEY),
-  );
-  for (const note of all) {
-    if (note.key === HANDOFF_KEY) continue;
-    const content = contentOf(note);
-    const [debtor, name = ''] = debtorOf(kernel, notes, note.owner, content) ?? [];
-    const others = byOwner.get(note.owner) ?? [];
-    if (debtor !== undefined) notes.inherit(debtor, name, note);
-    else if (content.type === 'outbound') outbound.push(note);
-    else if (others.push(note) === 1) byOwner.set(note.owner, others);
+/** How far a recovery has come, so that another attempt does nothing twice. */
+export interface Progress {
+  /** The former core's notes that are not dealt with; undefined until the store has listed them. */
+  left?: Set<Note>;
+}
+
+/** Recovers before the core serves anybody.
+ *  @throws StoreFailure */
+export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}): Task {
+  const left = (progress.left = new Set(yield* listNotes(notes)));
+  const handedOver = [...left].filter(isHandoff);
+  yield* restoreHandoffState(kernel, notes, handedOver);
+  for (const note of handedOver) left.delete(note);
+  for (const note of left) {
+    const [debtor, name = ''] = debtorOf(kernel, notes, note.owner, contentOf(note)) ?? [];
+    if (debtor === undefined) continue;
+    notes.inherit(debtor, name, note);
+    left.delete(note);
   }
-  yield* kernel.all([...byOwner].map(([owner, owed]) => settle(kernel, notes, owner, owed)));
+  yield* settleAll(kernel, notes, left);
   // The other server may dial back at once, so this comes last.
-  for (const note of outbound.sort((a, b) => numberOf(a) - numberOf(b))) sendAgain(kernel, notes, note);
+  sendOutbound(kernel, notes, left);
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
     if ((resource.outbox?.expiresAt ?? 0) <= kernel.at)
       kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+}
+
+/** Does the rest of a recovery that has failed, while the core serves. It restores nothing, since clients may have
+ *  begun anew.
+ *  @param until when the core began to serve, in milliseconds since the epoch
+ *  @throws StoreFailure */
+export function* recoverLate(kernel: Kernel, notes: Notes, progress: Progress, until: number): Task {
+  const left = (progress.left ??= new Set((yield* listNotes(notes)).filter((note) => !notes.isOwn(note))));
+  sendOutbound(kernel, notes, left);
+  function* abandon(note: Note): Task {
+    yield* abandonHandoffState(kernel, notes, note);
+    left.delete(note);
+  }
+  yield* kernel.all([settleAll(kernel, notes, left, until), ...[...left].filter(isHandoff).map(abandon)]);
+}
+
+const listNotes = ({ config: { shard } }: Notes): Task<readonly Note[]> => askNotes({ op: 'note.list', shard });
+
+const isHandoff = ({ key }: Note): boolean => key === HANDOFF_KEY;
+
+const isOutbound = (note: Note): boolean => !isHandoff(note) && contentOf(note).type === 'outbound';
+
+/** Settles the notes of accounts and rooms, each owner's by themselves. */
+function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: number): Task {
+  function* settleOwner([owner, owed]: readonly [BareJid, readonly Note[]]): Task {
+    yield* settle(kernel, owner, owed.map(contentOf), until);
+    for (const note of owed) {
+      notes.settle(note);
+      left.delete(note);
+    }
+  }
+  const owed = [...left].filter((note) => !isHandoff(note) && !isOutbound(note));
+  yield* kernel.all([...Map.groupBy(owed, ({ owner }) => owner)].map(settleOwner));
+}
+
+function sendOutbound(kernel: Kernel, notes: Notes, left: Set<Note>): void {
+  for (const note of [...left].filter(isOutbound).sort((a, b) => numberOf(a) - numberOf(b))) {
+    left.delete(note);
+    sendAgain(kernel, notes, note);
+  }
 }
 
 const contentOf = ({ text }: Note): RecoveryNote => JSON.parse(text) as RecoveryNote;
@@ -91,26 +134,42 @@ function debtorOf(
   }
 }
 
-function* settle(kernel: Kernel, notes: Notes, owner: BareJid, owed: readonly Note[]): Task {
-  const contents = owed.map(contentOf);
+/** @param until as for {@link recoverLate}, which alone gives it */
+function* settle(kernel: Kernel, owner: BareJid, contents: readonly RecoveryNote[], until: number | undefined): Task {
+  const isLate = until !== undefined;
   const said = new Set<string>();
   const sayGone = (from: string, to: Jid | undefined): void => {
     if (to === undefined || said.has(`${to.full ?? to.bare}\n${from}`)) return;
+    if (isLate && isSeenAgain(kernel, owner, from, to)) return;
     said.add(`${to.full ?? to.bare}\n${from}`);
     deliver(kernel, presence({ from, to: to.full ?? to.bare, type: 'unavailable' }), to);
   };
   for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
-    yield* storeUnreceived(kernel, owner, content);
+    yield* storeUnreceived(kernel, owner, content, until);
   for (const content of contents) {
     const to = 'to' in content ? parseJid(content.to) : undefined;
     if (content.type === 'shown')
       for (const subscriber of yield* subscribersSeeing(kernel, owner, content.list)) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
-    else if (content.type === 'occupant' && to !== undefined)
+    else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
   }
-  for (const note of owed) notes.settle(note);
 }
+
+/** Whether a new session under the same full JID has shown itself to an address, so that a goodbye would be false. */
+function isSeenAgain(kernel: Kernel, owner: BareJid, from: string, to: Jid): boolean {
+  const { full, bare } = to;
+  const resource = kernel.accounts.get(owner)?.resources.get(from.slice(owner.length + 1));
+  if (resource === undefined) return false;
+  const isTold = [full ?? bare, bare].some((address) => resource.directed?.get(address)?.value === 'told');
+  // A room would take the goodbye for that of the new visit, whatever its nick.
+  return (
+    isTold || kernel.isInRoom(resource, to) || (resource.isShown && hearsBroadcast(kernel, resource, full ?? bare))
+  );
+}
+
+const hasEnteredAgain = (kernel: Kernel, room: BareJid, session: string): boolean =>
+  roomsOf(kernel)?.loaded.get(room)?.sessions.has(session) === true;
 
 /** The subscribers who have seen a resource with this active privacy list. */
 function* subscribersSeeing(kernel: Kernel, owner: BareJid, activeList: string | undefined): Task<readonly Jid[]> {

@@ -99,6 +99,11 @@ export class Notes {
     else this.settle(note);
   }
 
+  /** Whether this core has written a note. */
+  isOwn({ key }: NoteName): boolean {
+    return key.startsWith(`${this.config.epoch} ${this.config.shard} `);
+  }
+
   /** The names of a debtor's notes. */
   owedBy(debtor: object): readonly string[] {
     return [...(this.#owed.get(debtor)?.keys() ?? [])];

@@ -13,7 +13,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { whenReceived, whenSent } from '../kernel/write.ts';
-import { NO_LIMIT } from './offline.ts';
+import { NO_LIMIT, noteKept, offerStored } from './offline.ts';
 
 const TIMER = 'unreceived';
 const PAUSE = 500;
@@ -108,8 +108,10 @@ export function watchSocket(kernel: Kernel, resource: Resource): void {
   whenSent(kernel, resource, () => noteAnswer(kernel, notes, watch));
 }
 
-/** Stores what a former core may not have delivered. */
-export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, after }: Unreceived['last']): Task {
+/** Stores what a former core may not have delivered.
+ *  @param until the time from which on the archive has this core's own messages, where it serves already */
+export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: Unreceived['last'], until?: number): Task {
+  const { since, after } = noted;
   const { config } = kernel;
   const stored = yield* storedFor(kernel, account);
   let last: number | undefined;
@@ -118,6 +120,8 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, afte
       op: 'archive.read',
       owner: account,
       start: since,
+      // A clock that has gone back can't tell whose they are, and a repetition is better than a loss.
+      ...(until !== undefined && until >= since && { end: until }),
       ...(last !== undefined && { after: last }),
       isLast: false,
       limit: PAGE,
@@ -130,7 +134,12 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, { since, afte
     const requests = owed.map(({ id, at }) =>
       ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }),
     );
-    yield* kernel.all(requests);
+    if (requests.length > 0) noteKept(kernel, account);
+    try {
+      yield* kernel.all(requests);
+    } finally {
+      offerStored(kernel, account);
+    }
     last = page?.more === true ? page.messages.at(-1)?.id : undefined;
   } while (last !== undefined);
 }

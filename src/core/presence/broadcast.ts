@@ -81,7 +81,7 @@ function deliverRequests(kernel: Kernel, resource: Resource): void {
 /** Whether an entity hears a broadcast of a resource: a subscriber, or the user itself, at the bare JID unless the
  *  resource has withdrawn from it; at a full JID only while that is available (RFC 6121 §8.5.2.1.2). Of a resource of another home that
  *  is known only there, so it is told, and its home leaves out what it has heard. */
-function hearsBroadcast(kernel: Kernel, resource: Resource, address: string): boolean {
+export function hearsBroadcast(kernel: Kernel, resource: Resource, address: string): boolean {
   const peer = parseJid(address);
   const { account } = resource;
   if (peer === undefined || isWithdrawn(resource, peer.bare)) return false;

@@ -1,0 +1,131 @@
+/** A recovery in which the store fails is tried again while the core serves. Spec: THEOREMS T11, T15. @module */
+import { beforeEach, describe, expect, test } from 'vitest';
+import type { Store } from '../../../src/core/store/store.ts';
+import { memoryStore } from '../../../src/stores/memory/memory.ts';
+import { heard } from '../../world/heard.ts';
+import { InProcess } from '../../world/in-process.ts';
+import type { Client } from '../../world/world.ts';
+
+let store: Store;
+/** The operations that fail. */
+let failing: RegExp | undefined;
+let world: InProcess;
+
+/** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
+async function start(epoch: number): Promise<void> {
+  const perform = (request: { op: string }) =>
+    failing?.test(request.op) === true ? Promise.reject(new Error('the disk fails')) : store.perform(request as never);
+  const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
+  world = new InProcess({ config, store: { ...store, perform } as Store });
+  world.now += epoch * 60_000;
+  await order('server.starting');
+  world.now += 1;
+}
+
+async function order(type: 'server.starting' | 'server.stopping' | 'server.stopped'): Promise<void> {
+  world.feed({ type });
+  await world.settle();
+}
+
+async function retry(): Promise<void> {
+  world.fire('recovery');
+  await world.settle();
+}
+
+async function send(client: Client, xml: string): Promise<Client> {
+  client.send(xml);
+  await world.settle();
+  return client;
+}
+
+const logIn = async (name: string, first = '<presence/>') => send(await world.connect(name, 'phone'), first);
+const chat = (id: string, more = '') =>
+  `<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body>${more}</message>`;
+const enter = (nick: string) =>
+  `<presence to="tomb@rooms.localhost/${nick}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
+const goodbyes = () =>
+  world.effects.flatMap((effect) => (effect.type === 'send' && effect.xml.includes('"unavailable"') ? effect.xml : []));
+
+beforeEach(async () => {
+  [store, failing] = [memoryStore(), undefined];
+  await start(1);
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+});
+
+describe('messages of a detached session', () => {
+  beforeEach(async () => {
+    (await logIn('juliet', '<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>')).drop();
+    const romeo = await logIn(
+      'romeo',
+      chat('archived') + chat('hinted', '<no-permanent-store xmlns="urn:xmpp:hints"/>'),
+    );
+    await send(romeo, '</stream:stream>');
+  });
+
+  test.each([/./, /archive.read/, /offline.append/])(
+    'reach a client that has logged in meanwhile, and its newer ones do not come again, where %s has failed',
+    async (operations) => {
+      failing = operations;
+      await start(2);
+      await retry();
+      failing = undefined;
+      const juliet = await logIn('juliet');
+      await logIn('romeo', chat('new'));
+      await retry();
+      expect(await heard(juliet)).toEqual(['new', 'archived']);
+      expect(world.timers.has('recovery')).toBe(false);
+    },
+  );
+
+  test('are stored once each if the session was saved and could not be restored', async () => {
+    await order('server.stopping');
+    await order('server.stopped');
+    failing = /note.remove/;
+    await start(2);
+    failing = undefined;
+    await retry();
+    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  });
+
+  test('are stored by a stop that comes during the pause', async () => {
+    failing = /./;
+    await start(2);
+    failing = undefined;
+    await order('server.stopping');
+    const page = await store.perform({ op: 'offline.read', account: 'juliet@localhost' as never, maxBytes: 10_000 });
+    expect(page.messages).toHaveLength(1);
+  });
+});
+
+test('the pause doubles from a second to a minute', async () => {
+  failing = /./;
+  await start(2);
+  const seconds: number[] = [];
+  for (let attempt = 0; attempt < 8; attempt += 1) {
+    seconds.push((world.timers.get('recovery') ?? 0) / 1_000);
+    await retry();
+  }
+  expect(seconds).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+});
+
+describe('goodbyes', () => {
+  const directed = '<presence to="romeo@localhost"/>';
+  beforeEach(async () => {
+    await logIn('juliet', directed + enter('j'));
+    failing = /./;
+    await start(2);
+    failing = undefined;
+    await logIn('romeo');
+  });
+
+  test('are sent late', async () => {
+    await retry();
+    expect(goodbyes()).toEqual([expect.stringContaining('from="juliet@localhost/phone"')]);
+  });
+
+  test('are not sent for a full JID that is back', async () => {
+    await logIn('juliet', directed + enter('other'));
+    await retry();
+    expect(goodbyes()).toEqual([]);
+  });
+});
