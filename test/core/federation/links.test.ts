@@ -346,3 +346,14 @@ describe('links: what can\'t be carried goes back, once (RFC 6120 §8.3.3, THEOR
     expect(answer).toContain('resource-constraint');
   });
 });
+
+test('links: one that a stanza opens after the goodbye carries it, and closes', async () => {
+  const { juliet, romeo } = await begin(verona, mantua);
+  juliet.drop();
+  here.feed({ type: 'server.stopping' });
+  const element = parse('<message from="verona.test" to="romeo@mantua.test/orchard" id="late"/>');
+  here.feed({ type: 'stanza.submitted', element });
+  await net.settle();
+  expect(String(await romeo.next())).toContain('id="late"');
+  expect(here.core.census()).toMatchObject({ links: 0, peers: 0 });
+});
