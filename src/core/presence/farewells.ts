@@ -13,10 +13,14 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
+import { Recent } from '../recent.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
-import { forget, moveWithin, part, partFromRoom } from './told.ts';
+import { forget, moveWithin, part, partFromRoom, toldInRoom } from './told.ts';
 import type { Home } from '../kernel/home.ts';
+
+/** When each room had its last word for a resource. A request to enter may have crossed that word. */
+const settledAt = new WeakMap<Resource, Recent<number>>();
 
 /** The client has told somebody of itself by directed presence; a room is known by the join, or has been joined before.
  *  @param to whom; rooms are told at a full JID */
@@ -74,14 +78,41 @@ function hearParting(kernel: Kernel, to: Jid, from: Jid, presence: Element): voi
 }
 
 /** A room shows a resource in that has told it of itself in another way than by the usual join, such as the old one
- *  without an element, or again while a refusal was on its way: it is in, so it is owed a farewell too. */
+ *  without an element, or again while a refusal or a goodbye was on its way: it is in, so it is owed a farewell too.
+ *  The nick may be another than the resource is known to have told: a room can change it (XEP-0045 §7.2.2), and the
+ *  answer to an earlier request can have made the server forget it. A resource that has left again meanwhile is owed
+ *  the answer to that. */
 function foundIn(kernel: Kernel, full: FullJid, from: Jid, presence: Element): Farewell | undefined {
   const resource = resourceOf(kernel, full);
-  const isTold = from.full !== undefined && resource?.directed?.get(from.full)?.value === 'told';
-  if (!isTold || resource === undefined || resource.isDraining || eventOf(presence, from, { nick: '' })?.type !== 'room.entered') return undefined;
-  const farewell = begin(kernel, full, from);
+  if (resource?.directed === undefined || resource.isDraining || !isWelcome(presence, from)) return undefined;
+  const told = toldInRoom(resource, from);
+  if (told === undefined && !mayCross(kernel, settledAt.get(resource)?.get(from.bare))) return undefined;
+  const farewell = begin(kernel, full, told ?? from);
   advance(kernel, full, from.bare, farewell, { type: 'directed.available' });
+  if (told === undefined) advance(kernel, full, from.bare, farewell, { type: 'directed.unavailable' });
   return farewell;
+}
+
+/** Whether a room shows a resource in that is draining, and to which it owes nothing. Such a route takes on no more to
+ *  wait for (machines/route.ts), so its client would read that it is in the room, and then the closing tag. */
+export function isLateWelcome(kernel: Kernel, { full }: Jid, presence: Element): boolean {
+  if (kernel.draining.size === 0 || full === undefined || resourceOf(kernel, full)?.isDraining !== true) return false;
+  const from = parseJid(presence.attrs.from ?? '');
+  return from !== undefined && kernel.farewells.get(full)?.has(from.bare) !== true && isWelcome(presence, from);
+}
+
+const isWelcome = (presence: Element, from: Jid): boolean =>
+  eventOf(presence, from, { nick: '' })?.type === 'room.entered';
+
+/** Whether the answer to a request that has crossed a room's word of that time may still come (THEOREMS A4). */
+const mayCross = ({ at, config }: Kernel, since = -Infinity): boolean => at - since < config.delays.drainTimeout;
+
+function noteSettled(kernel: Kernel, resource: Resource, room: BareJid): void {
+  if (resource.isDraining) return;
+  const rooms = settledAt.get(resource) ?? new Recent<number>(kernel.config.directedLimit);
+  rooms.forget((_, since) => !mayCross(kernel, since));
+  rooms.set(room, kernel.at);
+  settledAt.set(resource, rooms);
 }
 
 /** What a room's presence says about the occupant that it is sent to. A new nick is no goodbye (XEP-0045 §7.6). */
@@ -190,7 +221,10 @@ function advance(kernel: Kernel, full: FullJid, room: BareJid, farewell: Farewel
   const resource = resourceOf(kernel, full);
   if (resource === undefined) return;
   for (const { type } of effects) {
-    if (type === 'settleAnswer') partFromRoom(kernel, resource, room, isKnown);
+    if (type === 'settleAnswer') {
+      partFromRoom(kernel, resource, room, isKnown);
+      noteSettled(kernel, resource, room);
+    }
     kernel.carry(wires.farewell[type as keyof typeof wires.farewell], resource);
   }
 }

@@ -102,6 +102,14 @@ export function partFromRoom(kernel: Kernel, resource: Resource, room: BareJid, 
     if (address.startsWith(`${room}/`)) part(kernel, resource, address, isKnown);
 }
 
+/** The address in a room at which the resource has told it of itself: this occupant's, or else that of another nick. */
+export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefined {
+  if (directed?.get(occupant.full ?? '')?.value === 'told') return occupant;
+  for (const [address, { value }] of directed ?? [])
+    if (value === 'told' && address.startsWith(`${occupant.bare}/`)) return parseJid(address);
+  return undefined;
+}
+
 /** A room shows a resource in under another nick than before, or than it was asked for: that is where it is told from
  *  now on (XEP-0045 §7.2.2, §7.6). */
 export function moveWithin(kernel: Kernel, resource: Resource, before: string, after: string): void {

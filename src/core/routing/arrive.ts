@@ -7,7 +7,7 @@ import { accept, acceptCopies } from '../messages/accept.ts';
 import { deliverCopy, deliverMessage } from '../messages/deliver.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
-import { hearRoom, isSpokenFor } from '../presence/farewells.ts';
+import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
 import { receiveForeignIq } from './iq.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -101,6 +101,7 @@ export function deliverWritten(kernel: Kernel, head: Element, to: Jid, write: (t
 
 /** The last word of a room goes out before the route that has waited for it closes (THEOREMS T2.d). */
 function takePresence(kernel: Kernel, to: Jid, stanza: Element, write?: (to: string) => string): void {
+  if (isLateWelcome(kernel, to, stanza)) return;
   if (kernel.home === undefined || !isSpokenFor(kernel, to, stanza)) deliverDirected(kernel, to, stanza, write);
   hearRoom(kernel, to, stanza);
 }

@@ -109,6 +109,49 @@ describe('farewells: a remote room has the last word (XEP-0045 §7.14, DESIGN D5
     expect(await rest(juliet)).toEqual([`${occupant('garden')} error`, `${other} available 110`, `${other} unavailable 110`, 'closed']);
   });
 
+  test('a join crosses a kick and is granted under another nick: the room is told when the client goes', async () => {
+    await enter('garden');
+    juliet.send(join('garden'));
+    const renamed = (xml: string): string => xml.replace('/jules', '/ju');
+    service.say(goodbye('garden') + renamed(welcome('garden')));
+    await net.settle();
+    juliet.close();
+    await net.settle();
+    expect(service.heard.at(-1)?.attrs).toMatchObject({ type: 'unavailable', to: renamed(occupant('garden')) });
+    service.say(renamed(goodbye('garden')));
+    expect((await rest(juliet)).slice(-2)).toEqual([`${renamed(occupant('garden'))} unavailable 110`, 'closed']);
+  });
+
+  test('a join and a leave cross a kick: the answer to the leave is waited for', async () => {
+    await enter('garden');
+    juliet.send(`${join('garden')}<presence to="${occupant('garden')}" type="unavailable"/>`);
+    service.say(goodbye('garden') + welcome('garden'));
+    await net.settle();
+    juliet.close();
+    await net.settle();
+    service.say(goodbye('garden'));
+    expect((await rest(juliet)).slice(-2)).toEqual([`${occupant('garden')} unavailable 110`, 'closed']);
+  });
+
+  test('a join and the closing tag cross a kick: the client is not shown in once more', async () => {
+    await enter('crypt', 'garden');
+    juliet.send(join('garden'));
+    juliet.close();
+    await net.settle();
+    service.say(goodbye('garden') + welcome('garden') + goodbye('crypt') + goodbye('garden'));
+    const goodbyes = ['garden', 'crypt'].map((room) => `${occupant(room)} unavailable 110`);
+    expect(await rest(juliet)).toEqual([...goodbyes, 'closed']);
+  });
+
+  test('a room that shows a client in unasked is not waited for', async () => {
+    await enter('garden');
+    service.say(goodbye('garden') + welcome('crypt'));
+    await net.settle();
+    juliet.close();
+    await net.settle();
+    expect(stateOfRoutes()).toBe(0);
+  });
+
   test('a room that has been left hears so once, also when it has said late that it knew the client by that nick (RFC 6121 §4.6.3)', async () => {
     await enter('garden');
     const other = occupant('garden').replace('jules', 'ju');
