@@ -178,6 +178,18 @@ describe('two servers of this project', () => {
     ]);
   });
 
+  test('a link that comes up during a stop carries what was in doubt, and closes', async () => {
+    juliet.send(message('romeo@mantua.test', 'a'));
+    juliet.drop();
+    await here.settle();
+    here.feed({ type: 'server.stopping' });
+    await here.settle();
+    net.cut();
+    await net.settle();
+    expect(await heard(romeo)).toContain('message a');
+    expect(here.core.census()).toMatchObject({ links: 0, peers: 0 });
+  });
+
   test("a server that stops says what it has handled; the rest comes back, since it can't be reached (XEP-0198 §4)", async () => {
     romeo.close();
     there.feed({ type: 'server.stopping' });

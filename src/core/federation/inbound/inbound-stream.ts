@@ -38,6 +38,8 @@ export class InboundStream {
   #channel: Channel;
   /** This server's header is sent. */
   #isOpen = false;
+  /** The closing tag is sent, after which the kernel sends nothing (RFC 6120 §4.4). */
+  isEnded = false;
 
   constructor(kernel: Kernel, host: InboundStreamHost, { stream, channel, entropy = '' }: Opening) {
     this.#kernel = kernel;
@@ -124,6 +126,7 @@ export class InboundStream {
         if (!this.#isOpen) this.#open(); // An error never comes before the header (RFC 6120 §4.9.1.2).
         return this.say(streamErrorXml(effect.params.condition, effect.params.text));
       case 'closeStream':
+        this.isEnded = true;
         effects.push({ type: 'close', stream });
         return;
       case 'disconnect':

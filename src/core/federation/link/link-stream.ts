@@ -58,8 +58,8 @@ export class LinkStream implements CountedStream {
   #features: Element | undefined;
   /** The peer may send stanzas over this stream too. */
   #isBidirectional = false;
-  /** Nothing can be said after the closing tag (RFC 6120 §4.4). */
-  #isClosed = false;
+  /** The closing tag is sent, after which the kernel sends nothing (RFC 6120 §4.4). */
+  isEnded = false;
 
   /** @param lost what is acknowledged of the stream before, if that may be resumed */
   constructor(kernel: Kernel, host: LinkStreamHost, owner: LinkStreamOwner, id: StreamId, lost?: Acknowledgements) {
@@ -89,10 +89,8 @@ export class LinkStream implements CountedStream {
   }
 
   fail(error: string): void {
-    if (!this.#isClosed) {
-      this.management.counts?.close();
-      this.say(error);
-    }
+    this.management.counts?.close();
+    this.say(error);
     this.#owner.failed();
   }
 
@@ -139,7 +137,7 @@ export class LinkStream implements CountedStream {
         break;
       case 'closeStream':
         this.management.counts?.close();
-        this.#isClosed = true;
+        this.isEnded = true;
         effects.push({ type: 'close', stream });
         break;
       case 'disconnect':
@@ -175,7 +173,7 @@ export class LinkStream implements CountedStream {
       case 'stream.broken':
         return { type: 'stream.failed' };
       case 'stream.lost':
-        if (!this.#isClosed) this.management.counts?.suspend();
+        if (!this.isEnded) this.management.counts?.suspend();
         return { type: 'stream.lost' };
       default:
         return undefined;
@@ -198,7 +196,7 @@ export class LinkStream implements CountedStream {
     const { from, to } = stanza.attrs;
     const isOfPair = from === this.#pair.to && to === this.#pair.from;
     const sign = isOfPair && this.management.counts === undefined ? signOfLifeFor(stanza) : undefined;
-    if (sign !== undefined && !this.#isClosed) this.say(sign);
+    if (sign !== undefined) this.say(sign);
     return sign !== undefined;
   }
 
@@ -233,12 +231,12 @@ export class LinkStream implements CountedStream {
 
   /** A stream in both directions carries the other server's questions too; after our closing tag it asks again elsewhere. */
   #answer(verify: Element): undefined {
-    if (!this.#isClosed) this.say(verdictXml(verify, this.#host));
+    this.say(verdictXml(verify, this.#host));
   }
 
   /** For a further domain the other server may open a stream of its own, which is what this error tells it (XEP-0288 §2.2, XEP-0220 §2.5). */
   #refuseKey(result: Element): undefined {
-    if (!this.#isClosed) this.say(dialbackXml('result', swapped(pairOf(result)), undefined, 'resource-constraint'));
+    this.say(dialbackXml('result', swapped(pairOf(result)), undefined, 'resource-constraint'));
   }
 
   #receive(stanza: Element): undefined {
