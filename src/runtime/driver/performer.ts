@@ -55,6 +55,8 @@ export class Performer {
   readonly #hashing = new FairQueue(hashesAtATime);
   /** Requests to the store, and derivations, without an answer yet. */
   #asked = 0;
+  /** Every connection has been ended, and no new one is made. */
+  #isDestroyed = false;
 
   constructor(options: PerformerOptions) {
     this.#options = options;
@@ -88,13 +90,15 @@ export class Performer {
     this.#attached.delete(stream);
   }
 
-  /** Ends the connection of this stream without another word, or of every stream and every attempt. */
+  /** Ends the connection of this stream without another word, or of every stream and every attempt, also later
+   *  ones: a link that loses its stream asks for another at once. */
   destroy(stream?: StreamId): void {
     if (stream !== undefined) {
       this.#giveUp(stream);
       this.#attached.get(stream)?.transport.destroy();
       return;
     }
+    this.#isDestroyed = true;
     for (const { transport } of this.#attached.values()) transport.destroy();
     for (const asked of [...this.#connecting.keys()]) {
       this.#giveUp(asked);
@@ -146,6 +150,7 @@ export class Performer {
   #connect(request: Extract<Effect, { type: 'connect' }>): void {
     const { connect, feed, log } = this.#options;
     const { stream } = request;
+    if (this.#isDestroyed) return feed({ type: 'connect.failed', stream, condition: 'remote-server-timeout' }, stream);
     const attempt = new AbortController();
     this.#connecting.set(stream, attempt);
     const settle = (condition: ConnectFailure | undefined): void => {

@@ -230,7 +230,8 @@ class Ports implements Listeners {
       socket.on('error', () => socket.destroy());
       if (secure === undefined || this.#enter(socket) !== undefined) return socket.destroy();
       secure(socket, protocols[kind]).then(
-        (secured) => TcpConnection.secure(surroundings, secured),
+        // A stop says its goodbyes once, and would wait in vain for a stream that begins later.
+        (secured) => (this.#refusing ? void secured.socket.destroy() : TcpConnection.secure(surroundings, secured)),
         (error: unknown) => log.debug({ err: error }, 'a TLS handshake failed'),
       );
     });

@@ -333,6 +333,19 @@ describe('driver: stopping', () => {
     expect(typesOf(core)).toEqual(['server.stopping', 'store.replied']);
   });
 
+  it('driver: after the grace of a stop no connection is made, so that the core writes its last notes', async () => {
+    const redial: Effect = { type: 'connect', stream: 's2s-1', domain: 'mantua.test', from: 'localhost' };
+    const options = { recovers: true, connect: () => new Promise<undefined>(() => {}) };
+    const { core, driver, attach } = driving((input) => (input.type === 'stream.lost' ? [redial] : []), options);
+    const orders: string[] = [];
+    core.order = ({ type }) => (orders.push(type), []);
+    const transport = attach();
+    transport.destroy = () => void setImmediate(() => driver.feed({ type: 'stream.lost', stream: transport.stream }));
+    await driver.stop(10);
+    expect(typesOf(core).slice(-2)).toEqual(['stream.lost', 'connect.failed']);
+    expect(orders).toEqual(['server.stopped']);
+  });
+
   it('driver: a stop ends the streams that outlast its grace', async () => {
     const { core, driver, attach } = driving(() => []);
     const transport = attach();

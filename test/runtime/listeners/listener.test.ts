@@ -1,6 +1,8 @@
 /** Who is let in, and on what terms. Spec: RFC 6120 §13.8, §13.12, XEP-0205. @module */
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { connect as connectTls } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../../network/free-port.ts';
 import { header, Peer } from '../peer.ts';
@@ -132,6 +134,21 @@ describe('listener: stopping', () => {
     expect(sockets).toEqual({ TCPServerWrap: before['TCPServerWrap'], TCPSocketWrap: before['TCPSocketWrap'], TLSWrap: before['TLSWrap'] });
     expect(timers).toBeLessThanOrEqual(before['Timeout'] ?? 0);
     await expect(Peer.connect(port('c2s'))).rejects.toThrow('ECONNREFUSED');
+  });
+
+  it('listener: a TLS handshake that ends during a stop opens no stream', async () => {
+    const options = { tls: await certificate(), stopTimeoutMs: 3_000 };
+    const { port, server, core } = await running(undefined, options, ['c2s', 'c2sTls']);
+    const late = connect(port('c2sTls'), '127.0.0.1');
+    await once(late, 'connect');
+    const polite = await Peer.connect(port('c2s'));
+    await polite.send(header).hears('<stream:stream');
+    const stopped = server.stop();
+    const secured = connectTls({ socket: late, rejectUnauthorized: false }).on('error', () => {});
+    await new Promise((resolve) => secured.resume().once('close', resolve));
+    polite.send('</stream:stream>').socket.end();
+    await stopped;
+    expect(core.all('stream.opened')).toHaveLength(1);
   });
 
   it('listener: stopping twice is stopping once', async () => {
