@@ -230,6 +230,11 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     this.#pulse?.heard();
   }
 
+  /** Something was written, so TCP no longer probes the line, and the peer owes a sign of life. */
+  protected spoke(): void {
+    this.#pulse?.spoke();
+  }
+
   #giveUp(): void {
     if (!this.#lifecycle.advance({ type: 'peer.silent' })) return;
     this.surroundings.log.info({ stream: this.#stream }, 'closed a connection because its peer did not answer');
@@ -305,7 +310,7 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     const output = this.#output;
     while (output.waiting > kept && !output.hasFailed && (!output.isWriting || this.unsent === 0)) {
       this.write(output.take(), this.#written);
-      this.#pulse?.spoke();
+      this.spoke();
     }
     // TLS reports every write later, so only the next turn shows whether the socket is full.
     if (!output.hasFailed && (output.waiting > 0 || (output.isWriting && this.unsent > 0))) this.#askFlush();

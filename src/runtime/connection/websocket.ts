@@ -127,6 +127,7 @@ export class WebSocketConnection extends Connection {
   /** ws answers a ping by itself; a peer that doesn't read the answers can't pile them up. */
   #pinged(data: Buffer): void {
     this.spent(data.length, 1);
+    this.spoke();
     this.checkQueue();
   }
 
