@@ -20,28 +20,33 @@ export interface Framing {
   decode(bytes: Buffer): Decoded[];
 }
 
+const isRestart = (event: ReaderEvent): boolean =>
+  event.type === 'element' && (event.element.is('proceed', NS.tls) || event.element.is('success', NS.sasl));
+
 export function tcpFraming(): Framing {
   const reader = new StreamReader(limits);
-  let sasl: 'none' | 'begun' | 'succeeded' = 'none';
-  /** The server's next header can follow `<success/>` in one packet, if it ends the stream (RFC 6120 §4.9.1.2). */
+  /** STARTTLS and SASL, which both restart the stream (RFC 6120 §4.3.3). */
+  let negotiation: 'none' | 'begun' | 'succeeded' = 'none';
+  /** A server that ends the stream right after `<proceed/>` or `<success/>` sends its next header unasked (RFC 6120
+   *  §4.9.1.2). It can be in the same packet, since the simulated TLS handshake takes no bytes. */
   function decode(bytes: Buffer): Decoded[] {
-    const end = sasl === 'begun' ? bytes.indexOf('>') + 1 : 0;
+    const end = negotiation === 'begun' ? bytes.indexOf('>') + 1 : 0;
     if (end === 0) return reader.push(bytes);
     const events = reader.push(bytes.subarray(0, end));
-    if (events.some((event) => event.type === 'element' && event.element.is('success', NS.sasl))) {
-      sasl = 'succeeded';
+    if (events.some(isRestart)) {
+      negotiation = 'succeeded';
       reader.restart();
     }
     return [...events, ...decode(bytes.subarray(end))];
   }
   return {
     open(attributes, xmlns) {
-      if (sasl === 'succeeded') sasl = 'none';
+      if (negotiation === 'succeeded') negotiation = 'none';
       else reader.restart();
       return Buffer.from(`<stream:stream ${attributes} xmlns='${xmlns}' xmlns:stream='${NS.streams}'>`);
     },
     element(xml) {
-      if (xml.startsWith('<auth ')) sasl = 'begun';
+      if (/^<(auth|starttls) /.test(xml)) negotiation = 'begun';
       return Buffer.from(xml);
     },
     close: Buffer.from('</stream:stream>'),

@@ -142,12 +142,8 @@ export class ClientStream {
   }
 
   #read(bytes: Buffer): void {
-    const events = this.#framing.decode(bytes);
-    // A server that stops right after <success/> opens the new stream itself, to say why (RFC 6120 §4.9.1.2).
-    const isRestarted = events.some((event) => event.type === 'element' && event.element.is('success', NS.sasl));
-    for (const event of events) {
-      if (event.type === 'error' && isRestarted) this.#end.output.end();
-      else if (event.type === 'error') this.#onFault(`the server sends what is no stream: ${event.condition}`);
+    for (const event of this.#framing.decode(bytes)) {
+      if (event.type === 'error') this.#onFault(`the server sends what is no stream: ${event.condition}`);
       else if (event.type === 'header') this.id = event.header.id ?? '';
       else if (event.type === 'reply') {
         this.#end.output.write(event.bytes);

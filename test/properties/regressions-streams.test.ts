@@ -1,0 +1,116 @@
+/** Reduced histories about streams, links and rooms on other servers, in which a theorem was once broken. They are
+ *  written out, since a seed makes another history whenever the generator changes. @module */
+import { expect, test } from 'vitest';
+import { check } from '../../properties/simulator/check.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
+
+const [JULIET, JULIET_DESK, ROMEO, ROMEO_DESK, NURSE, NURSE_DESK] = [0, 1, 2, 3, 4, 5];
+
+/** What goes wrong in these acts.
+ *  @param changes its `seed` decides the latencies, on which each of these races depends
+ *  @param devices how their profiles differ from the plain one */
+async function faultOf(
+  changes: Partial<Settings> & Pick<Settings, 'seed'>,
+  devices: Readonly<Record<number, Partial<Profile>>>,
+  acts: Act[],
+): Promise<string | undefined> {
+  const profiles = Array.from({ length: DEVICES }, (_, device) => ({ ...plainProfile, ...devices[device] }));
+  return (await check({ settings: { ...plainSettings, profiles, ...changes }, acts }))?.fault;
+}
+
+test('a room that is destroyed between two changes of nick, and entered again, says goodbye (THEOREMS T2)', async () => {
+  const fault = await faultOf(
+    { seed: 106534457, servers: 2, latencyMs: 2, links: 'dialback' },
+    { [JULIET]: { management: 'resumption', roster: true } },
+    [
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET, what: 'make member', then: 'rest' },
+      { do: 'moderate', by: JULIET, room: 1, to: NURSE_DESK, what: 'members only', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+      { do: 'status', by: JULIET, room: 1, then: 'rest' },
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET_DESK, what: 'grant voice', then: 'moment' },
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET, what: 'grant voice', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'moment' },
+      { do: 'status', by: JULIET, room: 1, then: 'moment' },
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET_DESK, what: 'ban', then: 'moment' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET, what: 'open', then: 'rest' },
+      { do: 'moderate', by: JULIET, room: 1, to: JULIET, what: 'persistent', then: 'moment' },
+      { do: 'unavailable', by: JULIET, then: 'none' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'moment' },
+      { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a server that has sent its closing tag answers no acknowledgement of another (RFC 6120 §4.4)', async () => {
+  const fault = await faultOf({ seed: 1275902265, servers: 2, contacts: 'both' }, { [JULIET]: { presence: 0 } }, [
+    { do: 'restart', server: 1, signal: 'SIGTERM', step: 5, then: 'moment' },
+    { do: 'misaddress', by: JULIET, to: 'malformed', type: 'normal', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('nothing follows the closing tag of a link that was proved by dialback (RFC 6120 §4.4)', async () => {
+  const fault = await faultOf(
+    { seed: 1323326602, servers: 2, contacts: 'any', links: 'dialback' },
+    { [ROMEO_DESK]: { presence: -1 } },
+    [
+      { do: 'cut', by: JULIET_DESK, how: 'reset', then: 'none' },
+      { do: 'directed', by: ROMEO_DESK, to: JULIET, isReversed: false, isFull: false, type: 'available', then: 'none' },
+      { do: 'restart', server: 1, signal: 'SIGTERM', step: 12, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a client reads the error of a server that stops right after STARTTLS (RFC 6120 §4.9.1.2)', async () => {
+  const fault = await faultOf({ seed: 1684537216 }, { [JULIET]: { transport: 'starttls' } }, [
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 7, then: 'moment' },
+    { do: 'login', by: JULIET, then: 'none' },
+    { do: 'visit', by: ROMEO, room: 0, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a client reads a header and an error that come in one packet with <proceed/>', async () => {
+  const fault = await faultOf({ seed: 973952588, latencyMs: 30 }, { [ROMEO_DESK]: { transport: 'starttls' } }, [
+    { do: 'message', by: ROMEO, to: NURSE, isFull: false, type: 'chat', content: 'text', then: 'none' },
+    { do: 'close', by: ROMEO_DESK, how: 'bad XML', then: 'moment' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 6, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a stop saves the sessions although a link is silent and is opened anew (XEP-0198 §5)', async () => {
+  const fault = await faultOf(
+    { seed: 1196291143, servers: 2, config: { 'resumption.acrossRestarts': true } },
+    { [NURSE]: { management: 'resumption' } },
+    [
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'request', by: JULIET, to: NURSE, what: 'read items', then: 'moment' },
+      { do: 'restart', server: 1, signal: 'SIGTERM', step: 45, then: 'none' },
+      { do: 'link', how: 'silence', forMs: 8000, then: 'rest' },
+      { do: 'presence', by: NURSE, priority: 0, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a WebSocket whose line dies under the answer to its ping is given up in time (RFC 6120 §4.6.1)', async () => {
+  const fault = await faultOf(
+    { seed: 1219416641, latencyMs: 30 },
+    { [JULIET]: { transport: 'websocket', login: 'scram', roster: true }, [JULIET_DESK]: { transport: 'starttls' } },
+    [
+      { do: 'abort', by: JULIET_DESK, after: 10, then: 'none' },
+      { do: 'login', by: JULIET, then: 'moment' },
+      { do: 'cut', by: JULIET, how: 'hang-up', then: 'rest' },
+      { do: 'keepalive', by: JULIET, then: 'moment' },
+      { do: 'cut', by: JULIET, how: 'silence', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
