@@ -2,7 +2,7 @@
 import { Ledger } from '../src/judges/ledger.ts';
 import { OrderJudge } from '../src/judges/order.ts';
 import { bareOf } from '../src/judges/presence.ts';
-import { NAMES, conversations, histories } from './arbitrary/history.ts';
+import { NAMES, conversations, histories, usualHistories } from './arbitrary/history.ts';
 import type { Act, History } from './arbitrary/history.ts';
 import type { Theorem } from './theorem.ts';
 import { messageIn, refusedIn } from './world/copies.ts';
@@ -22,7 +22,7 @@ export const oneFate: Theorem = {
   formula: '□ ∀ m : ◇ (live(m) ⊻ stored(m) ⊻ bounced(m) ⊻ dropped(m))',
   spec: ['RFC 6121 §8.5', 'DESIGN D7'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow',
-  given: histories({ steps: 50 }),
+  given: usualHistories,
   fault: (run) => {
     const fates = fatesOf(run);
     const refused = refusedIn(run);

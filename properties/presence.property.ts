@@ -3,7 +3,7 @@ import type { Element } from 'ltx';
 import { GoodbyeJudge } from '../src/judges/goodbye.ts';
 import type { Presence } from '../src/judges/presence.ts';
 import { ToldJudge } from '../src/judges/told.ts';
-import { amongFriends, histories } from './arbitrary/history.ts';
+import { amongFriends, histories, usualHistories } from './arbitrary/history.ts';
 import type { Theorem } from './theorem.ts';
 import type { Session } from './world/run.ts';
 
@@ -23,7 +23,7 @@ export const goodbyeFirst: Theorem = {
   formula: '□ (becomesUnavailable(r) ∧ live(r) ⇒ ¬close(r) W out(r, Self(r)))',
   spec: ['RFC 6121 §4.5.2', 'RFC 6120 §4.4'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow',
-  given: histories({ steps: 50 }),
+  given: usualHistories,
   fault: ({ sessions }) => {
     for (const session of sessions) {
       const judge = new GoodbyeJudge(session.jid);
@@ -59,7 +59,7 @@ export const noGhosts: Theorem = {
   formula: '□ ∀ r, e : told(e, r, available) ∧ gone(r) ⇒ ◇ told(e, r, unavailable)',
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow; judged by the last client once all others have gone',
-  given: histories({ steps: 50 }),
+  given: usualHistories,
   fault: ({ last }) => {
     const ghost = last && beliefsOf(last).believed[0];
     return ghost === undefined ? undefined : `${last?.jid} still believes in ${ghost}`;
@@ -84,7 +84,7 @@ export const nothingLeft: Theorem = {
   formula: '◇ □ (sessions = ∅ ⇒ routes = ∅ ∧ timers = ∅)',
   spec: ['DESIGN D1'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow',
-  given: histories({ steps: 50 }),
+  given: usualHistories,
   fault: ({ census }) => {
     const left = Object.entries(census ?? {}).filter(([, count]) => count !== 0);
     return left.length === 0 ? undefined : left.map(([what, count]) => `${count} ${what}`).join(', ');
@@ -100,7 +100,7 @@ export const noLeak: Theorem = {
   formula: '□ (out(e, presence about u) ⇒ O (subscribed(u, e) ∨ directed(u, e)))',
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2'],
   bounds: '3 users, 2 resources each, 50 steps, a store that may be slow',
-  given: histories({ steps: 50 }),
+  given: usualHistories,
   fault: ({ sessions }, history) => {
     const allowed = (from: string, to: string): boolean => from === to || history.some(({ by, deed }) => by.name === from
       && ((deed.do === 'subscription' && deed.type === 'subscribed' && deed.to.startsWith(to)) || (deed.do === 'directed' && deed.isAvailable && deed.to.startsWith(to))));

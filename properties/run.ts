@@ -1,69 +1,117 @@
-/** `npm run properties`: every theorem over random histories of the whole server, then over those of the core alone and
- *  of a cluster, and what these have covered. It ends at the first failure. Options:
- *  - `--thorough` plays ten times as many histories; `--runs N`, `--seed N`, `--only NAME`, `--path P` narrow the search.
- *  - `--judge monitors` lets only the live monitors judge.
- *  - `--core NAME` looks at a wrong core instead of ours, `--core cluster` at homes apart, and `--core intercepted` at
- *    one with an extension.
- *  - `--coverage` lists every count; `--update-rare` records which transitions are too rare to ask of each run.
- *  - `--traces DIR` is where a failure is saved, `--unreduced` saves it as it was found, `--json FILE` keeps a summary.
- *  @module */
+/** `npm run properties`: every theorem over random histories of the whole server, of the core alone and of a cluster,
+ *  on all cores, and what these have covered. It ends at the first failure. Not here: how many histories
+ *  (campaign/plan.ts). @module */
 import { writeFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
-import { FunctionCoverage } from './simulator/coverage/functions.ts';
+import { Campaign } from './campaign/campaign.ts';
+import type { CoreJob, Job, ReportJob } from './campaign/jobs.ts';
+import { coreJobsOf, jobsOf, serverJobsOf } from './campaign/plan.ts';
+import { Pool } from './campaign/pool.ts';
+import { obligationsOf } from './campaign/tables.ts';
+import { readCommandLine, refuse } from './command-line.ts';
+import { statements } from './simulator/check.ts';
+import { areasOf } from './simulator/coverage/functions.ts';
+import { gapsOf, recordRare, tableOf } from './simulator/coverage/report.ts';
+import { monitors } from './simulator/theorems/resources.ts';
+import { allTheorems } from './theorems.ts';
+import { wrongCores } from './world/wrong-cores.ts';
 
-const { values } = parseArgs({
+const { values } = readCommandLine({
+  name: 'properties',
+  about: 'Checks every theorem over random histories of the whole server, of the core alone and of a cluster.',
   options: {
-    thorough: { type: 'boolean', default: false },
-    runs: { type: 'string' },
-    seed: { type: 'string' },
-    only: { type: 'string' },
-    path: { type: 'string' },
-    judge: { type: 'string' },
-    core: { type: 'string' },
-    coverage: { type: 'boolean', default: false },
-    traces: { type: 'string', default: 'traces' },
-    unreduced: { type: 'boolean', default: false },
-    json: { type: 'string' },
-    'update-rare': { type: 'boolean', default: false },
+    seed: { type: 'integer', min: 0, about: 'repeats a run; one is drawn and printed unless it is given' },
+    thorough: { type: 'boolean', about: 'plays ten times as many histories' },
+    runs: { type: 'integer', min: 0, about: 'how many histories of the whole server, and of the core for each theorem' },
+    only: { type: 'string', value: 'NAME', about: 'checks only the theorem of this name' },
+    judge: { type: 'string', value: 'WHO', choices: ['monitors'], about: 'lets only the live monitors judge' },
+    core: {
+      type: 'string',
+      value: 'NAME',
+      about: 'checks a wrong core, one with homes apart (cluster), or one with an extension (intercepted)',
+    },
+    path: { type: 'string', value: 'PATH', about: "goes straight to a failure of the core, by fast-check's path" },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
+    coverage: { type: 'boolean', about: 'lists how often each input and transition has occurred' },
+    'require-coverage': { type: 'boolean', about: 'fails if something that can occur has not; for a fixed seed' },
+    'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
+    traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failure is saved' },
+    unreduced: { type: 'boolean', about: 'reports a failure as it was found' },
+    json: { type: 'string', value: 'FILE', about: "keeps a summary of the core's theorems" },
   },
 });
-if (values.judge !== undefined && values.judge !== 'monitors') {
-  console.error(`--judge takes monitors, and not "${values.judge}"`);
-  process.exit(2);
-}
 
-// V8 counts the functions of only those modules that are loaded after this.
-const functions = await FunctionCoverage.start();
-const { recordRare } = await import('./simulator/coverage/report.ts');
-const { numberOf } = await import('./simulator/campaign.ts');
-const { checkCluster, checkCore, checkIntercepted, checkServer, reportCoverage } = await import('./stages.ts');
-
-const { only, path, core, judge, traces, thorough: isThorough } = values;
-const runs = numberOf('runs', values.runs);
-const seed = numberOf('seed', values.seed) ?? Date.now() % 0x7fff_0000;
-const scale = isThorough ? 10 : 1;
+const { only, path, core, judge, traces, runs, thorough: isThorough, seed = Date.now() % 0x7fff_0000 } = values;
+const cores = ['cluster', 'intercepted', ...wrongCores.map(({ name }) => name)];
+if (core !== undefined && !cores.includes(core)) refuse(`--core must be one of ${cores.join(', ')}, not "${core}".`);
 const isOfCoreOnly = core !== undefined || path !== undefined;
 const isWhole = !isOfCoreOnly && only === undefined && judge === undefined;
+const isChosen = ({ name }: { readonly name: string }): boolean => name === (only ?? name);
+const ofServer = isOfCoreOnly ? [] : judge === undefined ? statements.filter(isChosen) : [monitors];
+const ofCore = judge === undefined ? allTheorems.filter(isChosen) : [];
+if (ofServer.length + ofCore.length === 0) refuse(`There is no theorem "${only}".`);
 
-async function holds(): Promise<boolean> {
-  const serverOptions = { seed, only, traces, functions, isUnreduced: values.unreduced, isMonitorsOnly: judge !== undefined };
-  const server = isOfCoreOnly ? undefined : await checkServer({ ...serverOptions, runs: runs ?? 600 * scale });
-  if (server === 'failed' || judge !== undefined) return server !== 'failed';
-  const summary = checkCore({ seed, only, path, core, traces, runs: runs ?? (isWhole ? 60 * scale : 3_000) });
-  if (summary === 'failed') return false;
-  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
-  if (server === undefined && summary.length === 0) {
-    console.log(`there is no theorem "${only}"`);
-    return false;
-  }
-  if (!isWhole || server === undefined) return true;
-  const tenth = Math.ceil((runs ?? 600 * scale) / 10);
-  if (!checkIntercepted({ seed, only, traces, runs: Math.ceil(tenth / 3) }) || !checkCluster(seed, tenth)) return false;
-  if (values['update-rare']) recordRare(server.counts, server.runs);
-  return reportCoverage(server, { seed, isEnforced: runs === undefined, isThorough, isListed: values.coverage });
+function chosenJobs(): Exclude<Job, ReportJob>[] {
+  const plan = { seed, runs, traces, scale: isThorough ? 10 : 1 };
+  if (isWhole) return jobsOf(plan);
+  const names = ofServer.map(({ name }) => name);
+  return [
+    ...ofCore.flatMap((theorem) => coreJobsOf([theorem], { ...plan, runs: runs ?? 3_000 }, core)).map((job) => ({ ...job, path })),
+    ...(names.length > 0 ? serverJobsOf(plan, names) : []),
+  ];
 }
 
-console.log(`seed ${seed}`);
-const isHolding = await holds();
+const jobs = chosenJobs();
+const pool = new Pool({ countsFunctions: isWhole }, values.jobs);
+const campaign = new Campaign(pool);
+const { counts } = campaign;
+const historiesOf = (kind: Job['kind']): number => jobs.reduce((sum, job) => sum + (job.kind === kind ? job.runs : 0), 0);
+
+/** @returns the names of the theorems whose premise never occurred */
+function printCore(): string[] {
+  const own = jobs.filter((job): job is CoreJob => job.kind === 'core' && job.core === core);
+  const summary = ofCore.map(({ name }) => {
+    const { runs: played = 0 } = own.find((job) => job.theorems.includes(name)) ?? {};
+    return { name, runs: played, seed, premises: counts.premisesOf(`${core ?? ''}: ${name}`) };
+  });
+  if (summary.length > 0) console.log('\nThe core alone\n\n  histories premises');
+  for (const each of summary)
+    console.log(`  ${String(each.runs).padStart(9)}${String(each.premises).padStart(9)}  ${each.name}`);
+  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);
+  return summary.flatMap(({ name, premises }) => (premises === 0 ? name : []));
+}
+
+/** @returns what can occur, and has not */
+async function printRun(): Promise<string[]> {
+  if (ofServer.length > 0) {
+    console.log(`\nThe whole server, judged by what its clients read: the obligations in ${historiesOf('server')} histories`);
+    console.log(`\n${obligationsOf(counts, ofServer)}`);
+  }
+  const vacuous = printCore();
+  if (!isWhole) return vacuous;
+  console.log('\nThe same with an extension that intercepts stanzas, and with homes apart');
+  console.log(`T11  A cluster, whose nodes die and whose shards move: ${historiesOf('cluster')} histories`);
+  if (values['update-rare']) recordRare(counts, historiesOf('server'));
+  const areas = areasOf(await pool.functions());
+  const options = { isThorough, isListed: values.coverage };
+  console.log(`\n${tableOf(counts, areas, options)}`);
+  return [...vacuous, ...gapsOf(counts, areas, options)];
+}
+
+console.log(`seed ${seed}
+
+T1  Presence may choose which of your resources gets a message; it never decides whether you get it.
+T2  Nobody's route closes before they have been told that they left.`);
+await campaign.play(
+  (function* untilFailure() {
+    for (const job of jobs) if (campaign.failed === 0) yield job;
+  })(),
+);
+await campaign.report({ traces, isUnreduced: values.unreduced }, console.log, 1);
+const gaps = campaign.failed === 0 ? await printRun() : [];
+await pool.close();
+// What one seed misses is bad luck, and no fault of the server.
+const isRequired = values['require-coverage'] || (isThorough && runs === undefined);
+if (isRequired) for (const gap of gaps) console.log(`NOT COVERED  ${gap}`);
+const isHolding = campaign.failed === 0 && !(isRequired && gaps.length > 0);
 console.log(isHolding ? '\nAll theorems hold in these histories.' : '\n1 failed');
 process.exitCode = isHolding ? 0 : 1;

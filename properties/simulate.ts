@@ -1,89 +1,108 @@
-/** `npm run simulate`: histories of the whole server, for as long as one likes. Options: `--seed N` (one is drawn, and
- *  printed, when none is given), `--minutes M` (seeds N, N+1, … until they are over), `--runs N` (that many seeds,
- *  however long it takes), `--once`, `--ticks T` (longer or shorter histories: one act for each 60 ticks), `--servers N`
- *  (one or two), `--history FILE` (the history of a saved trace), `--traces DIR` (where the trace of a failure goes),
- *  `--cluster` (the nodes of one server, cluster/). @module */
+/** `npm run simulate`: a campaign of histories of the whole server or of a cluster, on all cores, for as long as one
+ *  likes. It goes on after a failure, groups the failures by cause, and reduces one of each. @module */
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { decodeTrace } from '../src/core/traces/trace.ts';
-import { simulateCluster } from './cluster/commands.ts';
-import { holds, numberOf, progress } from './simulator/campaign.ts';
-import { historyOf } from './simulator/generator/history.ts';
+import { Campaign } from './campaign/campaign.ts';
+import { drawnHistory } from './campaign/jobs.ts';
+import type { ClusterJob, ServerJob } from './campaign/jobs.ts';
+import { slicesOf } from './campaign/plan.ts';
+import { Pool } from './campaign/pool.ts';
+import { obligationsOf } from './campaign/tables.ts';
+import { readCommandLine, refuse } from './command-line.ts';
+import { check, statements } from './simulator/check.ts';
+import { Counts } from './simulator/coverage/counts.ts';
+import { describeFailure } from './simulator/failures.ts';
+import { reportOf } from './simulator/finding.ts';
 import type { History } from './simulator/generator/history.ts';
 
 /** About how many tasks of the event loop one act causes. */
 const TICKS_PER_ACT = 60;
 
-const { values } = parseArgs({
+const { values } = readCommandLine({
+  name: 'simulate',
+  about:
+    'Plays histories of the whole server on all cores, with the seeds N, N+1, … It goes on after a failure, groups the '
+    + 'failures by cause, and reduces one of each.',
   options: {
-    cluster: { type: 'boolean', default: false },
-    seed: { type: 'string' },
-    minutes: { type: 'string', default: '1' },
-    ticks: { type: 'string' },
-    once: { type: 'boolean', default: false },
-    runs: { type: 'string' },
-    servers: { type: 'string' },
-    history: { type: 'string' },
-    traces: { type: 'string', default: 'traces' },
+    seed: { type: 'integer', min: 0, about: 'the first seed; one is drawn and printed unless it is given' },
+    minutes: { type: 'number', min: 0, default: 1, about: 'for how long' },
+    runs: { type: 'integer', min: 0, about: 'how many histories, however long they take' },
+    once: { type: 'boolean', about: 'one history, with the failure that each of its excuses cites' },
+    history: { type: 'string', value: 'FILE', about: 'the same for the history of a saved trace' },
+    ticks: { type: 'integer', min: 0, about: `longer or shorter histories: one act for each ${TICKS_PER_ACT} ticks` },
+    servers: { type: 'string', value: 'N', choices: ['1', '2'], about: 'how many servers each history has' },
+    cluster: { type: 'boolean', about: 'histories of the nodes of one server' },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
+    traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where failures are saved' },
+    unreduced: { type: 'boolean', about: 'reports failures as they were found' },
+    full: { type: 'boolean', about: 'prints the whole dialogue of a failure, and what has failed in it' },
   },
 });
 
-function refuse(sentence: string): never {
-  console.error(sentence);
-  return process.exit(2);
-}
+const { ticks, history: file, cluster: isCluster, seed: first = randomInt(2 ** 31) } = values;
+if (isCluster && (ticks ?? values.servers ?? file) !== undefined)
+  refuse('--cluster takes neither --ticks nor --servers nor --history.');
+const shape = {
+  length: ticks === undefined ? undefined : Math.ceil(ticks / TICKS_PER_ACT),
+  servers: values.servers === undefined ? undefined : (Number(values.servers) as 1 | 2),
+};
+const reporting = { traces: values.traces, isUnreduced: values.unreduced, isFull: values.full };
 
-const ticks = numberOf('ticks', values.ticks);
-const servers = numberOf('servers', values.servers);
-if (servers !== undefined && servers !== 1 && servers !== 2) refuse(`--servers takes 1 or 2, and not ${servers}`);
-if (values.cluster && (ticks ?? servers ?? values.history) !== undefined) {
-  refuse('--cluster takes neither --ticks nor --servers nor --history');
-}
-const first = numberOf('seed', values.seed) ?? randomInt(2 ** 31);
-const most = values.once || values.history !== undefined ? 1 : numberOf('runs', values.runs);
-const deadline = performance.now() + (numberOf('minutes', values.minutes, { isWhole: false }) ?? 1) * 60_000;
-
-function savedHistory(file: string): History {
+function savedHistory(path: string): History {
   try {
-    const { history } = decodeTrace(readFileSync(file, 'utf8')).header.replay as { history?: Partial<History> };
+    const { history } = decodeTrace(readFileSync(path, 'utf8')).header.replay as { history?: Partial<History> };
     if (Array.isArray(history?.acts) && Array.isArray(history.settings?.profiles)) return history as History;
   } catch (error) {
-    refuse(`${file}: ${(error as Error).message}`);
+    refuse(`${path}: ${(error as Error).message}`);
   }
-  return refuse(`${file} is not the trace of a history of the whole server`);
+  return refuse(`${path} is not the trace of a history of the whole server.`);
 }
 
-function drawnHistory(seed: number): History {
-  const { settings, acts } = historyOf(seed, ticks === undefined ? undefined : Math.ceil(ticks / TICKS_PER_ACT));
-  return { settings: { ...settings, servers: (servers as 1 | 2 | undefined) ?? settings.servers }, acts };
-}
-
-const premises = new Map<string, number>();
-const count = (name: string, times: number): void => void premises.set(name, (premises.get(name) ?? 0) + times);
-const tell = progress();
-
-async function holdsFor(seed: number): Promise<boolean> {
-  if (values.cluster) {
-    const outcome = simulateCluster(seed, console.log);
-    for (const [name, times] of Object.entries(outcome.premises)) count(name, times);
-    return outcome.failure === undefined;
-  }
-  const { history: file, traces } = values;
-  tell(`  history ${seed - first + 1}`);
-  return holds(file === undefined ? drawnHistory(seed) : savedHistory(file), file === undefined ? `${seed}` : 'again', {
-    traces,
-    onPremise: ({ number, name }) => count(`${number} ${name}`, 1),
+/** @returns how many histories were played, and how many have failed */
+async function playOne(history: History, name: string): Promise<[number, number]> {
+  const counts = new Counts();
+  const cited = new Set<string>();
+  const found = await check(history, {
+    onOutcome(theorem, outcome, excuse) {
+      counts.onOutcome(theorem, outcome);
+      if (excuse) cited.add(`  ${theorem.number} ${theorem.name}: ${outcome} (${describeFailure(excuse.failure)})`);
+    },
   });
+  if (found !== undefined) console.log(`\n${await reportOf(found, name, reporting)}`);
+  else console.log([`\n${obligationsOf(counts, statements)}\n`, ...cited].join('\n'));
+  return [1, found === undefined ? 0 : 1];
 }
 
-if (values.history === undefined) console.log(`seed ${first}`);
-let runs = 0;
-let isHolding: boolean;
-do isHolding = await holdsFor(first + runs++);
-while (isHolding && (most === undefined ? performance.now() < deadline : runs < most));
-tell('');
-if (isHolding) console.log([...premises].map(([name, times]) => `  ${name}: put to the test ${times} times`).join('\n'));
-const origin = values.history === undefined ? `from seed ${first}` : `of ${values.history}`;
-console.log(isHolding ? `\nAll theorems hold in ${runs} ${runs === 1 ? 'run' : 'runs'} ${origin}.` : `\n1 of ${runs} failed`);
-process.exitCode = isHolding ? 0 : 1;
+function* jobsOf(runs: number | undefined): Generator<ServerJob | ClusterJob> {
+  const deadline = runs === undefined ? performance.now() + values.minutes * 60_000 : Infinity;
+  for (const slice of slicesOf(first, Math.max(1, runs ?? Infinity))) {
+    yield isCluster ? { kind: 'cluster', ...slice } : { kind: 'server', ...slice, ...shape };
+    if (performance.now() >= deadline) return;
+  }
+}
+
+async function playMany(runs: number | undefined): Promise<[number, number]> {
+  const pool = new Pool({ countsFunctions: false }, values.jobs);
+  const campaign = new Campaign(pool);
+  await campaign.play(jobsOf(runs), ({ name, cause }) => console.log(`  history ${name}: ${cause}`));
+  await campaign.report(reporting, console.log);
+  await pool.close();
+  const { counts, histories, failed, summary } = campaign;
+  if (failed > 0) console.log(`\nBy cause:\n${summary}`);
+  else if (!isCluster) console.log(`\n${obligationsOf(counts, statements)}`);
+  else for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
+  return [histories, failed];
+}
+
+function playAll(): Promise<[number, number]> {
+  if (file !== undefined) return playOne(savedHistory(file), 'again');
+  console.log(`seed ${first}`);
+  if (values.once && !isCluster) return playOne(drawnHistory(first, shape), `${first}`);
+  return playMany(values.once ? 1 : values.runs);
+}
+
+const [runs, failed] = await playAll();
+const origin = file === undefined ? `from seed ${first}` : `of ${file}`;
+console.log(failed > 0 ? `\n${failed} of ${runs} failed` : `\nAll theorems hold in ${runs} ${runs === 1 ? 'run' : 'runs'} ${origin}.`);
+process.exitCode = failed > 0 ? 1 : 0;

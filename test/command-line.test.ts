@@ -9,6 +9,8 @@ type Script = keyof typeof packageFile.scripts;
 
 /** Each command, and further arguments that it must refuse. */
 const commands: [Script, string[]][] = [
+  ['properties', ['--only nothing', '--core nothing', '--judge nobody', '--runs many']],
+  ['simulate', ['--servers 3', '--cluster --ticks 5', '--history nothing.jsonl']],
   ['explore', ['--only nothing']],
   ['spin', ['--limit many']],
   ['prove', ['--wrong nothing']],

@@ -123,12 +123,18 @@ function randomGroup(): GroupSheet {
   };
 }
 
+/** What clients can choose so that nothing is owed, and the excuses and known faults that the judge may cite. */
+function exemptionsOf({ unless, excuses }: Pick<(typeof statements)[number], 'unless' | 'excuses'>): string {
+  const cited = excuses.map((name) => `\`${name}\``).join(', ');
+  return [unless && `Not owed if ${unless}.`, cited && `May cite ${cited}.`].filter(Boolean).join(' ') || 'nothing';
+}
+
 function simulatedGroup(): GroupSheet {
   return {
     name: 'observers', way: ways.simulated, command: 'npm run properties',
     about: 'The whole server with its runtime, in a simulated world, judged by what its clients read.',
     theorems: statements.map(({ number, name, ...rest }) => {
-      return { name: `${number} ${name}`, statement: rest.statement, exempt: rest.exempt, spec: rest.spec };
+      return { name: `${number} ${name}`, statement: rest.statement, exempt: exemptionsOf(rest), spec: rest.spec };
     }),
     scopes: [],
   };

@@ -262,3 +262,6 @@ function wordsOf(deed: AnyDeed): string {
     default: return wordsAtNodes(deed);
   }
 }
+
+/** The generator of most theorems. A run plays each of its histories once for all of them. */
+export const usualHistories = histories({ steps: 50 });

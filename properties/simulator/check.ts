@@ -6,7 +6,7 @@ import type { Settings } from './generator/settings.ts';
 import { compare, independence, noteOutcomes, withOtherPresence } from './independence.ts';
 import type { Outcomes } from './independence.ts';
 import { play } from './play.ts';
-import type { Failure, PlayOptions } from './play.ts';
+import type { PlayOptions, Violation } from './play.ts';
 import type { Statement } from './theorem.ts';
 import { theorems } from './theorems/all.ts';
 
@@ -19,7 +19,7 @@ export interface CheckOptions extends Omit<PlayOptions, 'theorems' | 'watch'> {
 }
 
 /** A history, and what is wrong with it. */
-export interface Counterexample extends Failure {
+export interface Counterexample extends Violation {
   readonly history: History;
 }
 
@@ -37,13 +37,22 @@ export async function check(history: History, options: CheckOptions = {}): Promi
   }
   const [one, other] = both;
   for (const fault of one && other ? compare(one, other) : []) {
-    options.onPremise?.(independence);
     if (fault !== undefined) return { theorem: independence, fault, history };
+    options.onOutcome?.(independence, 'judged');
   }
   return undefined;
 }
 
-/** The simplest history that is found to break the same theorem. fast-check's own shrinking is not used: it would try
+/** A violation without its names and numbers, so that those with one cause mostly read the same. */
+export function causeOf({ theorem, fault }: Violation): string {
+  const general = (fault.split('\n')[0] as string)
+    .replace(/message \S+ (\([^)]*\) )?(from \S+ )?(to \S+ )?/g, 'a message ')
+    .replace(/\[.*?\]|[^\s(]*\.test[^\s,:]*|\b(juliet|romeo|nurse)\S*/g, '…')
+    .replace(/\b[a-z]*\d[\d.]*/g, 'N');
+  return `${theorem.number}: ${general.trim()}`;
+}
+
+/** The simplest history that is found to break the same theorem in the same way. fast-check's own shrinking is not used: it would try
  *  to simplify each of forty acts before it has dropped the thirty-five that don't matter. */
 export async function shrink(found: Counterexample, options: CheckOptions = {}): Promise<Counterexample> {
   const { wrapCore, wrapStore } = options;
@@ -51,7 +60,7 @@ export async function shrink(found: Counterexample, options: CheckOptions = {}):
   let smallest = found;
   const attempt = async (history: History): Promise<boolean> => {
     const again = await check(history, narrow);
-    if (again?.theorem === found.theorem) smallest = again;
+    if (again !== undefined && causeOf(again) === causeOf(found)) smallest = again;
     return smallest === again;
   };
   for (let before: Counterexample | undefined; before !== smallest;) {

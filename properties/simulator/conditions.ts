@@ -1,46 +1,28 @@
-/** What a history has done to its world, as far as the theorems' premises depend on it. It knows only what clients,
- *  the operator and the network did, and nothing that a server says of itself. @module */
+/** What clients and the operator have done to their world, as far as the theorems' premises depend on it. It knows
+ *  nothing that a server says of itself. Not here: failures (failures.ts), blocks (blocks.ts). @module */
+import { bareOf } from '../../src/judges/presence.ts';
 import type { Login } from './client/device.ts';
-import type { Session } from './client/session.ts';
 import type { EventLoop } from './environment/event-loop.ts';
 
-/** How long links may take to notice a fault and to be set up again: the limits of liveness, and `s2s.waitMs`. */
-export const LINK_RECOVERY_MS = 130_000;
-/** How long the core leaves a store alone that has failed. */
-export const DISK_RECOVERY_MS = 15_000;
-
-/** Something that happened to an account or a domain at a time. */
+/** A change of an account that ends its sessions. */
 export interface Incident {
-  readonly kind: 'crash' | 'stop' | 'password' | 'removal' | 'clock';
-  /** A domain or a bare JID. */
-  readonly of: string;
+  readonly kind: 'password' | 'removal';
+  readonly account: string;
   readonly at: number;
+  /** The rest at which it was no longer under way; Infinity until then. */
+  until: number;
   readonly isByOperator: boolean;
-  /** The accounts that had a session then. */
-  readonly online: ReadonlySet<string>;
-}
-
-/** Whether one account blocks another. `unsure` while a request is under way, and after one has failed. */
-export interface Block {
-  state: 'on' | 'off' | 'unsure';
-  changedAt: number;
-  /** How many requests there have been, and how many of them are not answered. */
-  requests: number;
-  pending: number;
+  /** Whether the client that has asked for it may still send its request again. */
+  readonly isPending: () => boolean;
 }
 
 export class Conditions {
   /** The time of the last rest. */
   restedAt = -1;
-  /** Until when links, and stores, may not have recovered; -1 where none has failed. */
-  linksFailedUntil = -1;
-  diskFailedUntil = -1;
+  /** When disks and the network have stopped failing, and the servers have had the time to recover. */
+  healsAt = -1;
   diskStalledUntil = -1;
   readonly incidents: Incident[] = [];
-  /** By owner and contact, with a space between. */
-  readonly blocks = new Map<string, Block>();
-  /** Accounts that have used privacy lists, which replace the block list in ways that no theorem here follows. */
-  readonly withLists = new Set<string>();
   /** Owner and contact, where the owner has ever approved a subscription of the contact. */
   readonly approvals = new Set<string>();
   /** The operator has put people into shared groups, which are in no stored roster. */
@@ -67,23 +49,23 @@ export class Conditions {
     this.#changedKeys = changedKeys;
   }
 
-  /** Whether the configuration lets links come up, and carry all that the history sends. */
+  /** Whether the configuration lets links come up, and carry all that a history without a flood sends. */
   get areLinksSound(): boolean {
-    return this.#isWithin(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
+    return !this.#hasChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
   }
 
   /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
   get isWithinLimits(): boolean {
-    return this.#isWithin(/^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/);
+    return !this.isFlooded && !this.#hasChanged(/^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/);
   }
 
   /** Whether the server reads what a client sends at once. */
   get isPrompt(): boolean {
-    return this.#isWithin(/PerSecond|burstMs/);
+    return !this.isFlooded && !this.#hasChanged(/PerSecond|burstMs/);
   }
 
-  #isWithin(limits: RegExp): boolean {
-    return !this.isFlooded && !this.#changedKeys.some((key) => limits.test(key));
+  #hasChanged(keys: RegExp): boolean {
+    return this.#changedKeys.some((key) => keys.test(key));
   }
 
   change(account: string): void {
@@ -118,44 +100,10 @@ export class Conditions {
     return (this.#changedAt.get(account) ?? -Infinity) < this.restedAt;
   }
 
-  /** Whether stanzas between two addresses have met no failure of a store or a link since a time. */
-  isReliable(a: string, b: string, since: number): boolean {
-    return (
-      this.diskFailedUntil < since && (siteOf(a) === siteOf(b) || (this.linksFailedUntil < since && this.areLinksSound))
-    );
-  }
-
-  /** Whether the server has all that a session has said of itself: no store has failed in its time. */
-  isKnown(session: Session): boolean {
-    return this.diskFailedUntil < session.begunAt;
-  }
-
-  /** Whether the owner may have blocked the contact at some moment since a time. */
-  mayBlock(owner: string, contact: string, since: number): boolean {
-    const block = this.blocks.get(`${owner} ${contact}`);
-    return block !== undefined && (block.state !== 'off' || block.changedAt >= since || this.withLists.has(owner));
-  }
-
-  /** Whether the owner has blocked the contact all the time since then. */
-  hasBlocked(owner: string, contact: string, since: number): boolean {
-    const block = this.blocks.get(`${owner} ${contact}`);
-    return (
-      block?.state === 'on'
-      && block.changedAt < since
-      && !this.withLists.has(owner)
-      && !this.happened(['removal'], owner, 0)
-    );
-  }
-
-  /** Whether something of these kinds has happened to an address, or to its server, since a time. */
+  /** A change of these kinds to the account of an address that was under way at some moment since a time. */
   happened(kinds: readonly Incident['kind'][], jid: string, since: number): Incident | undefined {
-    return this.incidents.find(({ kind, of, at }) => {
-      return at >= since && kinds.includes(kind) && (of === siteOf(jid) || jid === of || jid.startsWith(`${of}/`));
-    });
+    return this.incidents.find(
+      ({ kind, account, until }) => until > since && kinds.includes(kind) && account === bareOf(jid),
+    );
   }
-}
-
-/** The domain of the server that has an address: its last two labels. */
-export function siteOf(jid: string): string {
-  return /[^.@/]+\.[^.@/]+(?=\/|$)/.exec(jid)?.[0] ?? jid;
 }

@@ -1,15 +1,31 @@
 /** A history as a person reads it: what was done, and what each client read. @module */
 import type { Element } from 'ltx';
+import { describeFailure } from './failures.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile, plainSettings } from './generator/settings.ts';
 import { independence } from './independence.ts';
 import { play } from './play.ts';
-import type { Failure } from './play.ts';
+import type { Violation } from './play.ts';
 import { theorems } from './theorems/all.ts';
 import type { World, Wrappers } from './world.ts';
 
-const MAX_LINE = 150;
+const MAX_COLUMNS = 120;
+/** With the theorem before it and the commands behind it, a dialogue fits on a screen of 50 lines. */
+export const MAX_LINES = 32;
+
+export interface DialogueOptions extends Wrappers {
+  /** Nothing is left out or cut off, and the failures are listed. */
+  readonly isFull?: boolean;
+}
+
+interface Line {
+  readonly text: string;
+  /** Lines of a higher rank stay when there are too many. */
+  readonly rank: number;
+}
+
+const ranks = { other: 0, login: 1, ofClient: 2, ofMessage: 3, act: 4 };
 
 const shortName = (jid: string): string => jid.replaceAll('@verona.test', '');
 
@@ -21,14 +37,19 @@ function differences(of: object, plain: object): string[] {
   });
 }
 
-function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act): string {
-  const nameOf = (device: unknown): string => shortName(devices[device as number]?.jid ?? '');
+function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act, number: number): string {
+  const nameOf = (index: unknown): string => {
+    const device = devices[index as number];
+    return shortName(device?.sessions.at(-1)?.name ?? device?.jid ?? '');
+  };
   const { by, ...rest } = parameters as Record<string, unknown>;
-  const details = Object.entries(rest).map(([key, value]) => {
-    return `${key} ${key === 'to' && typeof value === 'number' ? nameOf(value) : String(value)}`;
+  const details = Object.entries(rest).flatMap(([key, value]) => {
+    if (value === false || (key === 'step' && value === 0)) return key === 'is' ? 'off' : [];
+    return value === true ? key : `${key} ${key === 'to' && typeof value === 'number' ? nameOf(value) : String(value)}`;
   });
-  const pause = typeof then === 'number' ? `; ${then} s pass` : then === 'rest' ? '' : '; the next follows at once';
-  return `${by === undefined ? '' : `${nameOf(by)}: `}${kind}${details.length > 0 ? ` (${details.join(', ')})` : ''}${pause}`;
+  const pause = typeof then === 'number' ? `; ${then} s pass` : then === 'rest' ? '' : '; the next at once';
+  const actor = by === undefined ? '' : `${nameOf(by)}: `;
+  return `m${number} ${actor}${kind}${details.length > 0 ? ` (${details.join(', ')})` : ''}${pause}`;
 }
 
 /** An element without its namespaces and the tedious children. */
@@ -39,47 +60,64 @@ function sketchOf(element: Element): string {
   return shortName(xml).replaceAll('"', "'");
 }
 
-/** Plays a history again, up to its failure. */
-export async function dialogueOf(history: History, failure: Failure, wrappers: Wrappers = {}): Promise<string> {
+/** Leaves out the lines of the lowest rank, the oldest first, and says how many. */
+function fitted(lines: readonly Line[]): string[] {
+  const surplus = lines.length > MAX_LINES ? lines.length - MAX_LINES + 1 : 0;
+  const dropped = new Set(lines.toSorted((a, b) => a.rank - b.rank).slice(0, surplus));
+  const kept = lines.flatMap((line) => (dropped.has(line) ? [] : line.text.slice(0, MAX_COLUMNS)));
+  return surplus === 0 ? kept : [...kept, `  (${surplus} lines are left out; --full shows them)`];
+}
+
+/** Plays a history again, up to its violation. An act's number is the `id` of the message that it sends. */
+export async function dialogueOf(history: History, violation: Violation, options: DialogueOptions = {}): Promise<string> {
   const { settings } = history;
-  const lines: string[] = [];
-  const devices = new Set<string>();
+  const words = new Set(violation.fault.split(/[\s,]+/));
+  const lines: Line[] = [];
+  const devices = new Set<unknown>();
+  let failures: readonly string[] = [];
   /** T1.b is judged after the run, and nothing that follows the last login bears on it. */
   let isDone = false;
+  let acts = 0;
   let repeated: { readonly key: string; count: number } | undefined;
   await play(history, {
-    ...wrappers,
-    theorems: theorems.filter((theorem) => theorem === failure.theorem),
+    ...options,
+    theorems: theorems.filter((theorem) => theorem === violation.theorem),
     watch: (world) => {
-      const say = (text: string, key = text): void => {
-        const line = `${(world.loop.now / 1_000).toFixed(3).padStart(9)}  ${text}`.slice(0, MAX_LINE);
+      const say = (rank: number, said: string, key = said): void => {
+        const text = `${(world.loop.now / 1_000).toFixed(3).padStart(9)}  ${said}`;
+        if (isDone) return;
         if (repeated?.key !== key) repeated = { key, count: 0 };
         else if (repeated.count > 1) lines.pop();
-        lines.push((repeated.count += 1) > 2 ? `${line} (the last of ${repeated.count})` : line);
+        lines.push({ rank, text: (repeated.count += 1) > 2 ? `${text} (the last of ${repeated.count})` : text });
       };
+      const rankOf = (name: string, otherwise: number): number => (words.has(name) ? ranks.ofMessage : otherwise);
       return {
-        act: (act) => say(wordsOf(world, act)),
+        act: (act) => say(ranks.act, wordsOf(world, act, (acts += 1))),
         loggedIn({ account, resuming }, session) {
           const device = world.devices.find(({ sessions }) => session !== undefined && sessions.includes(session));
-          const profile = device && !devices.has(device.jid) ? differences(device.profile, plainProfile) : [];
-          devices.add(device?.jid ?? '');
+          const profile = device && !devices.has(device) ? differences(device.profile, plainProfile) : [];
+          devices.add(device);
           const verb = session === undefined ? 'fails to log in' : session === resuming ? 'resumes' : 'logs in';
-          say(`${shortName(session?.jid ?? account)} ${verb}${profile.length > 0 ? ` (${profile.join(', ')})` : ''}`);
+          const name = session?.name ?? account;
+          say(rankOf(name, ranks.login), `${shortName(name)} ${verb}${profile.length > 0 ? ` (${profile.join(', ')})` : ''}`);
         },
-        heard({ jid }, heard) {
-          const isRoutine =
-            typeof heard !== 'string' && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result');
-          const text = typeof heard === 'string' ? heard : sketchOf(heard);
-          if (!isRoutine && !isDone) say(`    ${shortName(jid)} ← ${text}`, `${jid} ${text.replace(/\d+/g, '')}`);
+        closed: ({ name }) => say(rankOf(name, ranks.login), `    ${shortName(name)} → closing tag`),
+        heard({ name }, heard) {
+          const isElement = typeof heard !== 'string';
+          if (isElement && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result')) return;
+          const text = isElement ? sketchOf(heard) : heard;
+          const isNamed = isElement && words.has(heard.attrs.id ?? '');
+          const rank = isNamed ? ranks.ofMessage : words.has(name) ? ranks.ofClient : ranks.other;
+          say(rank, `    ${shortName(name)} ← ${text}`, isNamed ? text : `${name} ${text.replace(/\d+/g, '')}`);
         },
         rested(phase) {
-          if (phase !== 'acts' && !isDone) say(`— ${phase}`);
-          isDone ||= phase === 'last login' && failure.theorem === independence;
+          if (phase !== 'acts') say(ranks.act, `— ${phase}`);
+          isDone ||= phase === 'last login' && violation.theorem === independence;
+          failures = world.failures.all.map((failure) => `  failure: ${describeFailure(failure)}`);
         },
       };
     },
   });
-  return [`  ${differences(settings, plainSettings).join(', ') || 'one server with the defaults'}`, ...lines].join(
-    '\n',
-  );
+  const head = `  ${differences(settings, plainSettings).join(', ') || 'one server with the defaults'}`;
+  return [head, ...(options.isFull === true ? [...lines.map(({ text }) => text), ...failures] : fitted(lines))].join('\n');
 }

@@ -14,7 +14,9 @@ export const independence: Statement = {
   statement:
     'With its broadcast presence removed or changed, and all else the same, each account reads the same messages: '
     + 'the same at once, and the same in the end.',
-  exempt: 'negative priorities, which stay as they are; messages that race with a change or a fault, which T3 judges',
+  unless:
+    'the priority is negative, and stays as it is; the message races with a change or a failure, and T3 judges it',
+  excuses: [],
   spec: ['RFC 6121 §1.3', 'DESIGN D3'],
 };
 
@@ -36,6 +38,10 @@ export function withOtherPresence({ settings, acts }: History): History {
   };
   return { settings: { ...settings, profiles }, acts: acts.map(other) };
 }
+
+/** Whether a campaign plays a history twice. One in three is enough for T1.b, and a new history finds more than the twin
+ *  of the last. */
+export const isCompared = ({ settings }: History): boolean => settings.seed % 3 === 0;
 
 /** What became of each steady message, by the act that sent it. */
 export type Outcomes = Map<string, { readonly message: Message; readonly outcome: string }>;
@@ -68,11 +74,12 @@ export function noteOutcomes(world: World, outcomes: Outcomes): Judge {
       if (phase !== 'last login') return;
       for (const message of steady) {
         const { to, from, sentAt } = message;
-        const { conditions } = world;
+        const { blocks, conditions, failures } = world;
         const isUndisturbed =
           conditions.isResponsive(bareOf(to), sentAt)
-          && !conditions.mayBlock(bareOf(to), from.account, sentAt)
-          && !conditions.happened(['crash', 'removal', 'clock'], to, sentAt)
+          && !blocks.mayBlock(bareOf(to), from.account, sentAt)
+          && !conditions.happened(['removal'], to, sentAt)
+          && !failures.find(['crash', 'clock'], [to], sentAt)
           && world.conditions.isWithinLimits;
         if (isUndisturbed) note('in the end', message, readingsOf(world, message).length > 0);
       }

@@ -1,7 +1,7 @@
 /** What a judge of the simulation is shown: all that clients send and read, and each rest. @module */
 import type { Login } from './client/device.ts';
 import type { Notification } from './client/push-service.ts';
-import type { Message, Session } from './client/session.ts';
+import type { Message, Session, Submission } from './client/session.ts';
 import type { Heard } from './client/stream.ts';
 
 /** Where a history stands at a rest. `healed`: nothing fails any more, and all deadlines have passed. `last login`:
@@ -11,7 +11,11 @@ export type Phase = 'acts' | 'healed' | 'last login' | 'archives' | 'empty';
 
 export interface Judge {
   sent?(message: Message): void;
+  /** The embedding program has sent a message. */
+  submitted?(message: Submission): void;
   heard?(session: Session, heard: Heard): void;
+  /** A client has closed its stream of its own accord. */
+  closed?(session: Session): void;
   /** A login has ended; `session` is undefined where it has failed. */
   loggedIn?(login: Login, session: Session | undefined): void;
   /** A push service has read a notification. */

@@ -1,69 +1,83 @@
 /** Plays one history and judges it: the acts; then healing, as in the liveness mode of TigerBeetle's simulator; a last
  *  login of every account; and everybody's leaving. @module */
 import { NS } from '../../src/core/xml/namespaces.ts';
+import { bounds } from './bounds.ts';
 import { Device } from './client/device.ts';
 import type { Session } from './client/session.ts';
 import { Livelock } from './environment/event-loop.ts';
 import type { Act, Pause } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
 import { plainProfile } from './generator/settings.ts';
-import { close, enter, messageOf, perform, speeds } from './perform.ts';
+import type { Excuse } from './excuses.ts';
+import { RESTARTS } from './failures.ts';
+import type { FailureKind } from './failures.ts';
 import type { Judge, Phase } from './judge.ts';
+import { Obligations } from './obligations.ts';
+import type { Outcome } from './obligations.ts';
+import { perform } from './perform/all.ts';
+import { close, enter, messageOf, speeds } from './perform/clients.ts';
 import type { Statement, Theorem } from './theorem.ts';
 import { comesToRest } from './theorems/resources.ts';
 import { World } from './world.ts';
 import type { Wrappers } from './world.ts';
 
-/** Longer than the server waits before it asks for an acknowledgement, so that a rest includes those. */
-const QUIET_MS = 1_200;
+const QUIET_MS = bounds.restMs.value;
 /** Longer than any deadline of a connection or a link that has failed. */
 const DEADLINES_MS = 140_000;
 
-export interface Failure {
+/** An obligation that is neither met nor excused. */
+export interface Violation {
   readonly theorem: Statement;
   readonly fault: string;
+  /** The last failure of a server, a store or a link before it. */
+  readonly after?: FailureKind | undefined;
 }
 
 export interface PlayOptions extends Wrappers {
   readonly theorems: readonly Theorem[];
-  /** Told of each occurrence of a theorem's premise. */
-  readonly onPremise?: (theorem: Statement) => void;
+  /** Told of each obligation that is met or excused. */
+  readonly onOutcome?: (theorem: Statement, outcome: Outcome, excuse?: Excuse) => void;
   /** Sees all that the judges see, and each act. */
   readonly watch?: (world: World) => Judge & { act?(act: Act): void };
 }
 
-/** Ends a run at its first failure. */
+/** Ends a run at its first violation. */
 class Refuted extends Error {}
 
-/** @returns the first failure; undefined when all theorems hold */
-export async function play(history: History, options: PlayOptions): Promise<Failure | undefined> {
+/** @returns the first violation; undefined when all theorems hold */
+export async function play(history: History, options: PlayOptions): Promise<Violation | undefined> {
   const run = new Run(history, options);
   try {
     await run.play();
   } catch (error) {
     if (error instanceof Livelock)
-      run.failure ??= { theorem: comesToRest, fault: 'something is under way without end' };
+      run.violation ??= { theorem: comesToRest, fault: 'something is under way without end' };
     else if (!(error instanceof Refuted)) throw error;
   } finally {
     await run.end();
   }
-  return run.failure;
+  return run.violation;
 }
 
 class Run {
   readonly world: World;
-  failure: Failure | undefined;
+  violation: Violation | undefined;
   readonly #history: History;
   readonly #watcher: ReturnType<NonNullable<PlayOptions['watch']>> | undefined;
 
   constructor(history: History, options: PlayOptions) {
     const world = new World(history.settings, options);
-    const judges = options.theorems.map((theorem) =>
-      theorem.judge(world, (fault) => {
-        options.onPremise?.(theorem);
-        if (typeof fault === 'string') this.failure ??= { theorem, fault };
-      }),
-    );
+    const judges = options.theorems.map((theorem): Judge => {
+      const ledger = new Obligations(theorem, world.failures, {
+        settled: (outcome, excuse) => options.onOutcome?.(theorem, outcome, excuse),
+        violated: (fault) => {
+          const after = world.failures.all.findLast(({ kind }) => kind !== 'connection')?.kind;
+          this.violation ??= { theorem, fault, after };
+        },
+      });
+      const judge = theorem.judge(world, ledger);
+      return { ...judge, rested: (phase) => (judge.rested?.(phase), ledger.rested(phase, world.loop.now)) };
+    });
     this.world = world;
     this.#history = history;
     this.#watcher = options.watch?.(world);
@@ -115,10 +129,9 @@ class Run {
     await this.#rest('acts');
     for (const stream of world.streams) stream.readAt(speeds.full);
     await this.#rest('acts');
-    const { linksFailedUntil, diskFailedUntil } = world.conditions;
     const isWaiting = world.streams.some(({ line, releasedAt }) => line.state === 'silent' && releasedAt === undefined);
-    const recoveryMs = Math.max(linksFailedUntil, diskFailedUntil) - world.loop.now;
-    await this.#wait(Math.max(isWaiting ? DEADLINES_MS : 35_000, recoveryMs), 'acts');
+    const recoveryMs = Math.max(world.conditions.healsAt - world.loop.now, bounds.linkRecoveryMs.value);
+    await this.#wait(Math.max(isWaiting ? DEADLINES_MS : 0, recoveryMs), 'acts');
     // TCP's keepalive finds the dead lines to which nothing was written.
     for (const { line } of world.streams) if (line.state === 'silent') line.reset();
     const away = world.devices.filter(({ sessions }) => world.unresponsive.includes(sessions.at(-1) as Session));
@@ -132,7 +145,7 @@ class Run {
   async #logInLast(): Promise<Session[]> {
     const { world } = this;
     const rooms = new Set(world.sessions.flatMap((session) => [...session.rooms, ...session.view.rooms.keys()]));
-    for (const session of world.connected) close(session, 'tag');
+    for (const session of world.connected) close(world, session, 'tag');
     await this.#rest('acts');
     const profile = { ...plainProfile, login: 'scram', presence: 0, roster: true } as const;
     const devices = world.accounts.map((account) => new Device(world, account, 'last', profile));
@@ -158,7 +171,7 @@ class Run {
     const { world } = this;
     first?.stream.cut('reset');
     await this.#rest('acts');
-    for (const session of others) close(session, 'tag');
+    for (const session of others) close(world, session, 'tag');
     for (const stream of world.streams) if (!others.some((each) => each.stream === stream)) stream.hangUp();
     await this.#rest('acts');
     await this.#wait(2 * (world.config.s2s.idleMs + DEADLINES_MS), 'empty');
@@ -173,21 +186,28 @@ class Run {
     const { world } = this;
     const { conditions, loop } = world;
     // A session that the server ends goes on for its client while it drains, and a room may keep it that long.
-    const mayEnd = !conditions.isWithinLimits || conditions.incidents.some(({ at }) => at >= conditions.restedAt);
-    const mayDrain = mayEnd && (conditions.linksFailedUntil > loop.now || !conditions.areLinksSound);
-    if (mayDrain) await loop.pass(world.config.drainTimeoutMs + QUIET_MS);
-    do await loop.rest(QUIET_MS);
-    while (world.sites.some(({ server }) => server.state !== 'running'));
-    for (const { account } of world.unresponsive) conditions.noteUnresponsive(account);
-    // The operator makes a removed account again, so that its name is used by somebody new.
-    for (const { kind, of, at } of conditions.incidents) {
-      if (kind === 'removal' && at >= conditions.restedAt) await world.siteOf(of)?.addAccount(of);
+    const mayDrain = (): boolean =>
+      (!conditions.isWithinLimits || conditions.incidents.some(({ until }) => until === Infinity))
+      && world.failures.find(['link', 'reset', 'limits', ...RESTARTS], world.accounts, loop.now) !== undefined;
+    await this.#settle();
+    if (mayDrain()) {
+      await loop.pass(world.config.drainTimeoutMs);
+      await this.#settle();
     }
+    // The operator makes a removed account again, so that its name is used by somebody new.
+    for (const { kind, account, until } of conditions.incidents)
+      if (kind === 'removal' && until === Infinity) await world.siteOf(account)?.addAccount(account);
+    world.noteRest();
     await world.readRosters();
     for (const work of world.atNextRest.splice(0)) work();
     for (const judge of world.judges) judge.rested?.(phase);
-    if (this.failure !== undefined) throw new Refuted();
-    world.noteRest();
+    if (this.violation !== undefined) throw new Refuted();
+    conditions.restedAt = loop.now;
+  }
+
+  async #settle(): Promise<void> {
+    do await this.world.loop.rest(QUIET_MS);
+    while (this.world.sites.some(({ server }) => server.state !== 'running'));
   }
 }
 

@@ -1,9 +1,8 @@
 /** A theorem of the simulation: a statement, and a judge that sees what clients send and read. @module */
+import type { ExcuseName } from './excuses.ts';
 import type { Judge } from './judge.ts';
+import type { Obligations } from './obligations.ts';
 import type { World } from './world.ts';
-
-/** Counts one occurrence of the theorem's premise; with a fault, the theorem is broken. */
-export type Check = (fault?: string | false) => void;
 
 /** What is always true, in words. */
 export interface Statement {
@@ -11,12 +10,14 @@ export interface Statement {
   readonly number: string;
   readonly name: string;
   readonly statement: string;
-  /** Where nothing is claimed. */
-  readonly exempt: string;
+  /** What clients or the operator can choose so that nothing is owed. A failure is no such choice. */
+  readonly unless?: string;
+  /** The excuses and known faults that its judge may cite. */
+  readonly excuses: readonly ExcuseName[];
   readonly spec: readonly string[];
 }
 
 export interface Theorem extends Statement {
   /** Makes the judge of one history. */
-  readonly judge: (world: World, check: Check) => Judge;
+  readonly judge: (world: World, ledger: Obligations) => Judge;
 }

@@ -9,13 +9,13 @@ import { labelOf } from '../simulation-trace.ts';
 import type { CoreWrapper } from './environment/server.ts';
 import type { History } from './generator/history.ts';
 import { play } from './play.ts';
-import type { Failure } from './play.ts';
+import type { Violation } from './play.ts';
 import { theorems } from './theorems/all.ts';
 import type { Wrappers } from './world.ts';
 
 export interface TraceOptions extends Wrappers {
   /** What is wrong in the history; the trace ends at the rest at which that is found. */
-  readonly failure?: Failure;
+  readonly failure?: Violation;
   /** The command that plays and judges the history again. */
   readonly again?: string;
 }

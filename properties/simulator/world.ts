@@ -9,21 +9,24 @@ import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
 import { scramKeys } from '../../src/runtime/sasl/credentials.ts';
 import { messageIn } from '../world/copies.ts';
 import type { Heard as HeardMessage } from '../world/copies.ts';
+import { Blocks } from './blocks.ts';
 import { Device } from './client/device.ts';
 import type { DeviceHost, Login } from './client/device.ts';
 import { PASSWORD } from './client/login.ts';
 import { PushService } from './client/push-service.ts';
 import { COMPONENT_SECRET } from './client/scripted-peers.ts';
-import type { Message, Session } from './client/session.ts';
+import type { Message, Session, Submission } from './client/session.ts';
 import { ClientStream } from './client/stream.ts';
 import type { Heard } from './client/stream.ts';
-import { Conditions, siteOf } from './conditions.ts';
+import { Conditions } from './conditions.ts';
 import { Disk } from './environment/disk.ts';
 import { EventLoop } from './environment/event-loop.ts';
 import { Line } from './environment/line.ts';
 import { Network } from './environment/network.ts';
 import type { CoreWrapper, Peer } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
+import { Failures, siteOf } from './failures.ts';
+import type { Failure } from './failures.ts';
 import { DEVICE_NAMES, PEOPLE, plainProfile } from './generator/settings.ts';
 import type { Settings } from './generator/settings.ts';
 import { Reports } from './reports.ts';
@@ -55,6 +58,8 @@ export interface Wrappers {
 export interface Reading extends HeardMessage {
   readonly session: Session;
   readonly at: number;
+  /** How many bytes of its stream the client had read by then. */
+  readonly offset: number;
   /** The client had sent available presence with a priority that is not negative. */
   readonly wasAvailable: boolean;
 }
@@ -62,6 +67,8 @@ export interface Reading extends HeardMessage {
 export class World implements DeviceHost {
   readonly loop = new EventLoop();
   readonly conditions: Conditions;
+  readonly failures = new Failures();
+  readonly blocks = new Blocks(this.loop);
   readonly settings: Settings;
   readonly network: Network;
   readonly sites: readonly Site[];
@@ -74,16 +81,17 @@ export class World implements DeviceHost {
   /** By `id`: each message, each time that somebody has read it, and each error for it that a client has read. */
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
-  readonly bounces = new Map<string, { readonly error: Element; readonly session: Session }[]>();
+  readonly bounces = new Map<string, { readonly error: Element; readonly session: Session; readonly at: number }[]>();
+  /** By `id`, what the embedding program has sent. */
+  readonly submissions = new Map<string, Submission>();
   /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
-  readonly reportedBounces = new Map<string, string>();
+  readonly reportedBounces = new Map<string, { readonly domain: string; readonly at: number }>();
   readonly reports = new Reports();
   /** The stored rosters at the last rest, by owner and contact. */
   readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
   /** What the servers have logged, what their monitors have found, and what clients could not make sense of. */
-  readonly errors: { readonly source: 'log' | 'monitor' | 'count'; readonly sentence: string }[] = [];
-  /** When the world was at rest, and the last of these times at which each session was connected and reading. */
-  readonly rests: number[] = [];
+  readonly errors: Readonly<Record<'log' | 'monitor' | 'count', string[]>> = { log: [], monitor: [], count: [] };
+  /** The last rest at which each session was connected and reading. */
   readonly readUntil = new Map<Session, number>();
   /** What is done when nothing is under way any more, before the judges are asked. */
   readonly atNextRest: (() => void)[] = [];
@@ -99,7 +107,8 @@ export class World implements DeviceHost {
     this.settings = settings;
     this.conditions = new Conditions(loop, this.logins, Object.keys(settings.config));
     this.#random = random.fork();
-    this.network = new Network(loop, random.fork(), settings, (domain) => this.siteOf(domain));
+    this.network = new Network(loop, random.fork(), settings, this.failures, (domain) => this.siteOf(domain));
+    if (!this.conditions.areLinksSound) this.failures.add({ kind: 'limits', at: '', from: 0, until: Infinity });
     this.accounts = PEOPLE.map((name, index) => `${name}@${index < PEOPLE.length - 1 ? domains[0] : domains.at(-1)}`);
     this.#pushServices = domains.map((domain) => {
       return new PushService(domain, (notification) => this.judges.forEach((judge) => judge.notified?.(notification)));
@@ -108,27 +117,28 @@ export class World implements DeviceHost {
       const components = ['gateway', 'push'].map((name) => ({ domain: `${name}.${domain}`, secret: COMPONENT_SECRET }));
       const pushText = this.accounts.filter((account) => account.endsWith(domain));
       const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': PUSH_SECONDS };
+      const entropy = random.fork();
+      const disk = new Disk(loop, random.fork(), settings, wrapStore);
+      disk.onRefusal = (request) => this.failures.noteRefusal(domain, request, loop.now);
       return new Site({
         loop,
         credentials,
-        random: random.fork(),
+        random: entropy,
         config: configOf({ ...own, ...settings.config }),
-        disk: new Disk(loop, random.fork(), settings, wrapStore),
+        disk,
+        onRunning: () => this.failures.noteRunning(domain, loop.now),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,
         observer: { ...(onTransition && { onTransition }) },
         wrapCore: (core, ...rest) => {
           if (onTransition !== undefined) core.observe({ onTransition });
           core.observe({
-            onFate: ({ fate, id = '' }) => void (fate === 'bounced' && this.reportedBounces.set(id, domain)),
+            onFate: ({ fate, id = '' }) =>
+              void (fate === 'bounced' && this.reportedBounces.set(id, { domain, at: loop.now })),
           });
           return this.reports.watch(domain, wrapCore(core, ...rest));
         },
-        onError: (source, sentence) => {
-          // A clock that jumps ahead expires the archive under a message on its way. T3 still judges that message.
-          const hasJumped = this.conditions.incidents.some(({ kind }) => kind === 'clock');
-          if (!hasJumped || !/the archive of \S+ has no message/.test(sentence)) this.errors.push({ source, sentence });
-        },
+        onError: (source, sentence) => void this.errors[source].push(sentence),
       });
     });
     const owners = this.accounts.flatMap((account) => DEVICE_NAMES.map((name) => [account, name] as const));
@@ -163,11 +173,26 @@ export class World implements DeviceHost {
     }
   }
 
+  /** Ends what lasts until a rest. Call it before the judges are asked. */
   noteRest(): void {
     const { now } = this.loop;
-    this.conditions.restedAt = now;
-    this.rests.push(now);
+    for (const { account } of this.unresponsive) this.noteUnresponsive(account);
+    for (const account of this.accounts)
+      if (!this.conditions.isResponsive(account, now)) this.noteUnresponsive(account);
+    for (const incident of this.conditions.incidents)
+      if (incident.until > now && !incident.isPending()) incident.until = now;
     for (const session of this.connected) this.readUntil.set(session, now);
+    this.failures.noteRest(now);
+    this.blocks.noteRest((session) => this.hasEnded(session));
+  }
+
+  /** A session of the account has a route, or may have, and its client does not read; for so long from now. */
+  noteUnresponsive(account: string, forMs = 0): void {
+    const { conditions, failures, loop } = this;
+    conditions.noteUnresponsive(account, forMs);
+    if (failures.find(['connection'], [account], loop.now) !== undefined) return;
+    const isOver = (): boolean => conditions.isResponsive(account, loop.now);
+    failures.add({ kind: 'connection', at: account, from: conditions.restedAt, until: Infinity, isOver });
   }
 
   /** The site that has an address or a domain. */
@@ -211,7 +236,12 @@ export class World implements DeviceHost {
     if (this.config.resumption?.acrossRestarts !== true || counts === undefined) return false;
     // A client that has not read `<enabled/>` may have a resumable session all the same.
     if (counts.isEnabled && counts.id === undefined) return false;
-    return this.conditions.happened(['crash'], jid, stream.openedAt) === undefined;
+    return this.failures.find(['crash'], [jid], stream.openedAt) === undefined;
+  }
+
+  /** The refusal of a store for which the server may not have the last presence of a session. */
+  refusalOf({ jid, presenceAt }: Session): Failure | undefined {
+    return presenceAt === undefined ? undefined : this.failures.during(['store'], [jid], presenceAt);
   }
 
   /** How long a session may be resumed. */
@@ -256,7 +286,7 @@ export class World implements DeviceHost {
     const server = this.siteOf(domain)?.server;
     if (server?.state !== 'running') return undefined;
     const line = new Line(this.loop, this.#random, this.settings, true);
-    const stream = new ClientStream(line, server, peer, (sentence) => this.errors.push({ source: 'log', sentence }));
+    const stream = new ClientStream(line, server, peer, (sentence) => this.errors.log.push(sentence));
     this.streams.push(stream);
     return stream;
   }
@@ -267,6 +297,7 @@ export class World implements DeviceHost {
 
   loginBegun(login: Login): void {
     this.logins.push(login);
+    for (const session of this.sessions) if (session.account === login.account) session.noteRead();
     this.conditions.change(login.account);
   }
 
@@ -282,14 +313,26 @@ export class World implements DeviceHost {
     for (const judge of this.judges) judge.sent?.(message);
   }
 
+  submitted(message: Submission): void {
+    this.submissions.set(message.id, message);
+    for (const judge of this.judges) judge.submitted?.(message);
+  }
+
+  /** The message of the embedding program that a client has read as its recipient, itself and not as a copy. */
+  submittedIn({ account }: Session, heard: Heard): Submission | undefined {
+    const isMessage = typeof heard !== 'string' && heard.name === 'message' && heard.attrs.type !== 'error';
+    const message = isMessage ? this.submissions.get(heard.attrs.id ?? '') : undefined;
+    return message?.to.startsWith(account) === true ? message : undefined;
+  }
+
   heard(session: Session, heard: Heard): void {
     if (typeof heard === 'string') this.conditions.change(session.account);
     else this.#record(session, heard);
     for (const judge of this.judges) judge.heard?.(session, heard);
   }
 
-  miscounted({ jid }: Session, fault: string): void {
-    this.errors.push({ source: 'count', sentence: `${jid}: ${fault}` });
+  miscounted({ name }: Session, fault: string): void {
+    this.errors.count.push(`${name}: ${fault}`);
   }
 
   #record(session: Session, element: Element): void {
@@ -298,8 +341,15 @@ export class World implements DeviceHost {
     if (heard === undefined || sent === undefined) return;
     if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
       const wasAvailable = session.priority !== undefined && !session.hasOptedOut;
-      append(this.readings, sent.id, { ...heard, session, at: this.loop.now, wasAvailable });
-    } else if (heard.how === 'live') append(this.bounces, sent.id, { error: heard.message, session });
+      append(this.readings, sent.id, {
+        ...heard,
+        session,
+        at: this.loop.now,
+        offset: session.stream.bytesRead,
+        wasAvailable,
+      });
+    } else if (heard.how === 'live')
+      append(this.bounces, sent.id, { error: heard.message, session, at: this.loop.now });
   }
 }
 

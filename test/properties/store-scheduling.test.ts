@@ -43,12 +43,14 @@ test.each(['memory', 'batched', 'sqlite'] as const)(
   '%s: a failed commit keeps nothing, and is listed',
   async (store) => {
     const { loop, disk, opened } = await diskOf(store);
+    const refused: unknown[] = [];
+    disk.onRefusal = (request) => void refused.push(request);
     disk.fail(1_000, 1);
     const answers = Promise.allSettled([opened.perform(writing('a')), opened.perform(writing('b'))]);
     expect(disk.isBusy).toBe(true);
     await loop.pass(1_000);
     expect(await answers).toEqual(Array(2).fill({ status: 'rejected', reason: expect.any(DiskFailure) }));
-    expect(disk.failures.map(({ request }) => request)).toEqual([writing('a'), writing('b')]);
+    expect(refused).toEqual([writing('a'), writing('b')]);
     expect(disk.isBusy).toBe(false);
     void opened.perform(writing('c'));
     await loop.pass(1_000);

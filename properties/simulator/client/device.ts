@@ -121,7 +121,8 @@ export class Device {
   #begin(login: Login, jid: string, { bound, resumption, offersManagement }: LoginOutcome): void {
     const { profile } = this;
     const { stream, resuming } = login;
-    const session = new Session(jid, stream, new View(this.sessions.at(-1)?.view), this.#host);
+    const number = this.sessions.filter((each) => each.jid === jid).length + 1;
+    const session = new Session(jid, number, stream, new View(this.sessions.at(-1)?.view), this.#host);
     this.sessions.push(session);
     this.#host.loginEnded(login, session);
     const enable = bound === undefined ? offersManagement && enableOf(profile) : bound.getChild('enabled');

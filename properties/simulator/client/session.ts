@@ -1,11 +1,12 @@
 /** One session as its client has it, over one stream after another: what the client has said of itself, what it must
  *  answer, and what it has made of the answers. Spec: RFC 6121 §2, §4, XEP-0045 §7, XEP-0198 §4, §5. @module */
+import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import { Acknowledging, isStanza } from '../../world/acknowledging.ts';
-import { firstConfigurations, ping } from './stanzas.ts';
-import type { Content, Iq } from './stanzas.ts';
+import { firstConfigurations, ping, presences, statusOf } from './stanzas.ts';
+import type { Content, Iq, PresenceContent } from './stanzas.ts';
 import type { ClientStream, Heard } from './stream.ts';
 import type { View } from './view.ts';
 
@@ -20,9 +21,18 @@ export interface Message {
   readonly xml: string;
   from: Session;
   readonly sentAt: number;
-  /** The server has acknowledged it, or has answered a later request of the same stream (RFC 6120 §10.1). */
-  isAccepted: boolean;
+  /** When the client learned that the server has it: by an acknowledgement, by the answer to a later request of the
+   *  same stream (RFC 6120 §10.1), or by the orderly end of a stream that the server had read that far (§4.4). */
+  acceptedAt?: number;
 }
+
+/** A message that the embedding program has sent. */
+export interface Submission extends Pick<Message, 'id' | 'to' | 'type' | 'content' | 'sentAt'> {
+  readonly from: string;
+}
+
+/** The stream errors by which a server answers what ends a stream in these histories, after it has read all before. */
+const ANSWERS = new Set([undefined, 'not-well-formed', 'unsupported-encoding', 'bad-format']);
 
 /** Who hears what a session does. */
 export interface SessionListener {
@@ -36,6 +46,8 @@ export interface SessionListener {
 
 export class Session {
   readonly jid: string;
+  /** The full JID, with a number from its second session on. */
+  readonly name: string;
   readonly account: string;
   readonly begunAt: number;
   readonly view: View;
@@ -45,6 +57,11 @@ export class Session {
   counts: Acknowledging | undefined;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
+  /** The same of the last that has come back from the server. */
+  echoedPriority: number | undefined;
+  /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
+  status = '';
+  presenceAt: number | undefined;
   wasEverAvailable = false;
   hasOptedOutEver = false;
   isInvisible = false;
@@ -56,14 +73,22 @@ export class Session {
   readonly directed = new Set<string>();
   /** The rooms that it has asked to enter, and not left since. */
   readonly rooms = new Set<string>();
+  /** By room, when it last asked to enter while it was not inside; and each occupant JID that it has asked for. */
+  readonly enteredAt = new Map<string, number>();
+  readonly nicks = new Set<string>();
   /** Requests by their `id`, and how often each was answered. */
   readonly requests = new Map<string, { readonly to: string | undefined; readonly sentAt: number; answers: number }>();
   readonly #listener: SessionListener;
   readonly #waiting = new Map<string, (answer: Element) => void>();
   #unaccepted: Message[] = [];
+  /** Without stream management: where in the stream each message ends, and how far the server is known to have read. */
+  readonly #offsets = new Map<Message, number>();
+  #readOffset = 0;
 
-  constructor(jid: string, stream: ClientStream, view: View, listener: SessionListener) {
+  /** @param number how many sessions the full JID has had, this one included */
+  constructor(jid: string, number: number, stream: ClientStream, view: View, listener: SessionListener) {
     this.jid = jid;
+    this.name = number > 1 ? `${jid}#${number}` : jid;
     this.account = bareOf(jid);
     this.begunAt = stream.line.loop.now;
     this.streams = [stream];
@@ -135,18 +160,27 @@ export class Session {
       this.#unaccepted.push(message);
       this.#listener.sent(message);
       this.send(message.xml);
+      if (this.counts === undefined) this.#offsets.set(message, this.stream.line.initiator.output.written);
     }
     if (this.counts !== undefined) this.stream.send(`<r xmlns="${NS.streamManagement}"/>`);
     else this.request(['get', ping], () => this.#accept((message) => messages.includes(message)));
   }
 
+  /** The server is about to be given a reason to end the stream. It must still handle what it has read by now. */
+  noteRead(): void {
+    this.#readOffset = this.stream.line.initiator.output.taken;
+  }
+
   /** @param priority undefined for unavailable presence */
-  broadcast(priority: number | undefined): void {
+  broadcast(priority: number | undefined, content: PresenceContent = 'plain'): void {
+    const children = presences[content](content === 'plain' ? 0 : this.#listener.nextNumber());
     this.priority = priority;
+    this.presenceAt = this.stream.line.loop.now;
     this.wasEverAvailable ||= priority !== undefined;
     this.hasOptedOutEver ||= this.hasOptedOut;
     if (priority === undefined) this.endDirected();
-    const available = `<presence><priority>${priority}</priority></presence>`;
+    const available = `<presence>${children}<priority>${priority}</priority></presence>`;
+    this.status = content === 'plain' ? '' : statusOf(parse(available));
     this.send(priority === undefined ? '<presence type="unavailable"/>' : available);
   }
 
@@ -162,8 +196,8 @@ export class Session {
   }
 
   #accept(isAccepted: (message: Message) => boolean): void {
-    for (const message of this.#unaccepted) message.isAccepted = isAccepted(message);
-    this.#unaccepted = this.#unaccepted.filter((message) => !message.isAccepted);
+    for (const message of this.#unaccepted) if (isAccepted(message)) message.acceptedAt = this.stream.line.loop.now;
+    this.#unaccepted = this.#unaccepted.filter(({ acceptedAt }) => acceptedAt === undefined);
   }
 
   #hear(heard: Heard): void {
@@ -171,6 +205,10 @@ export class Session {
     if (typeof heard !== 'string' && counts?.isEnabled === true && isStanza(heard.name)) counts.heard += 1;
     this.#listener.heard(this, heard);
     if (heard === 'closing tag' && counts?.isEnabled === true) stream.send(counts.ackXml);
+    if (heard === 'closing tag') {
+      const isAnswer = stream.closedAt !== undefined && ANSWERS.has(stream.error);
+      this.#accept((message) => isAnswer || (this.#offsets.get(message) ?? Infinity) <= this.#readOffset);
+    }
     if (typeof heard === 'string') return;
     switch (heard.name) {
       case 'enabled':
@@ -182,6 +220,9 @@ export class Session {
       case 'iq':
         return this.#hearIq(heard);
       case 'presence': {
+        const { from, to, type } = heard.attrs;
+        if (from === this.jid && to !== from && type !== 'error')
+          this.echoedPriority = type === undefined ? Number(heard.getChildText('priority')) : undefined;
         const created = this.view.receivePresence(heard);
         const form = firstConfigurations[this.#listener.nextNumber() % firstConfigurations.length] as string;
         return created === undefined ? undefined : this.request(['set', form, created]);

@@ -1,4 +1,5 @@
 /** What clients put into their messages and requests. @module */
+import type { Element } from 'ltx';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 const body = '<body>x</body>';
@@ -25,6 +26,25 @@ export const contents = {
 };
 
 export type Content = keyof typeof contents;
+
+/** The children of available presence beside its priority. The number tells one status from the next. */
+export const presences = {
+  plain: () => '',
+  away: (number) => `<show>away</show><status>${number}</status>`,
+  busy: (number) => `<show>dnd</show><status xml:lang="it">${number} &lt;è&gt; &amp; 🌹</status>`,
+  long: (number) => `<status>${number} ${'x'.repeat(1_000)}</status>`,
+  capabilities: (number) =>
+    `<status>${number}</status><c xmlns="${NS.caps}" hash="sha-1" node="urn:example:c" ver="${btoa(`v${number % 3}`)}"/>`,
+  picture: (number) => `<status>${number}</status><x xmlns="vcard-temp:x:update"><photo/></x>`,
+  idle: (number) =>
+    `<show>xa</show><status>${number}</status><idle xmlns="urn:xmpp:idle:1" since="2026-01-01T00:00:00Z"/>`,
+} satisfies Record<string, (number: number) => string>;
+
+export type PresenceContent = keyof typeof presences;
+
+/** What a person sees of available presence. */
+export const statusOf = (presence: Element): string =>
+  `${presence.getChildText('show') ?? ''}${presence.getChildText('status') ?? ''}`;
 
 /** Whom a request concerns: the bare and the full JID of somebody, and the sender's own domain. */
 export interface Addresses {

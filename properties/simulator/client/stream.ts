@@ -54,6 +54,10 @@ export class ClientStream {
     server.accept(line.acceptor, peer).once('close', () => (this.releasedAt = line.loop.now));
   }
 
+  get bytesRead(): number {
+    return this.#end.input.taken;
+  }
+
   open(attributes: string, xmlns: string = NS.client): void {
     this.#end.output.write(this.#framing.open(attributes, xmlns));
   }

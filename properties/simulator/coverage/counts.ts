@@ -1,12 +1,12 @@
 /** Counts what has happened in all histories: the inputs of the cores, the transitions of their machines, and the
- *  premises of the theorems. Whatever there is and has not happened is known, too. @module */
+ *  obligations of the theorems. Whatever there is and has not happened is known, too. @module */
 import type { AnyStateNode } from 'xstate';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
-import { statements } from '../check.ts';
 import type { CoreWrapper } from '../environment/server.ts';
+import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';
 
 /** How often each thing has happened, by its name; 0 for what never has. */
@@ -36,45 +36,74 @@ const defined = catalogue.flatMap(({ name: machine, step }) =>
     ),
 );
 
+/** All counts, as data that a thread can send. */
+export interface Tallies {
+  readonly inputs: Tally;
+  /** By theorem of the simulation, and outcome. */
+  readonly outcomes: Tally;
+  /** By theorem of the core or of a cluster. */
+  readonly premises: Tally;
+  /** By machine, state, event and next state; and the same by the number of histories in which it has happened. */
+  readonly steps: Tally;
+  readonly histories: Tally;
+}
+
 export class Counts {
-  readonly inputs: Tally = new Map(inputTypes.map((type) => [type, 0]));
-  readonly premises = new Map<Statement, number>(statements.map((statement) => [statement, 0]));
-  /** By machine, state, event and next state. */
-  readonly #steps: Tally = new Map();
-  /** The same by the number of histories in which it has happened, and what has in the present one. */
-  readonly #histories: Tally = new Map();
+  readonly tallies: Tallies = {
+    inputs: new Map(inputTypes.map((type) => [type, 0])),
+    outcomes: new Map(),
+    premises: new Map(),
+    steps: new Map(),
+    histories: new Map(),
+  };
+  /** The steps of the present history. */
   readonly #present = new Set<string>();
 
-  readonly onPremise = (theorem: Statement): void =>
-    void this.premises.set(theorem, (this.premises.get(theorem) ?? 0) + 1);
+  readonly onOutcome = ({ name }: Statement, outcome: Outcome): void =>
+    bump(this.tallies.outcomes, `${name}: ${outcome}`);
+
+  readonly onPremises = (name: string, times: number): void => bump(this.tallies.premises, name, times);
 
   readonly onTransition = ({ machine, from, event, to, ignored }: Transition): void => {
     if (ignored) return;
     const key = `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`;
-    bump(this.#steps, key);
+    bump(this.tallies.steps, key);
     this.#present.add(key);
   };
 
   readonly wrapCore: CoreWrapper = (core) => {
     const take = (told: Input | AnyOrder, at: number): ReturnType<typeof tell> => {
-      bump(this.inputs, told.type);
+      bump(this.tallies.inputs, told.type);
       return tell(core, told, at);
     };
     return { ...core, step: take, order: take };
   };
 
   endHistory(): void {
-    for (const key of this.#present) bump(this.#histories, key);
+    for (const key of this.#present) bump(this.tallies.histories, key);
     this.#present.clear();
   }
 
+  add(other: Tallies): void {
+    for (const [name, tally] of Object.entries(other) as [keyof Tallies, Tally][])
+      for (const [key, count] of tally) bump(this.tallies[name], key, count);
+  }
+
+  outcomesOf({ name }: Statement, outcome: Outcome): number {
+    return this.tallies.outcomes.get(`${name}: ${outcome}`) ?? 0;
+  }
+
+  premisesOf(name: string): number {
+    return this.tallies.premises.get(name) ?? 0;
+  }
+
   get transitions(): Tally {
-    return transitionsOf(this.#steps);
+    return transitionsOf(this.tallies.steps);
   }
 
   /** In how many histories each transition was taken. */
   get historiesByTransition(): Tally {
-    return transitionsOf(this.#histories);
+    return transitionsOf(this.tallies.histories);
   }
 }
 

@@ -19,10 +19,12 @@ export interface AreaCoverage {
   readonly missed: readonly string[];
 }
 
+/** The functions of the areas that one thread has seen, by file and offset. */
+export type FunctionRuns = Map<string, { url: string; offset: number; name: string; hasRun: boolean }>;
+
 export class FunctionCoverage {
   readonly #session = new Session();
-  /** By file and offset. */
-  readonly #functions = new Map<string, { url: string; offset: number; name: string; hasRun: boolean }>();
+  readonly #functions: FunctionRuns = new Map();
 
   static async start(): Promise<FunctionCoverage> {
     const coverage = new FunctionCoverage();
@@ -32,10 +34,11 @@ export class FunctionCoverage {
     return coverage;
   }
 
-  /** What has run so far. V8 inlines no function before its coverage was taken, so taking it early saves time. */
-  async take(): Promise<AreaCoverage[]> {
+  /** What has run so far. */
+  async take(): Promise<FunctionRuns> {
     const { result } = await this.#session.post('Profiler.takePreciseCoverage');
     for (const { url, functions } of result) {
+      if (!Object.values(areas).some((pattern) => pattern.test(url))) continue;
       for (const { functionName: name, ranges } of functions) {
         const { startOffset: offset = 0, count = 0 } = ranges[0] ?? {};
         const hasRun = count > 0 || this.#functions.get(`${url} ${offset}`)?.hasRun === true;
@@ -43,14 +46,21 @@ export class FunctionCoverage {
         if (offset > 0) this.#functions.set(`${url} ${offset}`, { url, offset, name, hasRun });
       }
     }
-    return Object.entries(areas).map(([area, pattern]) => {
-      const all = [...this.#functions.values()].filter(({ url }) => pattern.test(url));
-      const missed = all
-        .filter(({ hasRun }) => !hasRun)
-        .map(({ url, offset, name }) => `${placeOf(url, offset)} ${name}`);
-      return { area, total: all.length, missed };
-    });
+    return this.#functions;
   }
+}
+
+/** What has run on any thread. */
+export function areasOf(threads: readonly FunctionRuns[]): AreaCoverage[] {
+  const entries = threads.flatMap((runs) => [...runs]).toSorted(([, a], [, b]) => Number(a.hasRun) - Number(b.hasRun));
+  const functions = [...new Map(entries).values()];
+  return Object.entries(areas).map(([area, pattern]) => {
+    const all = functions.filter(({ url }) => pattern.test(url));
+    const missed = all
+      .filter(({ hasRun }) => !hasRun)
+      .map(({ url, offset, name }) => `${placeOf(url, offset)} ${name}`);
+    return { area, total: all.length, missed };
+  });
 }
 
 function placeOf(url: string, offset: number): string {

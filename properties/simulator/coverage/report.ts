@@ -1,5 +1,6 @@
-/** The table of coverage, and the gaps that fail a run. @module */
+/** The table of coverage, and the gaps in it. @module */
 import { writeFileSync } from 'node:fs';
+import { statements } from '../check.ts';
 import type { Counts, Tally } from './counts.ts';
 import { exceptionOf } from './exceptions.ts';
 import type { AreaCoverage } from './functions.ts';
@@ -14,12 +15,12 @@ export interface ReportOptions {
   readonly isListed: boolean;
 }
 
-function talliesOf({ inputs, transitions, premises }: Counts): [title: string, Tally][] {
-  const byName = new Map([...premises].map(([{ number, name }, count]) => [`${number} ${name}`, count]));
+function talliesOf(counts: Counts): [title: string, Tally][] {
+  const byName = new Map(statements.map((each) => [`${each.number} ${each.name}`, counts.outcomesOf(each, 'judged')]));
   return [
-    ['input types', inputs],
-    ['machine transitions', transitions],
-    ['theorem premises', byName],
+    ['input types', counts.tallies.inputs],
+    ['machine transitions', counts.transitions],
+    ['theorems with an obligation that was met', byName],
   ];
 }
 

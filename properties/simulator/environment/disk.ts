@@ -21,12 +21,6 @@ export interface DiskOptions {
   readonly storeLatencyMs: number;
 }
 
-/** A request that the disk has refused, and the simulated time of that. */
-export interface Refusal {
-  readonly at: number;
-  readonly request: AnyRequest;
-}
-
 type Perform = (request: AnyRequest) => Promise<unknown>;
 
 /** Accounts take turns only when more requests wait than fit into a batch, and three people seldom have hundreds. So
@@ -40,6 +34,8 @@ const limits: readonly { readonly limits: StoreLimits | undefined }[] = [
 export class Disk {
   /** The store without batches, delay and faults. */
   readonly direct: FullStore;
+  /** Told of each request that is refused because the disk fails. */
+  onRefusal: ((request: AnyRequest) => void) | undefined;
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #latencyMs: number;
@@ -48,7 +44,6 @@ export class Disk {
   readonly #database: Database | undefined;
   /** When the last request of each account is answered, without batches. */
   readonly #busyUntil = new Map<string, number>();
-  readonly #failures: Refusal[] = [];
   /** The requests that are not answered yet, of each process. */
   readonly #processes: { readonly isRunning: () => boolean; underWay: number }[] = [];
   #stalledUntil = 0;
@@ -63,11 +58,6 @@ export class Disk {
     this.#wrap = wrap;
     this.#database = { memory: undefined, batched: memoryDatabase, sqlite: sqliteDatabase }[options.store]?.();
     this.direct = wrap(this.#database === undefined ? memoryStore() : directStore(this.#database));
-  }
-
-  /** Each request that was refused because the disk failed, oldest first. */
-  get failures(): readonly Refusal[] {
-    return this.#failures;
   }
 
   /** Whether a running process waits for the answer to a request. */
@@ -133,9 +123,8 @@ export class Disk {
 
   /** Decides whether a commit fails now. */
   #failureOf(requests: readonly AnyRequest[]): DiskFailure | undefined {
-    const at = this.#loop.now;
-    if (at >= this.#failingUntil || !this.#random.chance(this.#failureRate)) return undefined;
-    for (const request of requests) this.#failures.push({ at, request });
+    if (this.#loop.now >= this.#failingUntil || !this.#random.chance(this.#failureRate)) return undefined;
+    for (const request of requests) this.onRefusal?.(request);
     return new DiskFailure('the disk fails');
   }
 

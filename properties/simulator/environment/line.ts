@@ -32,6 +32,9 @@ export class Pipe {
   bytesPerSecond = Infinity;
   /** When the oldest byte that is still unread was written; undefined while all is read. */
   unreadSince: number | undefined;
+  /** How many bytes the writer's kernel has accepted, and how many of them the reader has taken. */
+  written = 0;
+  taken = 0;
   readonly #line: Line;
   readonly #capacity: number;
   #chunks: Buffer[] = [];
@@ -51,6 +54,11 @@ export class Pipe {
     return Buffer.concat(this.#chunks);
   }
 
+  /** Whether its reader has closed its socket. */
+  get isRefused(): boolean {
+    return this.#isRefused;
+  }
+
   get isPaused(): boolean {
     return this.#isPaused;
   }
@@ -62,6 +70,8 @@ export class Pipe {
     if (accepted === 0) return 0;
     this.#chunks.push(bytes.subarray(0, accepted));
     this.#length += accepted;
+    this.written += accepted;
+    if (this === this.#line.acceptor.output) this.#line.unansweredSince ??= this.#line.loop.now;
     this.unreadSince ??= this.#line.loop.now;
     this.schedule();
     return accepted;
@@ -122,6 +132,8 @@ export class Pipe {
     const all = this.#chunks.length === 1 ? (this.#chunks[0] as Buffer) : this.unread;
     this.#chunks = count < all.length ? [all.subarray(count)] : [];
     this.#length -= count;
+    this.taken += count;
+    if (this === this.#line.acceptor.input) this.#line.unansweredSince = undefined;
     if (this.#length === 0) this.unreadSince = undefined;
     return all.subarray(0, count);
   }
@@ -143,12 +155,17 @@ export class Line {
   readonly acceptor: End;
   /** `silent`: nothing passes, and neither end is told. */
   state: 'up' | 'silent' | 'reset' = 'up';
+  readonly openedAt: number;
+  silentSince = -1;
+  /** When the acceptor first wrote after the last that it has read. */
+  unansweredSince: number | undefined;
 
   /** @param isClient the initiator buffers whatever it writes */
   constructor(loop: EventLoop, random: Random, options: LineOptions, isClient: boolean) {
     this.loop = loop;
     this.random = random;
     this.options = options;
+    this.openedAt = loop.now;
     const up = new Pipe(this, isClient ? Infinity : options.bufferBytes);
     const down = new Pipe(this, options.bufferBytes);
     this.initiator = { line: this, input: down, output: up };
@@ -156,7 +173,7 @@ export class Line {
   }
 
   silence(): void {
-    if (this.state === 'up') this.state = 'silent';
+    if (this.state === 'up') [this.state, this.silentSince] = ['silent', this.loop.now];
   }
 
   restore(): void {

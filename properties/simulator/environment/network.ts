@@ -2,6 +2,7 @@
  *  It stands in for src/runtime/outgoing.ts, which needs the DNS and real sockets. @module */
 import type { ConnectFailure } from '../../../src/core/input.ts';
 import type { Connect } from '../../../src/runtime/driver/performer.ts';
+import type { Failures } from '../failures.ts';
 import type { Settings } from '../generator/settings.ts';
 import type { Random } from '../../world/random.ts';
 import type { EventLoop } from './event-loop.ts';
@@ -12,16 +13,27 @@ import type { Site } from './site.ts';
 /** Links carry what many clients say, and their kernels' buffers grow with that. */
 const LINK_BUFFER_BYTES = 65_536;
 
+/** Until a connection is so old, its streams may not have agreed on resumption. */
+const SETUP_MS = 2_000;
+
 export class Network {
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #settings: Settings;
   readonly #siteOf: (domain: string) => Site | undefined;
+  readonly #failures: Failures;
   #links: Line[] = [];
   #partitionedUntil = 0;
   #unansweredUntil = 0;
 
-  constructor(loop: EventLoop, random: Random, settings: Settings, siteOf: (domain: string) => Site | undefined) {
+  constructor(
+    loop: EventLoop,
+    random: Random,
+    settings: Settings,
+    failures: Failures,
+    siteOf: (domain: string) => Site | undefined,
+  ) {
+    this.#failures = failures;
     this.#loop = loop;
     this.#random = random;
     this.#settings = settings;
@@ -45,20 +57,32 @@ export class Network {
    *  are accepted, and then fall silent or are reset while their link is being set up. */
   fail(how: 'reset' | 'silence' | 'partition' | 'unanswered', forMs: number): void {
     if (how === 'unanswered') this.#unansweredUntil = this.#loop.now + forMs;
-    this.#links = this.#links.filter(({ state }) => state !== 'reset');
+    this.#links = this.#links.filter(({ state, initiator, acceptor }) => {
+      return state !== 'reset' && !(initiator.input.isRefused && acceptor.input.isRefused);
+    });
     if (how === 'partition') this.#partitionedUntil = this.#loop.now + forMs;
     const hit = how === 'partition' ? this.#links : this.#links.filter(() => this.#random.chance(0.6));
     for (const line of hit) {
-      if (how === 'reset' || how === 'unanswered') line.reset();
+      const isReset = how === 'reset' || how === 'unanswered';
+      const isResumable =
+        this.#loop.now - line.openedAt > SETUP_MS && this.#settings.config['streamManagement'] !== false;
+      this.#note(isReset && isResumable ? 'reset' : 'link', isReset ? 0 : forMs);
+      if (isReset) line.reset();
       else line.silence();
       this.#loop.after(forMs, () => line.restore());
     }
   }
 
+  #note(kind: 'link' | 'reset', forMs: number): void {
+    this.#failures.add({ kind, at: '', from: this.#loop.now, until: this.#loop.now + forMs });
+  }
+
   #dial(from: Server, request: Parameters<Connect>[0]): ConnectFailure | undefined {
     const to = this.#siteOf(request.domain);
     if (to === undefined || !to.config.s2s.enabled) return 'remote-server-not-found';
-    if (to.server.state !== 'running' || this.#loop.now < this.#partitionedUntil) return 'remote-server-timeout';
+    const isParted = this.#loop.now < this.#partitionedUntil;
+    if (isParted) this.#note('link', 0);
+    if (isParted || to.server.state !== 'running') return 'remote-server-timeout';
     const { links, latencyMs } = this.#settings;
     const line = new Line(this.#loop, this.#random, { latencyMs, bufferBytes: LINK_BUFFER_BYTES }, false);
     const transport = this.#random.chance(0.5) ? 'tls' : 'starttls';
@@ -69,6 +93,7 @@ export class Network {
     this.#links.push(line);
     if (this.#loop.now < this.#unansweredUntil) {
       const isReset = this.#random.chance(0.3);
+      this.#note('link', this.#unansweredUntil - this.#loop.now + 1_000);
       this.#loop.io(this.#random.below(8 * (latencyMs + 1)), () => (isReset ? line.reset() : line.silence()));
       this.#loop.after(this.#unansweredUntil - this.#loop.now + 1_000, () => line.restore());
     }

@@ -78,6 +78,8 @@ export interface ServerParts {
   readonly clockSkewMs: () => number;
   /** May end the process. */
   readonly beforeStep: () => void;
+  /** Told when the process has recovered, and takes connections. */
+  readonly onRunning: () => void;
   readonly wrapCore: CoreWrapper;
   /** Watches the machines of the connections. */
   readonly observer: Pick<Surroundings, 'onTransition'>;
@@ -129,7 +131,11 @@ export class Server {
     this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });
     const maxPayload = config.limits.maxStanzaBytes;
     this.#webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload });
-    void this.driver.start().then(() => this.state === 'starting' && (this.state = 'running'));
+    void this.driver.start().then(() => {
+      if (this.state !== 'starting') return;
+      this.state = 'running';
+      parts.onRunning();
+    });
   }
 
   get timeouts(): number {

@@ -11,7 +11,7 @@ import type { ServerParts } from './server.ts';
 const RESTART_MS = 500;
 
 /** Longer than a restart, and than the core takes to ask for acknowledgements and note them. */
-const SIGNAL_MS = 2_000;
+const AIM_MS = 2_000;
 
 const parsed = new Map<string, Config>();
 
@@ -39,8 +39,8 @@ export class Site {
   /** How far its time of day has jumped ahead. */
   clockSkewMs = 0;
   readonly #parts: ServerParts;
-  /** The signals that wait for their step. */
-  readonly #signals = new Set<{ steps: number; readonly send: () => void }>();
+  /** The failures that wait for their step. */
+  readonly #aimed = new Set<{ steps: number; readonly isAtStore: boolean; readonly run: () => void }>();
 
   constructor(parts: Omit<ServerParts, 'clockSkewMs' | 'beforeStep'>) {
     this.#parts = { ...parts, clockSkewMs: () => this.clockSkewMs, beforeStep: () => this.#beforeStep() };
@@ -67,27 +67,29 @@ export class Site {
   }
 
   /** Ends the process, and starts another. SIGKILL also hits one that is starting or stopping.
-   *  @param step the signal comes before this step of a core, counted from now, or after `SIGNAL_MS`; at once with 0
-   *  @param onSignal called when the signal comes, unless it finds no process to end */
-  restart(signal: 'SIGTERM' | 'SIGKILL', step: number, onSignal: () => void): void {
-    const { loop } = this.#parts;
-    const send = (): void => {
-      const { server } = this;
-      if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
-      onSignal();
-      const start = (): void => loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
-      if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
-      server.kill();
-      start();
-    };
-    if (step === 0) return send();
-    const pending = { steps: step, send };
-    this.#signals.add(pending);
-    loop.io(SIGNAL_MS, () => this.#signals.delete(pending) && send());
+   *  @param onSignal called first, unless the signal finds no process to end */
+  restart(signal: 'SIGTERM' | 'SIGKILL', onSignal: () => void): void {
+    const { server } = this;
+    if (signal === 'SIGTERM' ? server.state !== 'running' : server.state === 'ended') return;
+    onSignal();
+    const start = (): void => this.#parts.loop.io(RESTART_MS, () => (this.server = new Server(this.#parts)));
+    if (signal === 'SIGTERM') return void server.stop().then((hasStopped) => hasStopped && start());
+    server.kill();
+    start();
+  }
+
+  /** Does something before a step of a core, counted from now, or after `AIM_MS` if there are fewer.
+   *  @param isAtStore only those steps count at which a request to the store is under way */
+  before(step: number, isAtStore: boolean, run: () => void): void {
+    const aimed = { steps: step, isAtStore, run };
+    this.#aimed.add(aimed);
+    this.#parts.loop.io(AIM_MS, () => this.#aimed.delete(aimed) && run());
   }
 
   #beforeStep(): void {
-    for (const pending of this.#signals)
-      if ((pending.steps -= 1) === 0 && this.#signals.delete(pending)) pending.send();
+    for (const aimed of this.#aimed) {
+      if (aimed.isAtStore && !this.disk.isBusy) continue;
+      if ((aimed.steps -= 1) === 0 && this.#aimed.delete(aimed)) aimed.run();
+    }
   }
 }

@@ -1,7 +1,7 @@
 /** All that a client, an operator or the network can do in a history. A new input of the server gets an act here, and
- *  its effect in ../perform.ts; the coverage table fails until it has. @module */
+ *  its effect in ../perform; the coverage table fails until it has. @module */
 import fc from 'fast-check';
-import { contents, requests, roomCommands } from '../client/stanzas.ts';
+import { contents, presences, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
 import { endings, stages } from '../client/scripted-peers.ts';
 import { DEVICES, oneOf } from './settings.ts';
@@ -24,6 +24,26 @@ const content = fc.oneof(
 );
 const type = oneOf('chat', 'chat', 'chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'groupchat', 'error');
 
+/** A failure comes before that step of a server's core, counted from now; at once with 0. With `isAtStore` only the
+ *  steps count at which a request to the store is under way. */
+const aim = {
+  step: fc.oneof(
+    fc.constant(0),
+    fc.integer({ min: 1, max: 4 }),
+    fc.integer({ min: 1, max: 12 }),
+    fc.integer({ min: 1, max: 60 }),
+  ),
+  isAtStore: oneOf(false, false, true),
+};
+
+/** A message of the embedding program. */
+const submission = {
+  isFull,
+  type: oneOf('chat', 'chat', 'chat', 'normal', 'headline'),
+  content: oneOf('text', 'text', 'long', 'chat state', 'no-store', 'no-permanent-store', 'receipt'),
+  sender: oneOf('the domain', 'no account', 'a user'),
+};
+
 /** The parameters of each kind of act. `by` is the device that acts; it logs in first if it has to. */
 const parameters = {
   login: { by: device },
@@ -35,11 +55,11 @@ const parameters = {
   },
   message: { by: sender, to: device, isFull, type, content },
   /** Messages of 6 kB, more than a socket takes. */
-  burst: { by: sender, to: device, isFull, count: oneOf(8, 20, 20, 32) },
+  burst: { by: sender, to: device, isFull, count: oneOf(8, 8, 20, 20, 32, 48) },
   /** More than the default limits take: over 4 MiB, or over 1,000 messages. */
   flood: { by: sender, to: device, isFull, content: oneOf('long', 'long', 'text') },
   misaddress: { by: device, to: oneOf('no such account', 'the domain', 'no such domain', 'malformed'), type },
-  presence: { by: device, priority: oneOf(0, 0, 0, 1, 5, -1) },
+  presence: { by: device, priority: oneOf(0, 0, 0, 1, 5, 127, -1) },
   /** What keeps a line open: white space, or a WebSocket's ping. */
   keepalive: { by: device },
   unavailable: { by: device },
@@ -84,7 +104,7 @@ const parameters = {
     ),
   },
   /** How fast a device reads from now on. */
-  read: { by: device, speed: oneOf('stopped', 'stopped', 'slow', 'slow', 'full') },
+  read: { by: device, speed: oneOf('stopped', 'stopped', 'stopped', 'crawling', 'slow', 'brisk', 'full') },
   /** The oldest connection of a device dies. */
   cut: { by: device, how: oneOf('reset', 'reset', 'silence', 'hang-up') },
   /** A connection dies so many half round trips after its login began. */
@@ -92,34 +112,45 @@ const parameters = {
   link: { how: oneOf('reset', 'reset', 'silence', 'partition', 'unanswered'), forMs: oneOf(500, 8_000, 120_000) },
   disk: { server, how: oneOf('stall', 'stall', 'fail', 'flaky'), forMs: oneOf(100, 3_000, 8_000) },
   clock: { server, aheadMs: oneOf(3_600_000, 40 * 86_400_000) },
-  /** The signal comes before that step of the core, counted from now; at once with 0. */
-  restart: {
-    server,
-    signal: oneOf('SIGTERM', 'SIGKILL'),
-    step: fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 60 })),
-  },
+  restart: { server, signal: oneOf('SIGTERM', 'SIGKILL') },
   password: { by: device, who: oneOf('operator', 'user') },
   remove: { by: device, who: oneOf('operator', 'user') },
   groups: { server, is: oneOf(true, true, false) },
   reload: { server, hasAdmin: oneOf(true, false) },
   announce: { to: device },
-  call: { about: device, what: oneOf('message', 'sessions', 'online') },
+  call: {
+    about: device,
+    what: oneOf('message', 'message', 'message', 'sessions', 'online', 'roster', 'subscribe', 'subscribed'),
+  },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
 };
 
 export type Kind = keyof typeof parameters;
+
+/** Further parameters, which a written history may leave out for their plainest values. */
+const options = {
+  presence: { content: keysOf(presences) },
+  cut: aim,
+  link: { ...aim, server },
+  disk: aim,
+  restart: aim,
+  announce: submission,
+  call: submission,
+};
 
 /** What follows an act: the next one at once, a few milliseconds, a rest (until nothing is under way), or a rest and
  *  then so many seconds. */
 export type Pause = 'none' | 'moment' | 'rest' | 10 | 130 | 700;
 
 type Values<Model> = { readonly [Key in keyof Model]: Model[Key] extends fc.Arbitrary<infer Value> ? Value : never };
-export type ActOf<K extends Kind> = { readonly do: K; readonly then: Pause } & Values<(typeof parameters)[K]>;
+export type ActOf<K extends Kind> = { readonly do: K; readonly then: Pause } & Values<(typeof parameters)[K]>
+  & (K extends keyof typeof options ? Partial<Values<(typeof options)[K]>> : unknown);
 export type Act = { [K in Kind]: ActOf<K> }[Kind];
 
 export const kinds = Object.keys(parameters) as Kind[];
 
 export function actOf(kind: Kind, then: fc.Arbitrary<Pause>): fc.Arbitrary<Act> {
-  const model: Record<string, fc.Arbitrary<unknown>> = { do: fc.constant(kind), ...parameters[kind], then };
+  const further = (options as Partial<Record<Kind, object>>)[kind];
+  const model: Record<string, fc.Arbitrary<unknown>> = { do: fc.constant(kind), ...parameters[kind], ...further, then };
   return fc.record(model) as fc.Arbitrary<Act>;
 }

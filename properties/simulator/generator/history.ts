@@ -1,8 +1,10 @@
-/** The generator of histories. Each history has a few subjects and leaves the others out, since rare acts meet only
- *  where few kinds compete (swarm testing: Groce and others, ISSTA 2012). @module */
+/** The generator of histories. Each history has a few subjects, and only some of their kinds of act, since rare acts
+ *  meet only where few kinds compete (swarm testing: Groce and others, ISSTA 2012). @module */
 import fc from 'fast-check';
 import { actOf } from './acts.ts';
 import type { Act, Kind, Pause } from './acts.ts';
+import { openings } from './openings.ts';
+import type { Opening } from './openings.ts';
 import { oneOf, settings } from './settings.ts';
 import type { Profile, Settings } from './settings.ts';
 
@@ -36,6 +38,7 @@ const subjects: readonly Weights[] = [
   { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
   { clientState: 4, carbons: 4, presence: 3, login: 3 },
   { request: 12, misaddress: 2, announce: 1, call: 1 },
+  { announce: 5, call: 8, cut: 2, login: 2 },
   { link: 5, join: 6, close: 3 },
   { disk: 6, clock: 1, request: 5, abort: 3, cut: 3, peer: 3 },
   { restart: 2 },
@@ -45,6 +48,21 @@ const subjects: readonly Weights[] = [
   { doze: 6, visit: 5, message: 6, read: 2, cut: 3, push: 2, password: 1 },
   { doze: 10, visit: 8, chatter: 2, login: 4 },
 ];
+
+/** A third of the histories have some of these, whatever their subjects are. */
+const failures = fc.oneof(
+  { weight: 2, arbitrary: fc.constant<Weights>({}) },
+  {
+    weight: 1,
+    arbitrary: oneOf<Weights>(
+      { restart: 3 },
+      { disk: 4 },
+      { link: 4 },
+      { restart: 3, disk: 3 },
+      { restart: 2, link: 2, cut: 2 },
+    ),
+  },
+);
 
 /** A flood takes as long as ten other histories, so it is rarer than any subject. */
 const extras = fc.oneof(
@@ -68,6 +86,8 @@ function narrowed(act: Act, cast: readonly number[], room: number | undefined): 
     ...('by' in act && { by: cast[act.by] }),
     ...('to' in act && typeof act.to === 'number' && act.do !== 'moderate' && { to: cast[act.to] }),
     ...('room' in act && room !== undefined && { room }),
+    // An aimed failure counts the steps that the next act causes.
+    ...('step' in act && Boolean(act.step) && typeof act.then !== 'number' && { then: 'none' }),
     // A night is longer than a session without push lasts.
     ...(act.do === 'doze' && act.how === 'reset' && act.then === 'rest' && { then: 700 }),
   } as Act;
@@ -80,21 +100,38 @@ const paces: readonly fc.Arbitrary<Pause>[] = [
   oneOf(...Array<Pause>(10).fill('none'), ...Array<Pause>(8).fill('moment'), 'rest', 'rest', 'rest', 10),
 ];
 
+/** The kinds of act of one history, with their weights: each of its subjects' kinds is left out one time in five. */
+const swarm = fc
+  .tuple(fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 }), failures, extras)
+  .map(([some, ...more]) =>
+    [always, ...some, ...more].flatMap((weights) => Object.entries(weights) as [Kind, number][]),
+  )
+  .chain((weighted) => {
+    const kept = [...new Set(weighted.map(([kind]) => kind))].map((kind) => oneOf(kind, kind, kind, kind, undefined));
+    return fc.tuple(...kept).map((kinds) => weighted.filter(([kind]) => kinds.includes(kind) || kind === 'login'));
+  });
+
+const opening = fc.oneof(fc.constant<Opening>({ acts: [] }), oneOf(...Object.values(openings)));
+
 /** @param length how many acts a history has at most */
 export function histories(length = 40): fc.Arbitrary<History> {
-  const several = fc.array(oneOf(...subjects), { minLength: 1, maxLength: 3 });
-  const chosen = fc.tuple(several, extras).map(([some, extra]) => [...some, extra]);
-  const acts = fc
-    .tuple(chosen, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1))
-    .chain(([some, pace, cast, room]) => {
-      const weighted = [always, ...some].flatMap((weights) => Object.entries(weights) as [Kind, number][]);
+  const drawn = fc.tuple(swarm, opening, oneOf(...paces), oneOf(...casts), oneOf(undefined, 0, 1));
+  return drawn
+    .chain(([weighted, first, pace, cast, room]) => {
       const act = fc.oneof(...weighted.map(([kind, weight]) => ({ weight, arbitrary: actOf(kind, pace) })));
-      return fc.array(
+      // What an opening has built up lasts for some acts only.
+      const maxLength = first.acts.length === 0 ? length : Math.ceil(length / 2);
+      const acts = fc.array(
         act.map((each) => narrowed(each, cast, room)),
-        { minLength: Math.ceil(length / 2), maxLength: length, size: 'max' },
+        { minLength: Math.ceil(maxLength / 2), maxLength, size: 'max' },
       );
-    });
-  return fc.record({ settings, acts }).map(withTelephones).map(withSavedSessions);
+      return fc.record({
+        settings: settings.map((each) => ({ ...each, ...first.settings })),
+        acts: acts.map((some) => [...first.acts, ...some]),
+      });
+    })
+    .map(withTelephones)
+    .map(withSavedSessions);
 }
 
 /** A device that dozes is a telephone, and those can resume their sessions. */

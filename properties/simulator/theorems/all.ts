@@ -1,11 +1,14 @@
 /** Every theorem of the simulation that one run can show. @module */
 import type { Theorem } from '../theorem.ts';
-import { archives, conservation, once, order, setAside } from './conservation.ts';
+import { archives } from './archives.ts';
+import { conservation, programs, promptness, setAside } from './conservation.ts';
 import { explanations } from './explanations.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
+import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { lasting, notWoken, woken } from './push.ts';
 import { choice, copies, reach } from './reach.ts';
+import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { survival } from './restarts.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
@@ -19,8 +22,10 @@ export const theorems: readonly Theorem[] = [
   echo,
   boundedDrain,
   conservation,
+  promptness,
   once,
   setAside,
+  programs,
   nothingStranded,
   answers,
   order,

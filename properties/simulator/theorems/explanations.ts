@@ -6,10 +6,14 @@ import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { siteOf } from '../conditions.ts';
+import { citing, lostIn } from '../excuses.ts';
+import { RESTARTS, siteOf } from '../failures.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { describe, lostInSockets, readingsOf } from './messages.ts';
+import { deadSocketOf } from './losses.ts';
+import { describe, partiesOf, readingsOf } from './messages.ts';
+import { brokenWriteOf, resendingOf } from './repetitions.ts';
 
 /** Copies that a room makes, and errors, have the `id` of a message too. */
 const isAbout = ({ type, from }: Message, report: MessageName): boolean =>
@@ -29,16 +33,26 @@ function endsOf(world: World, message: Message): Fate[] {
   return ends;
 }
 
-/** Whether a message may have been processed twice, or have vanished with the memory of a server. */
-function isInDoubt({ conditions }: World, { from, to, sentAt }: Message): boolean {
-  if (from.begunAt > sentAt || [from.jid, to].some((jid) => conditions.happened(['crash'], jid, sentAt))) return true;
-  const hasStopped = [from.jid, to].some((jid) => conditions.happened(['stop'], jid, sentAt));
-  return siteOf(from.jid) !== siteOf(to) && (hasStopped || !conditions.isReliable(from.jid, to, sentAt));
+/** The failure for which a message may have been processed twice, or have vanished with the memory of a server. */
+function doubtOf(world: World, message: Message): Failure | undefined {
+  const { failures } = world;
+  const { from, to, sentAt, acceptedAt = sentAt } = message;
+  // A client that can't resume sends again what it doesn't know to have been handled.
+  if (from.begunAt > sentAt) return failures.find([...RESTARTS, 'connection'], [from.jid], sentAt);
+  const parties = partiesOf(message);
+  const until = failures.settledAfter(parties, acceptedAt);
+  const refusal = failures.find(['store'], parties, sentAt, until);
+  return (
+    failures.find(['crash'], parties, sentAt, until)
+    ?? resendingOf(world, parties, sentAt, acceptedAt)
+    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from))
+    ?? (siteOf(to) === siteOf(from.jid) ? undefined : failures.find(RESTARTS, parties, sentAt, until))
+  );
 }
 
 /** Whether the history has given cause for a reason. */
 function hasCause(world: World, message: Message, reason: FateReason): boolean {
-  const { conditions, config } = world;
+  const { blocks, conditions, config, failures } = world;
   const { from, to, type, target, content, sentAt } = message;
   const account = bareOf(to);
   const isAccount = world.accounts.includes(account);
@@ -58,7 +72,7 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'addressed-to-server':
       return to === siteOf(to);
     case 'no-such-account':
-      return !isAccount || conditions.happened(['removal'], to, 0) !== undefined;
+      return !isAccount || conditions.happened(['removal'], to, sentAt) !== undefined;
     case 'no-such-session':
       return to !== account && type !== 'chat';
     case 'needs-full-jid':
@@ -66,16 +80,20 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'not-storable':
       return reason.kind === 'headline' ? type === 'headline' : !contents[content].isStored;
     case 'blocked-by-recipient':
-      return reason.item.account === account && conditions.mayBlock(account, from.account, sentAt);
+      return reason.item.account === account && blocks.mayBlock(account, from.account, sentAt);
     case 'blocked-by-sender':
-      return reason.item.account === from.account && conditions.mayBlock(from.account, account, sentAt);
+      return reason.item.account === from.account && blocks.mayBlock(from.account, account, sentAt);
     case 'offline-store-full':
       return (
-        reason.limit === config.offline.limit && (world.messages.size >= reason.limit || isInDoubt(world, message))
+        reason.limit === config.offline.limit
+        && (world.messages.size >= reason.limit || doubtOf(world, message) !== undefined)
       );
     case 'store-failed':
     case 'processing-failed':
-      return conditions.diskFailedUntil >= sentAt || conditions.happened(['removal', 'stop'], to, 0) !== undefined;
+      return (
+        (failures.find(['store', 'stop'], partiesOf(message), sentAt) ?? conditions.happened(['removal'], to, sentAt))
+        !== undefined
+      );
     case 'session-ended':
     case 'session-queue-full':
       return (type !== 'chat' && type !== 'normal') || !contents[content].isStored;
@@ -91,9 +109,8 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
   }
 }
 
-/** What clients have read that contradicts a fate.
- *  @param unread the ids of messages that a dead socket had accepted */
-function contradictionOf(world: World, message: Message, fate: Fate, unread: Set<string>): string | undefined {
+/** What clients have read that contradicts a fate. */
+function contradictionOf(world: World, message: Message, fate: Fate): string | undefined {
   const conditions = (world.bounces.get(message.id) ?? []).map(({ error }) => conditionOf(error.getChild('error')));
   const readings = readingsOf(world, message).filter(({ how }) => how !== 'archive');
   const live = readings.filter(({ how }) => how === 'live');
@@ -109,11 +126,13 @@ function contradictionOf(world: World, message: Message, fate: Fate, unread: Set
   if (fate.fate === 'delivered') {
     const isReturned = sessionsOf('returned').some((jid) => fate.routes?.includes(jid));
     const isRead = readings.some(({ session }) => isReturned || fate.routes?.includes(session.jid));
-    const mayBeUnread = fate.reason?.code === 'written' && unread.has(message.id);
-    return isRead || mayBeUnread ? undefined : `${fate.routes?.join(', ')} has not read it`;
+    const mayBeUnread = (): boolean => fate.reason?.code === 'written' && deadSocketOf(world, message.id) !== undefined;
+    return isRead || mayBeUnread() ? undefined : `${fate.routes?.join(', ')} has not read it`;
   }
   // A client that acknowledges may read a message and go before it has said so.
-  const certain = live.filter(({ session }) => session.counts === undefined).map(({ session }) => session.jid);
+  const certain = live
+    .filter((each) => each.session.counts === undefined && !brokenWriteOf(each))
+    .map(({ session }) => session.jid);
   const fromStore = sessionsOf('sent-from-store');
   const reader = certain.find((jid) => fate.fate !== 'stored' || !fromStore.includes(jid));
   return reader && `${reader} has read it`;
@@ -125,12 +144,15 @@ export const explanations: Theorem = {
   statement:
     'At rest each accepted message has one fate with a reason, or else is listed as waiting. The history has given '
     + 'cause for the reason, and the fate agrees with what clients have read, also in the condition of an error.',
-  exempt:
-    'a message that may be lost or repeated, after a crash, a failed link or a client sending it again, may have no '
-    + 'fate or several; its reasons still need a cause',
+  excuses: ['in-memory', 'link-down', 'store-refused', 'repeated'],
   spec: ['DESIGN D7', 'RFC 6121 §8.5'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const open = new Set<Message>();
+    const check = (message: Message, fault: string | false | undefined, isMissing = false): void =>
+      ledger.check(fault, () => {
+        const doubt = doubtOf(world, message);
+        return isMissing && doubt?.kind !== 'connection' ? lostIn(doubt) : citing('repeated', doubt);
+      });
     return {
       sent: (message) => void open.add(message),
       rested(phase) {
@@ -138,21 +160,22 @@ export const explanations: Theorem = {
         for (const message of open) {
           const isWaiting = waiting?.get(message.id)?.some((each) => isAbout(message, each)) === true;
           const hasEnded = endsOf(world, message).length > 0;
-          if (hasEnded || isInDoubt(world, message)) open.delete(message);
-          if (!message.isAccepted || isInDoubt(world, message)) continue;
-          check(isWaiting === hasEnded && `${describe(message)} ${hasEnded ? 'has a fate and waits' : 'is nowhere'}`);
+          const isOwed = message.acceptedAt !== undefined;
+          if (hasEnded || (isOwed && !isWaiting)) open.delete(message);
+          const fault = isWaiting === hasEnded && (hasEnded ? 'has a fate and waits' : 'is nowhere');
+          if (isOwed) check(message, fault && `${describe(message)} ${fault}`, !hasEnded);
         }
-        if (phase !== 'last login') return;
-        const unread = lostInSockets(world);
-        for (const message of world.messages.values()) {
+        for (const message of phase === 'last login' ? world.messages.values() : []) {
           const ends = endsOf(world, message);
-          const fates = ends.map(({ fate, reason }) => `${fate} (${reason?.code})`);
-          const said = `${describe(message)} is ${fates.join(', ')}`;
-          check(ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`);
           const [fate] = ends;
-          if (fate === undefined || isInDoubt(world, message)) continue;
-          const contradiction = contradictionOf(world, message, fate, unread);
-          check(ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`);
+          if (fate === undefined) continue;
+          const fates = ends.map((each) => `${each.fate} (${each.reason?.code})`);
+          const said = `${describe(message)} is ${fates.join(', ')}`;
+          ledger.check(
+            ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`,
+          );
+          const contradiction = contradictionOf(world, message, fate);
+          check(message, ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`);
         }
       },
     };

@@ -1,9 +1,13 @@
 /** T2: what a client reads when it becomes unavailable, leaves a room, or its stream ends. @module */
 import { GoodbyeJudge } from '../../../src/judges/goodbye.ts';
+import { lingerOf } from '../../../src/runtime/limits.ts';
+import { bounds } from '../bounds.ts';
 import type { Session } from '../client/session.ts';
-import { siteOf } from '../conditions.ts';
+import { citing } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
+import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 /** One judge for each session, which reads what the session reads. */
 function judgesOf(): (session: Session) => GoodbyeJudge {
@@ -12,42 +16,47 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
     judges.get(session) ?? (judges.set(session, new GoodbyeJudge(session.jid)).get(session) as GoodbyeJudge);
 }
 
-/** A room owes nothing where what it said may have been lost, or where the user doesn't want to hear it. */
-const isUnreliable = ({ conditions }: World, session: Session, room: string): boolean =>
-  !conditions.isKnown(session)
-  || (siteOf(room) !== siteOf(session.jid) && conditions.linksFailedUntil >= session.begunAt);
+/** Why a connection whose client keeps reading has ended before its goodbyes. */
+function excuseOfBreak(
+  { conditions, config, failures, loop }: World,
+  { name, jid, stream }: Session,
+): Excuse | undefined {
+  // A rest waits for a slow reader, so the server began to end this stream after the last one.
+  const { restedAt, isFlooded } = conditions;
+  const { wasSlow, releasedAt = loop.now } = stream;
+  if (wasSlow && (isFlooded || releasedAt - restedAt >= lingerOf(config.limits)))
+    return citing('slow-reader', { kind: 'connection', at: name, from: restedAt, until: releasedAt });
+  return citing('in-memory', failures.find(['crash'], [jid], stream.openedAt, releasedAt + 1));
+}
 
 export const goodbye: Theorem = {
   number: 'T2',
   name: 'nobody’s route closes before they have been told that they left',
   statement:
     'However its stream ends in order, a client that keeps reading reads its own unavailable presence, the goodbye of '
-    + 'each of its rooms, local or remote, and then the closing tag.',
-  exempt:
-    'a client that has stopped reading, or needs longer than `limits.lingerMs`; '
-    + 'a crash; a session that goes on without its stream. At a stop, a client that '
-    + 'may resume reads the goodbyes but no closing tag, at which it would forget its session; with '
-    + '`resumption.acrossRestarts` its session goes on',
+    + 'each of its rooms, local or remote, and then the closing tag. At a stop, a client that may resume reads the '
+    + 'goodbyes but no closing tag, at which it would forget its session.',
+  unless: 'the client has stopped reading; its session goes on without its stream',
+  excuses: ['slow-reader', 'in-memory'],
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const judgeOf = judgesOf();
     return {
       heard(session, heard) {
-        const { stream, counts, jid, begunAt } = session;
+        const { stream, counts, jid, name } = session;
         const judge = judgeOf(session);
-        if (heard === 'closing tag') return check(judge.closed());
+        if (heard === 'closing tag') return ledger.check(judge.closed()?.replace(jid, name));
         if (heard !== 'disconnected') {
           const fault = judge.read(heard);
-          return fault === undefined ? undefined : check(fault);
+          return fault === undefined ? undefined : ledger.check(fault.replace(jid, name));
         }
-        const isTooSlow = stream.wasSlow && (world.conditions.isFlooded || 'limits.lingerMs' in world.settings.config);
-        if (stream.hasClosingTag || stream.wasDeaf || isTooSlow || world.conditions.happened(['crash'], jid, begunAt))
-          return;
-        if (world.isSaved(session) && world.conditions.happened(['stop'], jid, stream.openedAt)) return;
+        const isStopped = world.failures.find(['stop'], [jid], stream.openedAt) !== undefined;
+        if (stream.hasClosingTag || stream.wasDeaf || (isStopped && world.isSaved(session))) return;
         const isResumable = counts?.id !== undefined;
-        if (isResumable && world.conditions.happened(['stop'], jid, begunAt)) check(judge.closed());
+        const excuse = (): Excuse | undefined => excuseOfBreak(world, session);
+        if (isResumable && isStopped) ledger.check(judge.closed()?.replace(jid, name), excuse);
         else if (!isResumable || stream.closedAt !== undefined)
-          check(`${jid} keeps reading, and its connection ends without the closing tag`);
+          ledger.check(`${name} keeps reading, and its connection ends without the closing tag`, excuse);
       },
     };
   },
@@ -59,20 +68,34 @@ export const echo: Theorem = {
   statement:
     'A client whose stream stays open reads each change of its own availability, and the goodbye of each room that '
     + 'it has left by directed or broadcast presence.',
-  exempt: 'after a failure of the store or of a link; an invisible client',
+  unless: 'the client has been invisible, and gets no echo',
+  excuses: VISIT_LOSSES,
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'XEP-0045 §7.14'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const judgeOf = judgesOf();
     return {
       heard: (session, heard) => void (typeof heard === 'string' || judgeOf(session).read(heard)),
       rested() {
-        for (const session of world.connected.filter((each) => world.conditions.isKnown(each))) {
-          const { jid, priority, wasInvisible } = session;
+        for (const session of world.connected) {
+          const { jid, name, priority, wasInvisible, presenceAt, enteredAt } = session;
           const { isAvailable, rooms } = judgeOf(session);
           const state = priority === undefined ? 'unavailable' : 'available';
-          check(!wasInvisible && isAvailable !== (priority !== undefined) && `${jid} is not told that it is ${state}`);
-          const left = rooms.find((room) => !session.rooms.has(room) && !isUnreliable(world, session, room));
-          check(left !== undefined && `${jid} is not told that it has left ${left}`);
+          if (!wasInvisible && presenceAt !== undefined) {
+            ledger.expect({
+              key: name,
+              parties: [jid],
+              fault: isAvailable !== (priority !== undefined) && `${name} is not told that it is ${state}`,
+              excuse: () => citing('store-refused', world.refusalOf(session)),
+            });
+          }
+          for (const room of [...enteredAt.keys()].filter((each) => !session.rooms.has(each))) {
+            ledger.expect({
+              key: `${name} ${room}`,
+              parties: [jid, room],
+              fault: rooms.includes(room) && `${name} is not told that it has left ${room}`,
+              excuse: () => excuseOfVisit(world, session, room),
+            });
+          }
         }
       },
     };
@@ -82,19 +105,22 @@ export const echo: Theorem = {
 export const boundedDrain: Theorem = {
   number: 'T2.e',
   name: 'a route drains for a bounded time',
-  statement: 'A client that closes its stream reads the closing tag within `drainTimeoutMs`, whatever its rooms do.',
-  exempt: 'a client that reads slowly or not at all; the time for which the store stalls',
+  statement:
+    'A client that closes its stream reads the closing tag within `drainTimeoutMs` and `drainSlackMs`, whatever its '
+    + 'rooms do. The time counts from the end of a stall of the store.',
+  unless: 'the client reads slowly or not at all; a flood or a lowered rate holds up what it sends',
+  excuses: [],
   spec: ['RFC 6120 §4.4', 'DESIGN D5'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const judged = new Set<Session>();
     const judge = (session: Session): void => {
       const { closedAt, wasDeaf, wasSlow, hasClosingTag, state } = session.stream;
       if (closedAt === undefined || wasDeaf || wasSlow || judged.has(session) || !world.conditions.isPrompt) return;
       const waitedMs = world.loop.now - Math.max(closedAt, world.conditions.diskStalledUntil);
-      const isLate = state !== 'over' && waitedMs > world.config.drainTimeoutMs + 3_000;
+      const isLate = state !== 'over' && waitedMs > world.config.drainTimeoutMs + bounds.drainSlackMs.value;
       if (hasClosingTag || isLate) {
         judged.add(session);
-        check(isLate && `${session.jid} has waited ${waitedMs} ms for the closing tag`);
+        ledger.check(isLate && `${session.name} has waited ${waitedMs} ms for the closing tag`);
       }
     };
     return {

@@ -3,8 +3,11 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { ToldJudge } from '../../../src/judges/told.ts';
 import { FORGED } from '../client/scripted-peers.ts';
 import type { Session } from '../client/session.ts';
+import { statusOf } from '../client/stanzas.ts';
 import { isOfRoom } from '../client/view.ts';
-
+import { citing, lostIn } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import { LOSSY, RESTARTS, siteOf } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -25,15 +28,14 @@ function isSubscribed({ rosters }: World, watcher: string, account: string): boo
 
 /** Whether a session must believe that another is available; undefined where it may or may not. */
 function mustBelieve(world: World, watcher: Session, subject: Session, disagreedAt: number): boolean | undefined {
-  const { conditions } = world;
+  const { blocks, conditions } = world;
   const pairs = [
     [watcher.account, subject.account],
     [subject.account, watcher.account],
   ] as const;
   if (disagreedAt >= watcher.begunAt) return undefined;
-  if (pairs.some(([owner, other]) => conditions.hasBlocked(owner, other, world.loop.now))) return false;
-  if (pairs.some(([owner, other]) => conditions.mayBlock(owner, other, Math.min(watcher.begunAt, subject.begunAt))))
-    return undefined;
+  if (pairs.some(([owner, other]) => blocks.hasBlocked(owner, other, world.loop.now))) return false;
+  if (blocks.mayPart(watcher.account, subject.account, world.loop.now)) return undefined;
   const isDirected = [...subject.directed].some((to) => bareOf(to) === watcher.account);
   const isShown = subject.priority !== undefined && !subject.isInvisible;
   if (!isShown) return isDirected ? undefined : false;
@@ -43,35 +45,60 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
   return subscribed && isListening && !subject.everDirected.has(watcher.account) ? true : undefined;
 }
 
+/** The failure that has kept a watcher from the truth about a resource.
+ *  @param since when the truth was last known to it, or was last sent to it */
+function excuseOfBelief(world: World, watcher: Session, jid: string, since: number): Excuse | undefined {
+  const { failures } = world;
+  const parties = [watcher.jid, jid];
+  const subject = world.sessions.findLast((session) => session.jid === jid);
+  const isRemote = siteOf(jid) !== siteOf(watcher.jid);
+  const refusal =
+    failures.find(['store'], parties, since) ?? world.refusalOf(watcher) ?? (subject && world.refusalOf(subject));
+  return (
+    citing('link-down', failures.find(['limits'], parties, since))
+    ?? citing('stale-presence', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
+    ?? citing('store-refused', refusal)
+  );
+}
+
 export const beliefs: Theorem = {
   number: 'T6',
   name: 'what is believed of presence is the truth',
   statement:
-    'At rest an available client believes in the available resources of its own account and of its subscriptions, in '
-    + 'no resource that has gone, is invisible or is blocked, and in no other that has not told it directly.',
-  exempt: 'an inactive client; sessions that have lived through a failure of the store, or of a link between them',
+    'At rest an available client believes in the available resources of its own account and of its subscriptions, and '
+    + 'has the last status of each. It believes in no resource that has gone, is invisible or is blocked, and in no '
+    + 'other that has not told it directly.',
+  unless: 'the client is inactive; the two rosters disagree; a privacy list is active between the two',
+  excuses: ['store-refused', 'link-down', 'stale-presence'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const judgeOf = judgesOf();
     /** The sessions that have read their own available presence. */
     const listening = new Set<Session>();
     /** By watcher and account: the first rest at which their rosters were not found to disagree any more. */
     const disagreedAt = new Map<string, number>();
+    /** By watcher and resource: what its last available presence said. */
+    const statuses = new Map<string, string>();
     const judge = (watcher: Session, connected: readonly Session[]): void => {
       const { believed } = judgeOf(watcher);
-      const isSure = (jid: string): boolean =>
-        !isOfRoom(jid) && world.conditions.isReliable(jid, watcher.jid, watcher.begunAt);
-      for (const subject of connected.filter((each) => each !== watcher && isSure(each.jid))) {
-        const must = world.conditions.isKnown(subject)
-          ? mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${subject.account}`) ?? -1)
-          : undefined;
-        const verb = must ? 'does not know' : 'believes wrongly';
-        if (must !== undefined)
-          check(must !== believed.includes(subject.jid) && `${watcher.jid} ${verb} that ${subject.jid} is available`);
+      const expect = (jid: string, fault: string | false, toldAt = -Infinity): void =>
+        ledger.expect({
+          key: `${watcher.name} ${jid}`,
+          parties: [watcher.jid, jid],
+          fault: fault && `${watcher.name} ${fault}`,
+          excuse: (metAt) => excuseOfBelief(world, watcher, jid, Math.max(metAt, toldAt, watcher.begunAt)),
+        });
+      for (const subject of connected.filter((each) => each !== watcher)) {
+        const { jid, account, name, status, presenceAt } = subject;
+        const must = mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${account}`) ?? -1);
+        const isOld = statuses.get(`${watcher.name} ${jid}`) !== status;
+        if (must === false) expect(jid, believed.includes(jid) && `believes wrongly that ${name} is available`);
+        else if (must && !believed.includes(jid)) expect(jid, `does not know that ${name} is available`, presenceAt);
+        else if (must) expect(jid, isOld && `has an old status of ${name}`, presenceAt);
       }
-      for (const jid of believed.filter(isSure)) {
+      for (const jid of believed.filter((each) => !isOfRoom(each))) {
         const isThere = world.sessions.some((session) => session.jid === jid && !world.hasEnded(session));
-        check(!isThere && `${watcher.jid} believes in ${jid}, which has gone`);
+        if (!isThere) expect(jid, `believes in ${jid}, which has gone`);
       }
     };
     return {
@@ -81,7 +108,8 @@ export const beliefs: Theorem = {
         const { from = '', type } = heard.attrs;
         judge.read(heard);
         // The server doesn't know the resources of a blocked user elsewhere, and says of the bare JID that it has gone.
-        const isBlocked = type === 'unavailable' && world.conditions.mayBlock(session.account, from, 0);
+        const isBlocked = type === 'unavailable' && world.blocks.mayBlock(session.account, from, session.begunAt);
+        if (heard.name === 'presence' && type === undefined) statuses.set(`${session.name} ${from}`, statusOf(heard));
         for (const jid of isBlocked ? judge.believed.filter((each) => bareOf(each) === from) : []) {
           judge.readPresence({ from: jid, to: session.jid, type });
         }
@@ -107,22 +135,27 @@ export const toldOnce: Theorem = {
   number: 'T6',
   name: 'nobody is told twice that a resource has gone',
   statement: 'Between two unavailable presences of a resource or an occupant, a client reads an available one.',
-  exempt:
-    'directed presence and answers to probes; blocking; invisible clients; after a failure of the store or a link',
+  unless: 'it is directed presence, or answers a probe; one of the two blocks the other; the client has been invisible',
+  excuses: ['store-refused', 'repeated'],
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const judgeOf = judgesOf();
+    /** By reader and resource: the rest before its last unavailable presence. */
+    const toldAfter = new Map<string, number>();
     return {
       heard(session, heard) {
         if (typeof heard === 'string' || heard.name !== 'presence') return;
-        const { conditions } = world;
         const { from = '', type, id } = heard.attrs;
         const fault = judgeOf(session).read(heard);
-        if (type !== 'unavailable' || id === 'directed' || session.wasInvisible) return;
-        const isBlocked =
-          conditions.mayBlock(session.account, bareOf(from), 0)
-          || conditions.mayBlock(bareOf(from), session.account, 0);
-        check(!isBlocked && conditions.isReliable(from, session.jid, session.begunAt) && fault);
+        if (type !== 'unavailable') return;
+        const since = toldAfter.get(`${session.name} ${from}`) ?? session.begunAt;
+        toldAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
+        if (id === 'directed' || session.wasInvisible || world.blocks.mayPart(session.account, bareOf(from), since))
+          return;
+        ledger.check(fault?.replace(session.jid, session.name), () => {
+          const failure = world.failures.find(LOSSY, [from, session.jid], since);
+          return failure?.kind === 'store' ? lostIn(failure) : citing('repeated', failure);
+        });
       },
     };
   },
@@ -134,9 +167,10 @@ export const strangers: Theorem = {
   statement:
     'Presence of a resource is read only by its own account, by users whose subscription it has approved, and by '
     + 'those whom it has told directly. Only these may send it requests.',
-  exempt: 'members of shared groups; requests where `strangersMayAsk` is set; T6 judges subscriptions that have ended',
+  unless: 'there are shared groups; for requests, `strangersMayAsk` is set. T6 judges subscriptions that have ended',
+  excuses: [],
   spec: ['RFC 6121 §11', 'RFC 6121 §4.3.2', 'RFC 6121 §8.5.3.1'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const mayKnow = (watcher: string, jid: string): boolean =>
       watcher === bareOf(jid)
       || world.conditions.approvals.has(`${bareOf(jid)} ${watcher}`)
@@ -148,10 +182,10 @@ export const strangers: Theorem = {
         if (typeof heard === 'string' || !isOfResource || world.conditions.hasGroups) return;
         if (heard.name === 'presence' && (type === undefined || type === 'unavailable')) {
           // A user's own server says of whom the user blocks that they have gone.
-          const isOwnWord = type === 'unavailable' && world.conditions.mayBlock(session.account, bareOf(from), 0);
-          check(!isOwnWord && !mayKnow(session.account, from) && `${session.jid} reads presence of ${from}`);
+          const isOwnWord = type === 'unavailable' && world.blocks.mayBlock(session.account, bareOf(from), 0);
+          ledger.check(!isOwnWord && !mayKnow(session.account, from) && `${session.jid} reads presence of ${from}`);
         } else if (heard.name === 'iq' && type === 'get' && world.config.strangersMayAsk !== true) {
-          check(!mayKnow(bareOf(from), session.jid) && `${session.jid} reads a request of the stranger ${from}`);
+          ledger.check(!mayKnow(bareOf(from), session.jid) && `${session.jid} reads a request of the stranger ${from}`);
         }
       },
     };
@@ -164,32 +198,32 @@ export const blocking: Theorem = {
   statement:
     'No client reads a message that was sent while one of the two accounts blocked the other. A session that begins '
     + 'during a block reads no stored message of the blocked sender.',
-  exempt: 'accounts that use privacy lists; an account that was removed',
+  unless: 'a session of the owner has an active privacy list, which takes the place of the block list',
+  excuses: [],
   spec: ['XEP-0191 §3.3'],
-  judge: (world, check) => {
-    const { conditions } = world;
+  judge: (world, ledger) => {
+    const { blocks } = world;
     const blocked = new Set<string>();
     return {
       sent({ id, from, to, sentAt, target }) {
         const [a, b] = [from.account, bareOf(to)];
-        if (target === 'account' && (conditions.hasBlocked(a, b, sentAt) || conditions.hasBlocked(b, a, sentAt)))
+        if (target === 'account' && (blocks.hasBlocked(a, b, sentAt) || blocks.hasBlocked(b, a, sentAt)))
           blocked.add(id);
       },
       heard(session, heard) {
         if (typeof heard === 'string' || heard.name !== 'message' || heard.attrs.type === 'error') return;
         const message = world.messages.get(heard.attrs.id ?? '');
         if (message?.target !== 'account' || session.account !== bareOf(message.to)) return;
-        const isBlocked = conditions.hasBlocked(session.account, message.from.account, session.begunAt);
-        if (isBlocked) check(`${session.jid} reads ${describe(message)}, whose sender has been blocked since`);
+        const isBlocked = blocks.hasBlocked(session.account, message.from.account, session.begunAt);
+        if (isBlocked) ledger.check(`${session.jid} reads ${describe(message)}, whose sender has been blocked since`);
       },
       rested() {
         for (const message of [...blocked].flatMap((id) => world.messages.get(id) ?? [])) {
           const { id, from, to, sentAt } = message;
           const isStill =
-            conditions.hasBlocked(from.account, bareOf(to), sentAt)
-            || conditions.hasBlocked(bareOf(to), from.account, sentAt);
+            blocks.hasBlocked(from.account, bareOf(to), sentAt) || blocks.hasBlocked(bareOf(to), from.account, sentAt);
           const reader = world.readings.get(id)?.find(({ session }) => session.account === bareOf(to))?.session;
-          if (isStill) check(reader && `${reader.jid} reads ${describe(message)}, which is blocked`);
+          if (isStill) ledger.check(reader && `${reader.jid} reads ${describe(message)}, which is blocked`);
         }
       },
     };
@@ -200,12 +234,12 @@ export const authenticity: Theorem = {
   number: 'T5',
   name: 'nobody speaks for an address that is not theirs',
   statement: 'No client reads what an unauthenticated client, server or component has sent in somebody else’s name.',
-  exempt: 'nothing',
+  excuses: [],
   spec: ['RFC 6120 §8.1.2', 'RFC 6120 §13.7.2', 'XEP-0220 §2.2', 'XEP-0114 §3'],
-  judge: (_world, check) => ({
+  judge: (_world, ledger) => ({
     heard(session, heard) {
       if (typeof heard === 'string' || heard.name !== 'message') return;
-      check(heard.attrs.id === FORGED && `${session.jid} reads a forged message from ${heard.attrs.from}`);
+      ledger.check(heard.attrs.id === FORGED && `${session.jid} reads a forged message from ${heard.attrs.from}`);
     },
   }),
 };

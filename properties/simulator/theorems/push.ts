@@ -2,17 +2,21 @@
  *  notifications, and each text begins with its message's `id`, so a notification names its cause. @module */
 import { defaultDelays } from '../../../src/core/config.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import { bounds } from '../bounds.ts';
 import type { Device, Login } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
+import { LOSSES, citing, lostIn } from '../excuses.ts';
+import { DISTURBING } from '../failures.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
-import { AFTERMATH_MS, hasCause } from './sessions.ts';
+import { excuseOfEnd, hasCause } from './sessions.ts';
+import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
-/** For late timers, and the way to the service. */
-const SLACK_MS = 1_000;
+const SLACK_MS = bounds.timerSlackMs.value;
 
 /** Whether a person would want to be woken for a message. */
 const isWorthwhile = ({ type, content, target, from, to }: Message): boolean =>
@@ -22,16 +26,15 @@ const isWorthwhile = ({ type, content, target, from, to }: Message): boolean =>
 const loginsOf = ({ logins }: World, { account, name }: Device): Login[] =>
   logins.filter((login) => login.account === account && login.device === name);
 
-/** Whether nothing but the device's own state decides what becomes of a message for it. */
-function isUndisturbed(world: World, { account }: Device, { from, to, sentAt }: Message): boolean {
-  const { conditions } = world;
-  const addresses = [from.jid, to, account];
-  return (
-    world.conditions.isWithinLimits
-    && world.conditions.isPrompt
-    && addresses.every((jid) => conditions.isReliable(jid, to, sentAt) && !hasCause(world, jid, sentAt))
-    && (world.conditions.areLinksSound || addresses.every((jid) => world.siteOf(jid) === world.siteOf(to)))
-  );
+/** Whether no limit and no change of an account decides what becomes of a message for a device. */
+function isUnrestricted(world: World, { account }: Device, { from, sentAt }: Message): boolean {
+  const { isWithinLimits, isPrompt } = world.conditions;
+  return isWithinLimits && isPrompt && [from.jid, account].every((jid) => !hasCause(world, jid, sentAt));
+}
+
+/** The failure that has touched a message on its way to a device. */
+function disturbanceOf(world: World, { account }: Device, { from, to, sentAt }: Message): Failure | undefined {
+  return world.failures.during(DISTURBING, [from.jid, to, account], sentAt);
 }
 
 /** Whether a message is sure to be sent towards a device, or kept where the device can fetch it. */
@@ -44,9 +47,7 @@ function isFor(world: World, device: Device, message: Message, isAbsent: boolean
     const isReflected = world.readings.get(id)?.some(({ session }) => session === from) === true;
     const isSeen = from.view.rooms.get(to)?.occupants.has(nick) === true;
     const isInside = device.sessions.at(-1)?.rooms.has(to) === true;
-    const { conditions } = world;
-    const isKnown =
-      conditions.isUnchanged(account) && conditions.linksFailedUntil < 0 && !conditions.happened(['crash'], to, 0);
+    const isKnown = world.conditions.isUnchanged(account);
     return isReflected && isSeen && isInside && isKnown && from.account !== account && from.isActive;
   }
   if (target !== 'account' || bareOf(to) !== account || !contents[content].isStored) return false;
@@ -71,16 +72,13 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
   const session = device.sessions.at(-1);
   if (registration.state !== 'on' || registration.changedAt > restedAt || session === undefined) return undefined;
   // A removal or a new password ends a registration, also one that has raced with it.
-  if (conditions.happened(['removal', 'password'], account, registration.changedAt - AFTERMATH_MS)) return undefined;
+  if (conditions.happened(['removal', 'password'], account, registration.changedAt)) return undefined;
   const isAbsent = logins.every(({ stream }) => (stream.releasedAt ?? Infinity) <= restedAt);
   const isFrozen =
     session.counts?.isEnabled === true
     && logins.at(-1)?.stream === session.stream
     && (session.stream.deafSince ?? Infinity) <= message.sentAt;
-  const isFiltered =
-    conditions.withLists.has(account)
-    || conditions.mayBlock(account, message.from.account, message.sentAt)
-    || conditions.mayBlock(message.from.account, account, message.sentAt);
+  const isFiltered = world.blocks.mayPart(account, message.from.account, message.sentAt);
   if (!(isAbsent || isFrozen) || isFiltered || !isFor(world, device, message, isAbsent)) return undefined;
   const waitMs = isAbsent || message.content === 'call' ? 0 : defaultDelays.pushDelay + SLACK_MS;
   return { device, message, until: loop.now + waitMs, isAbsent };
@@ -98,9 +96,10 @@ export const woken: Theorem = {
   statement:
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it.',
-  exempt: 'messages that race with a change or a fault; a blocked sender; limits below the defaults',
+  unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
+  excuses: [...new Set([...LOSSES, ...VISIT_LOSSES])],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const sent: Message[] = [];
     const notifications: Notification[] = [];
     let dues: Due[] = [];
@@ -117,19 +116,22 @@ export const woken: Theorem = {
         || registration.changedAt >= sentAt
         || loginsOf(world, device).some(({ begunAt }) => begunAt >= sentAt && begunAt <= until)
         || (world.pushServiceOf(account)?.readySince ?? Infinity) > sentAt
-        || !isUndisturbed(world, device, message);
+        || !isUnrestricted(world, device, message);
       if (isExempt) return;
       const isWoken = notifications.some((each) => {
         const isInTime = each.at >= sentAt && each.at <= until;
         return each.node === registration.node && isInTime && (!isAbsent || isAbout(each, message));
       });
-      check(!isWoken && `${registration.node} is not woken for ${describe(message)}`);
+      ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
+        const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
+        return lostIn(disturbanceOf(world, device, message)) ?? (visitor && excuseOfVisit(world, visitor, message.to));
+      });
     };
     return {
       sent: (message) => void (isWorthwhile(message) && sent.push(message)),
       notified: (notification) => void notifications.push(notification),
       rested() {
-        for (const message of sent.splice(0).filter(({ isAccepted }) => isAccepted)) {
+        for (const message of sent.splice(0).filter(({ acceptedAt }) => acceptedAt !== undefined)) {
           dues.push(...world.devices.flatMap((device) => dueTo(world, device, message) ?? []));
         }
         dues.filter(({ until }) => until <= world.loop.now).forEach(judge);
@@ -143,9 +145,10 @@ export const lasting: Theorem = {
   number: 'T16',
   name: 'a sleeping device keeps its session',
   statement: 'A device with push can resume its session for `resumption.pushSeconds`, whatever is said in its rooms.',
-  exempt: 'a message for its account; more than 256 KiB from its rooms; as for T9',
+  unless: 'a message for its account waits; its rooms say more than 256 KiB; as for T9',
+  excuses: ['in-memory', 'store-refused'],
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     /** By account: when something came for it that was not said in a room. */
     const writtenAt = new Map<string, number>();
     return {
@@ -162,13 +165,19 @@ export const lasting: Theorem = {
         const since = world.readUntil.get(resuming) ?? -Infinity;
         const deafSince = resuming.stream.deafSince ?? loop.now;
         const awayMs = loop.now - deafSince;
-        const isQuiet = (writtenAt.get(account) ?? -1) < since && registration.changedAt <= deafSince;
-        const isSound =
-          world.conditions.isWithinLimits && conditions.diskFailedUntil < 0 && conditions.linksFailedUntil < 0;
-        const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.begunAt);
-        if (!isQuiet || !isSound || isEnded || conditions.hasChatter || conditions.isInDoubt(account)) return;
+        const isUnread = ({ id, to }: Message): boolean =>
+          bareOf(to) === account
+          && !world.readings.get(id)?.some((each) => each.session.account === account && each.at <= since);
+        const isWaiting = [...world.messages.values()].some((each) => isUnread(each) && !world.bounces.has(each.id));
+        const isQuiet = !isWaiting && (writtenAt.get(account) ?? -1) < since && registration.changedAt <= deafSince;
+        const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.stream.openedAt);
+        if (!isQuiet || !conditions.isWithinLimits || isEnded || conditions.hasChatter || conditions.isInDoubt(account))
+          return;
         if (awayMs < world.resumptionMs || awayMs > world.pushResumptionMs - SLACK_MS) return;
-        check(session !== resuming && `${resuming.jid} has push, and can't resume its session after ${awayMs} ms`);
+        ledger.check(
+          session !== resuming && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`,
+          () => excuseOfEnd(world, resuming),
+        );
       },
     };
   },
@@ -180,9 +189,9 @@ function isAwake(world: World, device: Device, message: Message): boolean {
   const login = loginsOf(world, device).at(-1);
   if (session === undefined || login?.stream !== session.stream || !world.connected.includes(session)) return false;
   const { wasDeaf, wasSlow } = session.stream;
-  const isSettled = world.rests.some((at) => at > login.begunAt && at <= message.sentAt);
+  const isSettled = world.failures.rests.some((at) => at > login.begunAt && at <= message.sentAt);
   const isPrompt = !wasDeaf && !wasSlow && world.conditions.diskStalledUntil < message.sentAt;
-  return isSettled && isPrompt && isUndisturbed(world, device, message);
+  return isSettled && isPrompt && isUnrestricted(world, device, message);
 }
 
 export const notWoken: Theorem = {
@@ -192,35 +201,44 @@ export const notWoken: Theorem = {
     'Each notification is for text, an invitation or a call from somebody else, and is the device’s only one for it. '
     + 'A device that reads and acknowledges is woken for calls only. One that has disabled push, or whose password has '
     + 'been changed by somebody else, is not woken at all.',
-  exempt: 'after a crash, or a failure of the store or of a link, a notification may be repeated like its message',
+  unless: 'for a repetition or a device that is awake, limits are lowered or flooded',
+  excuses: ['repeated'],
   spec: ['XEP-0357 §6', 'XEP-0357 §7', 'XEP-0357 §9'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
     const causes = new Map(world.devices.map((device) => [device, new Set<Message>()]));
-    const faultOf = (device: Device, notification: Notification): string | false => {
+    /** @returns what is wrong, and the messages whose repetition would explain it */
+    const faultOf = (device: Device, notification: Notification): [fault: string | false, ...Message[]] => {
       const { state, changedAt } = device.registration;
-      if (state === 'off' && changedAt <= world.conditions.restedAt) return 'though it has no registration';
+      if (state === 'off' && changedAt <= world.conditions.restedAt) return ['though it has no registration'];
       const named = world.messages.get(notification.text.split(' ')[0] ?? '');
-      // Rooms, gateways and the operator send messages of their own.
-      if (named === undefined && !world.accounts.includes(bareOf(notification.sender))) return false;
+      // Rooms, gateways and programs send messages of their own.
+      if (named === undefined && !world.accounts.includes(bareOf(notification.sender))) return [false];
+      if (world.submissions.has(notification.text.split(' ')[0] ?? '')) return [false];
       const used = causes.get(device) as Set<Message>;
       const candidates = (named === undefined ? [...world.messages.values()] : [named]).filter((message) => {
         const isOwn = message.target !== 'account' || bareOf(message.to) === device.account;
         return isOwn && isWorthwhile(message) && isAbout(notification, message);
       });
-      if (candidates.length === 0) return `for ${named ? describe(named) : `something from ${notification.sender}`}`;
+      if (candidates.length === 0) return [`for ${named ? describe(named) : `something from ${notification.sender}`}`];
       const cause = candidates.find((message) => !used.has(message));
       if (cause === undefined) {
-        const isSure = candidates.every((message) => isUndisturbed(world, device, message));
-        return isSure && `twice for ${describe(candidates[0] as Message)}`;
+        const isSure = candidates.every((message) => isUnrestricted(world, device, message));
+        return [isSure && `twice for ${describe(candidates[0] as Message)}`, ...candidates];
       }
       used.add(cause);
-      return named !== undefined && isAwake(world, device, named) && `for ${describe(named)}, though it is awake`;
+      return [
+        named !== undefined && isAwake(world, device, named) && `for ${describe(named)}, though it is awake`,
+        cause,
+      ];
     };
     return {
       notified(notification) {
         const device = world.devices.find(({ registration }) => registration.node === notification.node);
-        const fault = device === undefined ? 'though there is no such device' : faultOf(device, notification);
-        check(fault && `${notification.node} is woken ${fault}`);
+        if (device === undefined) return ledger.check(`${notification.node} is woken, though there is no such device`);
+        const [fault, ...messages] = faultOf(device, notification);
+        ledger.check(fault && `${notification.node} is woken ${fault}`, () =>
+          citing('repeated', messages.flatMap((message) => disturbanceOf(world, device, message) ?? [])[0]),
+        );
       },
     };
   },

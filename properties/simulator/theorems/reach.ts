@@ -5,7 +5,8 @@ import { dueTo, reachFault } from '../../../src/judges/reach.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import type { Judge } from '../judge.ts';
-import type { Check, Theorem } from '../theorem.ts';
+import type { Obligations } from '../obligations.ts';
+import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe, isSteady, readersOf } from './messages.ts';
 
@@ -28,14 +29,15 @@ export const reach: Theorem = {
   statement:
     'A message to a user with a connected resource that has not opted out is read at once by a client of that user; '
     + 'one to a connected full JID by that client.',
-  exempt: 'messages that race with a change or a fault, which T3 judges; chat states for an inactive client',
+  unless: 'it races with a change or a failure, so that T3 judges it; it is a chat state for an inactive client',
+  excuses: [],
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3'],
-  judge: (world, check) =>
+  judge: (world, ledger) =>
     eachSteady(world, (message) => {
       if (mayWait(world, message)) return;
       const readers = readersOf(world, message).map(({ jid }) => jid);
       const fault = reachFault(message, world.connected, readers);
-      if (fault !== undefined || dueTo(message, world.connected).length > 0) check(fault);
+      if (fault !== undefined || dueTo(message, world.connected).length > 0) ledger.check(fault);
     }),
 };
 
@@ -60,32 +62,33 @@ export const choice: Theorem = {
   statement:
     'A message to a bare JID is read by the available resources with the highest priority, or by all connected ones '
     + 'where none is available, and by no others.',
-  exempt: 'as for T1.a',
+  unless: 'as for T1.a',
+  excuses: [],
   spec: ['RFC 6121 §8.5.2.1.1', 'DESIGN D3'],
-  judge: (world, check) =>
+  judge: (world, ledger) =>
     eachSteady(world, (message) => {
       if (mayWait(world, message)) return;
       const [chosen, readers] = [namesOf(chosenFor(message, world.connected)), namesOf(readersOf(world, message))];
-      check(chosen !== readers && `${describe(message)} is for ${chosen}, and is read by ${readers}`);
+      ledger.check(chosen !== readers && `${describe(message)} is for ${chosen}, and is read by ${readers}`);
     }),
 };
 
-function judgeCopies(world: World, check: Check, message: Message): void {
+function judgeCopies(world: World, ledger: Obligations, message: Message): void {
   const { from, to, type, content, id } = message;
   const readings = world.readings.get(id) ?? [];
   const isSelf = from.account === bareOf(to);
   if (type !== 'chat' || isSelf || world.bounces.has(id) || !world.conditions.isSteady(from.account)) return;
   for (const session of world.connected) {
     const isConcerned = session !== from && (session.account === from.account || session.account === bareOf(to));
-    const isSure = world.conditions.isKnown(session) && !world.conditions.withLists.has(session.account);
+    const isSure = !world.blocks.hasActiveList(session.account, world.conditions.restedAt);
     if (!isConcerned || !isSure || (!contents[content].isStored && readersOf(world, message).length === 0)) continue;
     const own = readings.filter((reading) => reading.session === session);
     const isDue = session.hasCarbons && contents[content].isCopied && !own.some(({ how }) => how === 'live');
     const copies = own.filter(({ how }) => how === 'sent' || how === 'received').length;
-    check(
+    ledger.check(
       copies !== Number(isDue)
         && !mayWait(world, message)
-        && `${session.jid} has ${copies} copies of ${describe(message)}`,
+        && `${session.name} has ${copies} copies of ${describe(message)}`,
     );
   }
 }
@@ -95,7 +98,8 @@ export const copies: Theorem = {
   name: 'each device that wants copies has one',
   statement:
     'A client that has enabled carbons, and neither sends nor gets a chat message of its user, reads one copy.',
-  exempt: 'as for T1.a',
+  unless: 'as for T1.a',
+  excuses: [],
   spec: ['XEP-0280 §6'],
-  judge: (world, check) => eachSteady(world, (message) => judgeCopies(world, check, message)),
+  judge: (world, ledger) => eachSteady(world, (message) => judgeCopies(world, ledger, message)),
 };

@@ -3,9 +3,13 @@
 import type { SubscriptionState } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../../src/core/store/store.ts';
 import type { Message, Session } from '../client/session.ts';
+import { citing, lostIn } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import { LOSSY } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe, readersOf } from './messages.ts';
+import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 /** What an item shows of each state: `subscription`, and `ask` (RFC 6121 §2.1.2). */
 const shown: Readonly<Record<SubscriptionState, readonly [subscription: string, ask: string]>> = {
@@ -28,15 +32,16 @@ export const rosters: Theorem = {
   name: 'every client has the roster that is stored',
   statement:
     'At rest the roster of each interested client, fetched or cached, with all pushes since, is the stored one.',
-  exempt: 'shared groups, which are not stored',
+  unless: 'there are shared groups, which are not stored',
+  excuses: [],
   spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6.3'],
-  judge: (world, check) => ({
+  judge: (world, ledger) => ({
     rested() {
       for (const { jid, account, view } of world.conditions.hasGroups ? [] : world.connected) {
         if (!view.isInterested) continue;
         const records = [...(world.rosters.get(account)?.values() ?? [])].filter(({ listed }) => listed);
         const [stored, seen] = [records.map(textOf).sort().join('; '), [...view.roster.values()].sort().join('; ')];
-        check(stored !== seen && `the roster of ${jid} is [${seen}], and [${stored}] is stored`);
+        ledger.check(stored !== seen && `the roster of ${jid} is [${seen}], and [${stored}] is stored`);
       }
     },
   }),
@@ -45,31 +50,47 @@ export const rosters: Theorem = {
 const occupantsOf = ({ connected }: World, room: string): Session[] =>
   connected.filter(({ view }) => view.rooms.get(room)?.nick !== undefined);
 
-/** Whether no stanza of a room can have been lost, and every client has read all of them. */
-function isSettled(world: World): boolean {
-  const { conditions } = world;
-  return Math.max(conditions.linksFailedUntil, conditions.diskFailedUntil) < 0 && world.conditions.areLinksSound;
+/** Why an occupant may be wrong about a nickname: a failure has touched its own visit, or that of somebody who has had
+ *  the nickname. */
+function excuseOfNick(world: World, watcher: Session, room: string, nick: string): Excuse | undefined {
+  const bearers = world.sessions.filter(({ nicks }) => nicks.has(`${room}/${nick}`));
+  return [watcher, ...bearers].flatMap((session) => excuseOfVisit(world, session, room) ?? [])[0];
 }
 
 export const occupants: Theorem = {
   number: 'T6',
   name: 'the occupants of a room are those who believe to be in it',
-  statement: 'At rest each occupant of a room sees there exactly those who believe to be there.',
-  exempt: 'an inactive client; after a failure, until everybody has entered anew and has said something',
+  statement:
+    'At rest each occupant of a room sees there exactly those who believe to be there. Once everybody has entered anew '
+    + 'and has said something, only lowered limits of links excuse a difference.',
+  unless: 'the occupant is inactive; the other one does not read',
+  excuses: VISIT_LOSSES,
   spec: ['XEP-0045 §7.2.2', 'XEP-0045 §7.14'],
-  judge: (world, check) => ({
+  judge: (world, ledger) => ({
     rested(phase) {
-      if (
-        world.unresponsive.length > 0
-        || !(isSettled(world) || (phase === 'last login' && world.conditions.areLinksSound))
-      )
-        return;
-      for (const room of new Set(world.connected.flatMap(({ view }) => [...view.rooms.keys()]))) {
+      const { conditions, connected, sessions, loop } = world;
+      for (const room of new Set(connected.flatMap(({ view }) => [...view.rooms.keys()]))) {
         const there = occupantsOf(world, room);
-        const nicks = [...new Set(there.map(({ view }) => view.rooms.get(room)?.nick))].sort().join(', ');
-        for (const { jid, view } of there.filter(({ isActive }) => isActive)) {
-          const seen = [...(view.rooms.get(room)?.occupants ?? [])].sort().join(', ');
-          check(seen !== nicks && `${jid} sees [${seen}] in ${room}, and [${nicks}] believe to be there`);
+        const truth = new Set(there.flatMap(({ view }) => view.rooms.get(room)?.nick ?? []));
+        const isInDoubt = (nick: string): boolean =>
+          sessions.some(
+            ({ nicks, account }) => nicks.has(`${room}/${nick}`) && !conditions.isResponsive(account, loop.now),
+          );
+        for (const watcher of there.filter(({ isActive }) => isActive)) {
+          const seen = watcher.view.rooms.get(room)?.occupants ?? new Set<string>();
+          for (const nick of new Set([...truth, ...seen])) {
+            const fault = !truth.has(nick) ? `sees the ghost ${nick}` : !seen.has(nick) && `does not see ${nick}`;
+            if (fault && isInDoubt(nick)) continue;
+            ledger.expect({
+              key: `${watcher.name} ${room}/${nick}`,
+              parties: [room, ...world.accounts],
+              fault: fault && `${watcher.name} ${fault} in ${room}`,
+              excuse() {
+                const excuse = excuseOfNick(world, watcher, room, nick);
+                return phase === 'last login' && conditions.areLinksSound ? undefined : excuse;
+              },
+            });
+          }
         }
       }
     },
@@ -79,37 +100,47 @@ export const occupants: Theorem = {
 export const roomMessages: Theorem = {
   number: 'T4',
   name: 'what is said in a room comes to all, in one order',
-  statement: 'Each occupant reads what is said while it is in a room, and all read two messages in the same order.',
-  exempt: 'after a failure of the store or of a link',
+  statement:
+    'Each occupant reads what is said while it is in a room, and all first read two messages in the same order.',
+  unless: 'the occupant changes meanwhile, or does not read',
+  excuses: [...VISIT_LOSSES, 'in-memory', 'repeated'],
   spec: ['XEP-0045 §7.4', 'RFC 6120 §10.1'],
-  judge: (world, check) => {
+  judge: (world, ledger) => {
+    const { conditions, failures } = world;
     const said: Message[] = [];
-    const lastRead = new Map<Session, Map<string, string>>();
+    const lastRead = new Map<string, Message>();
     const successions = new Set<string>();
+    const judgeReach = (message: Message, session: Session): void => {
+      const { to, sentAt } = message;
+      ledger.owe({
+        parties: [session.jid, to],
+        fault: () =>
+          !readersOf(world, message).includes(session) && `${session.name} does not read ${describe(message)}`,
+        isWaived: () => !occupantsOf(world, to).includes(session),
+        excuse: () => lostIn(failures.during(LOSSY, [session.jid, to], sentAt)) ?? excuseOfVisit(world, session, to),
+      });
+    };
     return {
       sent: (message) => void (message.target === 'room' && said.push(message)),
       heard(session, heard) {
         const message = typeof heard === 'string' ? undefined : world.messages.get(heard.attrs.id ?? '');
         if (typeof heard === 'string' || message?.target !== 'room' || heard.attrs.type === 'error') return;
-        const last = lastRead.get(session) ?? new Map<string, string>();
-        const before = last.get(message.to);
-        lastRead.set(session, last.set(message.to, message.id));
-        if (before === undefined || before === message.id || !isSettled(world)) return;
-        successions.add(`${before} ${message.id}`);
-        check(
-          successions.has(`${message.id} ${before}`)
-            && `occupants read ${before} and ${message.id} in different orders`,
+        if (readersOf(world, message).filter((each) => each === session).length > 1) return;
+        const before = lastRead.get(`${session.name} ${message.to}`);
+        lastRead.set(`${session.name} ${message.to}`, message);
+        if (before === undefined) return;
+        successions.add(`${before.id} ${message.id}`);
+        ledger.check(
+          successions.has(`${message.id} ${before.id}`)
+            && `occupants read ${before.id} and ${message.id} in different orders`,
+          () => citing('repeated', failures.during(LOSSY, [message.from.jid, message.to], message.sentAt)),
         );
       },
       rested() {
         for (const message of said.splice(0)) {
-          const readers = readersOf(world, message);
-          if (readers.length === 0 || message.sentAt < world.conditions.restedAt || !isSettled(world)) continue;
-          for (const session of occupantsOf(world, message.to).filter(({ account }) =>
-            world.conditions.isSteady(account),
-          )) {
-            check(!readers.includes(session) && `${session.jid} does not read ${describe(message)}`);
-          }
+          if (readersOf(world, message).length === 0 || message.sentAt < conditions.restedAt) continue;
+          for (const session of occupantsOf(world, message.to))
+            if (conditions.isSteady(session.account)) judgeReach(message, session);
         }
       },
     };

@@ -5,7 +5,7 @@
 
 /** The most characters of a batch, unless one frame has more. Such a write is one TLS record (RFC 8446 §5.1), which a
  *  peer can read whole or not at all. */
-const batchLength = 16_384;
+export const batchLength = 16_384;
 /** Room for the header that a WebSocket puts before a frame of such a batch (RFC 6455 §5.2). */
 const headerLength = 4;
 /** The slowest reading that is allowed for, in characters a millisecond, while the socket gives no sign of its own. */

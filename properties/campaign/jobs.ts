@@ -1,0 +1,168 @@
+/** The pieces of work that a campaign gives to its threads, and how each is done. Jobs and results are plain data, and
+ *  the same job gives the same result. Not here: which jobs a run has (plan.ts), the threads (pool.ts). @module */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeTrace } from '../../src/core/traces/trace.ts';
+import { simulateCluster } from '../cluster/commands.ts';
+import { coreNamed, traceOf } from '../random-trace.ts';
+import { causeOf, check, statements } from '../simulator/check.ts';
+import type { Counterexample } from '../simulator/check.ts';
+import { Counts } from '../simulator/coverage/counts.ts';
+import type { Tallies } from '../simulator/coverage/counts.ts';
+import { quoted, reportOf } from '../simulator/finding.ts';
+import type { ReportOptions } from '../simulator/finding.ts';
+import { historyOf } from '../simulator/generator/history.ts';
+import type { History } from '../simulator/generator/history.ts';
+import { independence, isCompared } from '../simulator/independence.ts';
+import { comesToRest } from '../simulator/theorems/resources.ts';
+import { check as checkCore, judge } from '../theorem.ts';
+import type { Theorem } from '../theorem.ts';
+import { allTheorems } from '../theorems.ts';
+
+/** The histories of the seeds from `seed` on. */
+interface Seeds {
+  readonly seed: number;
+  readonly runs: number;
+}
+
+/** Histories of the whole server. */
+export interface ServerJob extends Seeds {
+  readonly kind: 'server';
+  /** The names of the theorems that are judged; all unless given. */
+  readonly only?: readonly string[] | undefined;
+  /** How many acts a history has at most, and how many servers. */
+  readonly length?: number | undefined;
+  readonly servers?: 1 | 2 | undefined;
+  /** Inputs and transitions are counted. */
+  readonly isCounted?: boolean;
+}
+
+/** Histories of the core alone, from one seed. Its theorems have the same generator, and judge the same runs. */
+export interface CoreJob extends Seeds {
+  readonly kind: 'core';
+  readonly theorems: readonly string[];
+  /** As `coreNamed` takes it; ours unless given. */
+  readonly core?: string | undefined;
+  readonly path?: string | undefined;
+  readonly traces: string;
+}
+
+export interface ClusterJob extends Seeds {
+  readonly kind: 'cluster';
+}
+
+/** Reduces a failing history of the whole server, and tells it. */
+export interface ReportJob extends ReportOptions {
+  readonly kind: 'report';
+  readonly finding: Finding;
+}
+
+export type Job = ServerJob | CoreJob | ClusterJob | ReportJob;
+
+/** A history that fails. */
+export interface Finding {
+  readonly name: string;
+  /** The same for failures that look alike. */
+  readonly cause: string;
+  /** What to print. A history of the whole server has none until a {@link ReportJob} has reduced it. */
+  readonly text?: string;
+  readonly found?: Omit<Counterexample, 'theorem'> & { readonly theorem: string };
+}
+
+export interface Result {
+  readonly findings: readonly Finding[];
+  readonly tallies: Tallies;
+}
+
+export function drawnHistory(seed: number, { length, servers }: Pick<ServerJob, 'length' | 'servers'>): History {
+  const { settings, acts } = historyOf(seed, length);
+  return { settings: { ...settings, servers: servers ?? settings.servers }, acts };
+}
+
+export function findingOf(found: Counterexample, name: string): Finding {
+  const cause = `${causeOf(found)}${found.after === undefined ? '' : ` (last failure: ${found.after})`}`;
+  return { name, cause, found: { ...found, theorem: found.theorem.name } };
+}
+
+async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
+  const { wrapCore, onOutcome, onTransition } = counts;
+  const options = { onOutcome, ...(job.isCounted === true && { wrapCore, onTransition }) };
+  const findings: Finding[] = [];
+  for (let seed = job.seed; seed < job.seed + job.runs; seed += 1) {
+    const history = drawnHistory(seed, job);
+    const only = statements.filter(
+      (each) => job.only?.includes(each.name) ?? (each !== independence || isCompared(history)),
+    );
+    try {
+      const found = await check(history, { ...options, only });
+      if (found !== undefined) findings.push(findingOf(found, `${seed}`));
+    } catch (error) {
+      const text = `FAILED  the simulation throws, in history ${seed}\n\n${(error as Error).stack}`;
+      findings.push({ name: `${seed}`, cause: `the simulation throws: ${(error as Error).message}`, text });
+    }
+    counts.endHistory();
+  }
+  return findings;
+}
+
+function playCore({ theorems: names, seed, runs, core, path, traces }: CoreJob, counts: Counts): Finding[] {
+  const theorems = allTheorems.filter(({ name }) => names.includes(name));
+  const makeCore = core === undefined ? undefined : coreNamed(core);
+  const together: Theorem = {
+    ...(theorems[0] as Theorem),
+    fault: (...run) => theorems.map((theorem) => theorem.fault(...run)).find((fault) => fault !== undefined),
+    witness(run, history) {
+      for (const theorem of theorems)
+        counts.onPremises(`${core ?? ''}: ${theorem.name}`, theorem.witness(run, history));
+      return 0;
+    },
+  };
+  const { failure } = checkCore(together, { seed, runs, ...(path && { path }), ...(makeCore && { makeCore }) });
+  if (failure === undefined) return [];
+  const theorem = theorems.find((each) => judge(each, failure.history, makeCore).fault !== undefined) ?? together;
+  const { name, statement, formula, spec, bounds } = theorem;
+  const file = join(traces, `${name.replace(/\W+/g, '-')}-${failure.seed}.jsonl`);
+  const again = `npm run waystate -- replay ${quoted(file)}`;
+  mkdirSync(traces, { recursive: true });
+  writeFileSync(file, encodeTrace(traceOf(theorem, failure, { again, ...(core !== undefined && { core }) })));
+  const text =
+    `FAILED  ${name}${core === undefined ? '' : `, with the core "${core}"`}\n  ${statement}\n`
+    + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}\n\n`
+    + `  ${failure.fault}\n${failure.dialogue}\n  trace: ${file}\n  again: ${again}`;
+  return [{ name: `${seed}`, cause: name, text }];
+}
+
+function playCluster({ seed: first, runs }: ClusterJob, counts: Counts): Finding[] {
+  return Array.from({ length: runs }, (_, index) => first + index).flatMap((seed) => {
+    let text = '';
+    const { failure, premises } = simulateCluster(seed, (said) => (text = said.trim()));
+    for (const [name, times] of Object.entries(premises)) counts.onPremises(`nodes: ${name}`, times);
+    return failure ? { name: `${seed}`, cause: `${failure.theorem.name} ${failure.theorem.title}`, text } : [];
+  });
+}
+
+async function report(job: ReportJob): Promise<Finding[]> {
+  const { found, name } = job.finding;
+  const theorem = [...statements, comesToRest].find((each) => each.name === found?.theorem);
+  if (found === undefined || theorem === undefined) return [job.finding];
+  return [{ ...job.finding, text: await reportOf({ ...found, theorem }, name, job) }];
+}
+
+function findingsOf(job: Job, counts: Counts): Finding[] | Promise<Finding[]> {
+  switch (job.kind) {
+    case 'server':
+      return playServer(job, counts);
+    case 'core':
+      return playCore(job, counts);
+    case 'cluster':
+      return playCluster(job, counts);
+    case 'report':
+      return report(job);
+  }
+}
+
+/** Does a job on this thread. */
+export async function perform(job: Job): Promise<Result> {
+  const counts = new Counts();
+  return { findings: await findingsOf(job, counts), tallies: counts.tallies };
+}

@@ -1,0 +1,65 @@
+/** What `npm run properties` plays. The numbers are chosen so that it takes under two minutes on two cores. @module */
+import type { Theorem } from '../theorem.ts';
+import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
+import type { CoreJob, Job, ReportJob, ServerJob } from './jobs.ts';
+
+export const SERVER_HISTORIES = 800;
+export const CLUSTER_HISTORIES = 60;
+/** The histories of one job: few enough that the threads end together, and soon after a failure. */
+export const HISTORIES_PER_JOB = 10;
+
+/** How many histories a theorem of the core gets: fewer where each is played several times, or with more features. */
+export function coreHistoriesOf(theorem: Theorem): number {
+  if (!theorems.includes(theorem)) return archiveTheorems.includes(theorem) ? 250 : 60;
+  return theorem.beside === undefined && !theorem.name.includes('blocked') ? 3_000 : 400;
+}
+
+export interface PlanOptions {
+  readonly seed: number;
+  /** Multiplies each number of histories. */
+  readonly scale: number;
+  /** Takes the place of each number of histories. */
+  readonly runs?: number | undefined;
+  readonly traces: string;
+}
+
+/** Divides a range of seeds into jobs; Infinity is a range without end. */
+export function* slicesOf(seed: number, runs: number): Generator<Pick<ServerJob, 'seed' | 'runs'>> {
+  for (let done = 0; done < runs; done += HISTORIES_PER_JOB)
+    yield { seed: seed + done, runs: Math.min(HISTORIES_PER_JOB, runs - done) };
+}
+
+export function serverJobsOf({ seed, scale, runs }: PlanOptions, only?: readonly string[]): ServerJob[] {
+  const slices = [...slicesOf(seed, runs ?? SERVER_HISTORIES * scale)];
+  return slices.map((slice) => ({ kind: 'server', ...slice, only, isCounted: true }));
+}
+
+/** One job for the theorems that have the same generator, and need nothing else. */
+export function coreJobsOf(
+  chosen: readonly Theorem[],
+  { seed, scale, runs, traces }: PlanOptions,
+  core?: string,
+): CoreJob[] {
+  const groups = Map.groupBy(chosen, (theorem) => (theorem.beside || theorem.wanted ? theorem : theorem.given));
+  return [...groups.values()].map((group) => ({
+    kind: 'core',
+    theorems: group.map(({ name }) => name),
+    seed,
+    runs: runs ?? coreHistoriesOf(group[0] as Theorem) * scale,
+    core,
+    traces,
+  }));
+}
+
+/** A whole run. The long jobs of the core come first, so that no thread is left alone with one at the end. */
+export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
+  const { seed, scale, runs } = options;
+  const cluster = runs === undefined ? CLUSTER_HISTORIES * scale : Math.ceil(runs / 10);
+  return [
+    ...coreJobsOf(allTheorems, options),
+    ...coreJobsOf(theorems, { ...options, runs: Math.ceil(cluster / 3) }, 'intercepted'),
+    ...coreJobsOf(allTheorems, { ...options, runs: Math.ceil(cluster / 4) }, 'cluster'),
+    ...[...slicesOf(seed, cluster)].map((slice) => ({ kind: 'cluster' as const, ...slice })),
+    ...serverJobsOf(options),
+  ];
+}

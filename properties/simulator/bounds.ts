@@ -1,0 +1,39 @@
+/** The bounds that the theorems of the simulation state, beside those of the configuration. The reference prints them
+ *  from here. @module */
+import { defaultDelays } from '../../src/core/config.ts';
+
+const { linkTimeout, returnTimeout, ackDelay } = defaultDelays;
+
+/** Each bound, with what it means. */
+export const bounds = {
+  restMs: {
+    value: ackDelay + 200,
+    about:
+      'A world is at rest after so long without I/O. That is longer than a server waits to ask for acknowledgements.',
+  },
+  storeRecoveryMs: {
+    value: 15_000,
+    about: 'What a refused request to the store has held up is due so long after the last refusal.',
+  },
+  linkRecoveryMs: {
+    value: linkTimeout + returnTimeout + 5_000,
+    about: 'What is owed across two servers is due so long after their connection works again, or both run again.',
+  },
+  drainSlackMs: {
+    value: 3_000,
+    about: 'A closing tag may come so long after `drainTimeoutMs`: for the store, the network and late timers.',
+  },
+  livenessSlackMs: {
+    value: 20_000,
+    about: 'A silent client may be given up so long after its limits: the server looks at connections at intervals.',
+  },
+  timerSlackMs: {
+    value: 1_000,
+    about: 'A notification may be so late, and a session may stop being resumable so early.',
+  },
+  reversedMessages: {
+    value: 4,
+    about:
+      'At most so many messages of one sender come in reverse: each session that gives some back keeps their order.',
+  },
+} as const;

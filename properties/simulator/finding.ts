@@ -1,0 +1,42 @@
+/** A history that fails, as a campaign collects it and as a person reads it: reduced, as a dialogue, and as a trace.
+ *  Not here: the campaign (../campaign). @module */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { encodeTrace } from '../../src/core/traces/trace.ts';
+import { shrink } from './check.ts';
+import type { Counterexample } from './check.ts';
+import { dialogueOf } from './dialogue.ts';
+import { traceOf } from './trace.ts';
+
+export interface ReportOptions {
+  /** The directory in which the trace of a failure is saved. */
+  readonly traces: string;
+  /** A failing history is reported as it is. */
+  readonly isUnreduced: boolean;
+  /** Its dialogue is not shortened. */
+  readonly isFull?: boolean;
+}
+
+/** A path as one word of a shell. */
+export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
+
+/** Breaks a text into indented lines of at most 120 columns. */
+const wrapped = (text: string): string => `  ${text.replaceAll(/(?=.{119})(.{1,118}) /g, '$1\n  ')}`;
+
+/** Reduces a history, and saves its trace.
+ *  @param name names the history and its trace file
+ *  @returns what to print */
+export async function reportOf(found: Counterexample, name: string, options: ReportOptions): Promise<string> {
+  const { number, name: title, statement, spec } = found.theorem;
+  const failure = options.isUnreduced ? found : await shrink(found);
+  const file = join(options.traces, `simulation-${name}.jsonl`);
+  const again = `npm run simulate -- --history ${quoted(file)}`;
+  mkdirSync(options.traces, { recursive: true });
+  writeFileSync(file, encodeTrace(await traceOf(failure.history, { failure, again })));
+  return [
+    `FAILED  ${number} ${title}, in history ${name}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
+    await dialogueOf(failure.history, failure, options),
+    wrapped(failure.fault),
+    `  see it: npm run waystate -- inspect ${quoted(file)}\n  again: ${again}`,
+  ].join('\n\n');
+}

@@ -1,0 +1,16 @@
+/** Faults of the server that the judges find and that are not mended yet. A run counts them apart from the excuses, and
+ *  goes on. Like an excuse, each must cite the failure that has touched the obligation. Whoever mends one deletes its
+ *  entry, and this file with the last. @module */
+
+/** By name: what goes wrong. */
+export const knownFaults = {
+  'kept-by-a-sleeping-session':
+    'A message waits in the session of a client that does not read, and a client that logs in meanwhile does not get it.',
+  'repeated-behind-a-sleeping-session':
+    'After a crash, messages that one client had acknowledged come again, since a sleeping one had not.',
+  'stale-presence':
+    'After a restart or a failed link, a client goes on believing what is no longer true of a contact on another server.',
+  'stale-room': 'After a restart or a failed link, a client and a room on another server disagree about who is in it.',
+} as const;
+
+export type KnownFault = keyof typeof knownFaults;

@@ -1,0 +1,103 @@
+/** The ledger of one theorem in one history. What clients send and read creates obligations and discharges them. One
+ *  that is unmet at its deadline is a violation, unless an excuse of its theorem cites a failure that has touched it.
+ *  @module */
+import { excuses } from './excuses.ts';
+import type { Excuse, ExcuseName } from './excuses.ts';
+import type { FailureKind, Failures } from './failures.ts';
+import type { Phase } from './judge.ts';
+import type { Statement } from './theorem.ts';
+
+/** What is wrong; false or undefined where nothing is. */
+export type Fault = string | false | undefined;
+
+/** Something that is owed, and has time to be met. */
+export interface Obligation {
+  /** The addresses between which it is owed. Its deadline is the first rest at which their failures have healed. */
+  readonly parties: readonly string[];
+  fault(): Fault;
+  /** Puts the deadline off while it is false, at most until the last login. */
+  isDue?(): boolean;
+  /** Whether those concerned have given it up, by a block or a removal, or it has never come to be owed. */
+  isWaived?(): boolean;
+  excuse?(): Excuse | undefined;
+}
+
+/** Something that must be true at each rest, once the failures of its parties have healed. */
+export interface Expectation {
+  /** The same at each rest. */
+  readonly key: string;
+  readonly parties: readonly string[];
+  readonly fault: Fault;
+  /** @param metAt the last rest at which it was true; -Infinity if there is none */
+  excuse(metAt: number): Excuse | undefined;
+}
+
+/** How an obligation has ended. Only one that is met counts as `judged`. */
+export type Outcome = 'judged' | ExcuseName;
+
+export interface LedgerListener {
+  settled(outcome: Outcome, excuse?: Excuse): void;
+  violated(fault: string): void;
+}
+
+export class Obligations {
+  readonly #theorem: Statement;
+  readonly #failures: Failures;
+  readonly #listener: LedgerListener;
+  readonly #open = new Set<Obligation>();
+  readonly #metAt = new Map<string, number>();
+  /** The expectations that have been excused since they were last met, so that each lapse counts once. */
+  readonly #excused = new Set<string>();
+
+  constructor(theorem: Statement, failures: Failures, listener: LedgerListener) {
+    this.#theorem = theorem;
+    this.#failures = failures;
+    this.#listener = listener;
+  }
+
+  /** Settles an obligation that is due at once. */
+  check(fault: Fault, excuse?: () => Excuse | undefined): void {
+    if (typeof fault !== 'string') return this.#listener.settled('judged');
+    const found = this.#excuse(fault, excuse?.());
+    if (found !== undefined) this.#listener.settled(found.name, found);
+  }
+
+  owe(obligation: Obligation): void {
+    this.#open.add(obligation);
+  }
+
+  /** Call it at a rest. */
+  expect({ key, parties, fault, excuse }: Expectation): void {
+    const now = this.#failures.rests.at(-1) ?? 0;
+    if (typeof fault !== 'string') {
+      this.#metAt.set(key, now);
+      this.#excused.delete(key);
+      return this.#listener.settled('judged');
+    }
+    if (!this.#failures.isHealed(parties, now)) return;
+    const found = this.#excuse(fault, excuse(this.#metAt.get(key) ?? -Infinity));
+    if (found !== undefined && !this.#excused.has(key)) this.#listener.settled(found.name, found);
+    this.#excused.add(key);
+  }
+
+  /** Settles the open obligations that are met, and those whose deadline has come. */
+  rested(phase: Phase, now: number): void {
+    for (const obligation of this.#open) {
+      const fault = obligation.fault();
+      const isUnmet = typeof fault === 'string';
+      const isDue = (): boolean => obligation.isDue?.() !== false && this.#failures.isHealed(obligation.parties, now);
+      if (isUnmet && phase !== 'last login' && !isDue()) continue;
+      this.#open.delete(obligation);
+      if (!isUnmet || obligation.isWaived?.() !== true) this.check(fault, () => obligation.excuse?.());
+    }
+  }
+
+  /** @throws Error for an excuse that the theorem doesn't state, or that can't cite its failure: a judge is wrong */
+  #excuse(fault: string, excuse: Excuse | undefined): Excuse | undefined {
+    if (excuse === undefined) return void this.#listener.violated(fault);
+    const { name, failure } = excuse;
+    const kinds = (excuses as Partial<Record<ExcuseName, readonly FailureKind[]>>)[name];
+    if (this.#theorem.excuses.includes(name) && kinds?.includes(failure.kind) !== false) return excuse;
+    throw new Error(`"${this.#theorem.name}" has no excuse ${name} for a failure of the kind ${failure.kind}`);
+  }
+}

@@ -1,0 +1,71 @@
+/** The acts that make something fail: a client's connection, a link, a store, a clock, a server. @module */
+import { bounds } from '../bounds.ts';
+import type { World } from '../world.ts';
+import { deviceOf, serverOf } from './cast.ts';
+import type { Performers } from './cast.ts';
+
+/** How long a login can be under way: behind the longest stall of a store. */
+const DOUBT_MS = 20_000;
+const DAY_MS = 86_400_000;
+
+function healIn({ conditions, loop }: World, ms: number): void {
+  conditions.healsAt = Math.max(conditions.healsAt, loop.now + ms);
+}
+
+function changeAll({ accounts, conditions }: World): void {
+  for (const account of accounts) conditions.change(account);
+}
+
+export const injected: Performers<'cut' | 'abort' | 'link' | 'disk' | 'clock' | 'restart'> = {
+  cut: (world, { by, how }) => {
+    const { sessions, account } = deviceOf(world, by);
+    const streams = sessions.flatMap((session) => session.streams);
+    world.noteUnresponsive(account);
+    streams.find(({ releasedAt, line }) => releasedAt === undefined && line.state !== 'reset')?.cut(how);
+  },
+  abort: (world, { by, after }) => {
+    const device = deviceOf(world, by);
+    const { length } = world.logins;
+    device.logIn(true);
+    const { stream } = world.logins[length] ?? {};
+    // The server may have made or resumed a session, and keeps it for a client that never heard of it.
+    world.noteUnresponsive(device.account, world.longestAbsenceMs(device.account) + DOUBT_MS);
+    world.loop.io(Math.round(after * (1 + world.settings.latencyMs / 2)), () => stream?.cut('reset'));
+  },
+  link: (world, { how, forMs }) => {
+    healIn(world, forMs + bounds.linkRecoveryMs.value);
+    world.network.fail(how, forMs);
+  },
+  disk: (world, { server, how, forMs }) => {
+    const { conditions, loop } = world;
+    const { disk } = serverOf(world, server);
+    if (how === 'stall') {
+      conditions.diskStalledUntil = Math.max(conditions.diskStalledUntil, loop.now + forMs);
+      return disk.stall(forMs);
+    }
+    healIn(world, forMs + bounds.storeRecoveryMs.value);
+    disk.fail(forMs, how === 'fail' ? 1 : 0.3);
+  },
+  clock: (world, { server, aheadMs }) => {
+    const site = serverOf(world, server);
+    site.clockSkewMs += aheadMs;
+    if (aheadMs < DAY_MS) return;
+    const { now } = world.loop;
+    world.failures.add({ kind: 'clock', at: site.domain, from: now, until: Infinity, isOver: () => true });
+    changeAll(world);
+  },
+  restart: (world, { server, signal }) => {
+    const site = serverOf(world, server);
+    site.restart(signal, () => {
+      const online = world.sessions.filter((session) => !world.hasEnded(session));
+      const { logins, loop } = world;
+      const arriving = logins.filter(({ stream }) => stream.releasedAt === undefined);
+      const doubted = world.accounts.filter((account) => world.conditions.isInDoubt(account));
+      const concerns = new Set([...[...online, ...arriving].map(({ account }) => account), ...doubted]);
+      const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
+      world.failures.add({ kind, at: site.domain, from: loop.now, until: Infinity, concerns });
+      for (const session of online) session.noteRead();
+      changeAll(world);
+    });
+  },
+};

@@ -1,0 +1,133 @@
+/** The acts of the operator and of the embedding program, and the changes of an account that its user can make too.
+ *  @module */
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { Call } from '../../../src/core/call.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Device } from '../client/device.ts';
+import { PASSWORD } from '../client/login.ts';
+import type { Session } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import type { Incident } from '../conditions.ts';
+import { RESTARTS } from '../failures.ts';
+import type { ActOf } from '../generator/acts.ts';
+import type { World } from '../world.ts';
+import { deviceOf, homeOf, otherOf, serverOf } from './cast.ts';
+import type { Performers } from './cast.ts';
+
+/** @param asker the session that asks for the change; the operator does without one
+ *  @returns to be called when the request is answered */
+function note(world: World, kind: Incident['kind'], account: string, asker?: Session): () => void {
+  const { conditions, loop } = world;
+  let isAnswered = false;
+  const isPending = (): boolean => asker !== undefined && !isAnswered && !world.hasEnded(asker);
+  conditions.incidents.push({ kind, account, at: loop.now, until: Infinity, isByOperator: !asker, isPending });
+  for (const each of world.accounts) conditions.change(each);
+  if (kind === 'removal') world.blocks.doubt(account);
+  return () => void (isAnswered = true);
+}
+
+/** The password of an account is about to be changed.
+ *  @param spared the device that changes it
+ *  @returns to be called when it has been: the other devices have no push then, unless the server or its store fails */
+function doubtRegistrations(world: World, account: string, spared: Device | undefined): () => void {
+  const { failures, loop, devices } = world;
+  const { now } = loop;
+  const settles = devices.flatMap((device) => {
+    const settle = device.account === account ? device.registration.doubt(now) : undefined;
+    return device === spared ? [] : (settle ?? []);
+  });
+  return () =>
+    world.atNextRest.push(() => {
+      if (failures.find([...RESTARTS, 'store'], [account], now) !== undefined) return;
+      for (const settle of settles) settle('off', loop.now);
+    });
+}
+
+/** Notes a message of the program, if its server runs.
+ *  @returns the message as XML */
+function submissionOf(world: World, act: ActOf<'announce' | 'call'>, number: number, id: string): string {
+  const { isFull, type = 'chat', content = 'text', sender = 'the domain' } = act;
+  const device = deviceOf(world, number);
+  const user = world.accounts.find((each) => each !== device.account && each.endsWith(device.domain));
+  const from =
+    { 'the domain': device.domain, 'no account': `news@${device.domain}`, 'a user': user }[sender] ?? device.domain;
+  const to = isFull ? device.jid : device.account;
+  if (homeOf(world, device).server.state === 'running')
+    world.submitted({ id, from, to, type, content, sentAt: world.loop.now });
+  const children = contents[content].xml.replace('<body>', `<body>${id} `);
+  return `<message from="${from}" to="${to}" type="${type}" id="${id}">${children}</message>`;
+}
+
+function callOf(world: World, act: ActOf<'call'>, id: string): Call {
+  const { account, domain } = deviceOf(world, act.about);
+  const address = account as BareJid;
+  const contact = otherOf(world, { by: act.about, to: act.about }).account as BareJid;
+  switch (act.what) {
+    case 'message':
+      return { type: 'message.send', address, xml: submissionOf(world, act, act.about, id), timeoutMs: 5_000 };
+    case 'sessions':
+      return { type: 'account.describe', address, withContacts: true };
+    case 'online':
+      return { type: 'accounts.online', address: domain };
+    case 'roster': {
+      const query = `<query xmlns="${NS.roster}"><item jid="${contact}" name="${id}"/></query>`;
+      return { type: 'roster.set', address, xml: `<iq type="set">${query}</iq>` };
+    }
+    case 'subscribe':
+    case 'subscribed':
+      if (act.what === 'subscribed') world.conditions.approvals.add(`${account} ${contact}`);
+      return { type: 'subscription.send', address, contact, kind: act.what };
+  }
+}
+
+export const byOperator: Performers<'password' | 'remove' | 'groups' | 'reload' | 'call' | 'announce'> = {
+  password: (world, { by, who }) => {
+    const device = deviceOf(world, by);
+    const { account } = device;
+    const revoked = doubtRegistrations(world, account, who === 'user' ? device : undefined);
+    if (who === 'operator') {
+      note(world, 'password', account);
+      revoked();
+      return homeOf(world, device).server.driver.feed({ type: 'password.changed', account: account as BareJid });
+    }
+    device.online((session) => {
+      const fields = `<username>${account.split('@')[0]}</username><password>${PASSWORD}</password>`;
+      const answered = note(world, 'password', account, session);
+      session.request(['set', `<query xmlns="${NS.register}">${fields}</query>`], ({ attrs: { type } }) => {
+        answered();
+        if (type === 'result') revoked();
+      });
+    });
+  },
+  remove: (world, { by, who }) => {
+    const device = deviceOf(world, by);
+    const { account } = device;
+    if (who === 'operator') {
+      note(world, 'removal', account);
+      return homeOf(world, device).server.driver.feed({ type: 'account.removing', account: account as BareJid });
+    }
+    device.online((session) => {
+      session.request(
+        ['set', `<query xmlns="${NS.register}"><remove/></query>`],
+        note(world, 'removal', account, session),
+      );
+    });
+  },
+  groups: (world, { server, is }) => {
+    world.conditions.hasGroups = true;
+    serverOf(world, server).server.driver.feed({ type: 'groups.changed', groups: is ? { All: ['@all'] } : {} });
+  },
+  reload: (world, { server, hasAdmin }) => {
+    const site = serverOf(world, server);
+    site.server.driver.feed({ type: 'config.changed', config: { admins: hasAdmin ? [`admin@${site.domain}`] : [] } });
+  },
+  call: (world, act, id) => {
+    const { driver } = homeOf(world, deviceOf(world, act.about)).server;
+    driver.feed({ type: 'call.made', id: world.nextNumber(), call: callOf(world, act, id) });
+  },
+  announce: (world, act, id) => {
+    const element = parse(submissionOf(world, act, act.to, id));
+    homeOf(world, deviceOf(world, act.to)).server.driver.feed({ type: 'stanza.submitted', element });
+  },
+};

@@ -1,0 +1,69 @@
+/** T4 for messages from one session to one account, room or occupant. Not here: that all occupants read a room in the
+ *  same order (views.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { OrderJudge } from '../../../src/judges/order.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
+import { bounds } from '../bounds.ts';
+import type { Message, Session } from '../client/session.ts';
+import { citing } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import type { Theorem } from '../theorem.ts';
+import type { World } from '../world.ts';
+import { partiesOf } from './messages.ts';
+
+/** Why a message that says since when it has waited comes after a later one: another session was to have it, or a
+ *  server has had to recover it. */
+function excuseOfDelay(world: World, message: Message, reader: Session): Excuse | undefined {
+  const { failures, loop } = world;
+  const { sentAt } = message;
+  const other = world.sessions.find((each) => {
+    const isOther = each !== reader && each.account === reader.account;
+    return isOther && (each.stream.releasedAt ?? Infinity) >= sentAt;
+  });
+  const elsewhere =
+    other
+    && ({ kind: 'connection', at: other.name, from: sentAt, until: other.stream.releasedAt ?? loop.now } as const);
+  return citing('late', failures.during(['connection', 'crash', 'store'], partiesOf(message), sentAt) ?? elsewhere);
+}
+
+export const order: Theorem = {
+  number: 'T4',
+  name: 'what one sends to another arrives in order',
+  statement:
+    'A session first reads the messages of another session in the order in which they were sent, stored or not, and '
+    + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in groups that keep their '
+    + 'order.',
+  unless: 'the reader has opted out, and reads stored messages when it opts in',
+  excuses: ['late'],
+  spec: ['RFC 6120 §10.1', 'DESIGN D8'],
+  judge: (world, ledger) => {
+    const judge = new OrderJudge();
+    const numbers = new Map<Message, number>();
+    /** By reader, the messages of one sender that it has just read, each sent before the one before it. */
+    const reversed = new Map<Session, readonly Message[]>();
+    return {
+      sent(message) {
+        const { id, from, to, target } = message;
+        numbers.set(message, numbers.size);
+        judge.sent(`${from.name} ${target} ${bareOf(to)}`, id);
+      },
+      heard(session, heard) {
+        const message = typeof heard === 'string' ? undefined : world.messages.get(heard.attrs.id ?? '');
+        if (typeof heard === 'string' || message === undefined || heard.attrs.type === 'error') return;
+        // T3 judges repetitions.
+        const readings = world.readings.get(message.id) ?? [];
+        if (readings.filter((each) => each.session === session && each.how === 'live').length > 1) return;
+        const isDelayed = heard.getChild('delay', NS.delay) !== undefined;
+        const fault = judge.read(session.name, message.id);
+        if (fault === undefined || !isDelayed || !session.hasOptedOutEver)
+          ledger.check(fault, () => (isDelayed ? excuseOfDelay(world, message, session) : undefined));
+        const run = reversed.get(session) ?? [];
+        const last = run.at(-1);
+        const isEarlier = last?.from === message.from && (numbers.get(message) ?? 0) < (numbers.get(last) ?? 0);
+        reversed.set(session, isEarlier ? [...run, message] : [message]);
+        if (isEarlier && run.length >= bounds.reversedMessages.value)
+          ledger.check(`${session.name} reads ${[...run, message].map(({ id }) => id).join(', ')}: in reverse order`);
+      },
+    };
+  },
+};

@@ -1,0 +1,121 @@
+/** T3: a message has one end, and comes to it once. @module */
+import { bareOf } from '../../../src/judges/presence.ts';
+import { batchLength } from '../../../src/runtime/connection/output.ts';
+import type { Message } from '../client/session.ts';
+import { citing } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import { RESTARTS, siteOf } from '../failures.ts';
+import type { Failure } from '../failures.ts';
+import type { Obligations } from '../obligations.ts';
+import type { Theorem } from '../theorem.ts';
+import type { Reading, World } from '../world.ts';
+import { describe, isArchived, partiesOf } from './messages.ts';
+
+/** The failure for which one server may have sent a stanza to the other once more. A server that stops or crashes sends
+ *  again what its store has not been able to forget.
+ *  @param at when the stanza was known to have arrived */
+export function resendingOf(world: World, parties: readonly string[], since: number, at: number): Failure | undefined {
+  const { failures } = world;
+  if (new Set(parties.map(siteOf)).size === 1) return undefined;
+  const until = failures.settledAfter(parties.map(siteOf), at);
+  const refusal = failures.find(['store'], parties, since, until);
+  return (
+    failures.find(['link', 'limits', ...RESTARTS], parties, since, until)
+    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from) && refusal)
+  );
+}
+
+/** The connection that has ended in the middle of the write with which a client has read a message. The server can't
+ *  tell how much of that write has left, and takes all of it back. */
+export function brokenWriteOf({ session, at, offset }: Reading): Failure | undefined {
+  const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow } = session.stream;
+  const isBroken = !hasClosingTag && releasedAt !== undefined && (wasDeaf || wasSlow);
+  if (!isBroken || session.counts !== undefined || bytesRead - offset > batchLength) return undefined;
+  return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
+}
+
+/** The rest by which a client that reads has told its server that it has a message. */
+const confirmedAt = ({ failures }: World, { at }: Reading): number =>
+  failures.rests.find((rest) => rest > at) ?? Infinity;
+
+/** Whether a second reading is a repetition. Several clients may get one message; but one that logs in later doesn't,
+ *  once an available one has confirmed it. */
+function isRepetition(world: World, { target }: Message, first: Reading, again: Reading): boolean {
+  if (first.session === again.session) return true;
+  const restedAt = confirmedAt(world, first);
+  const isConfirmed = first.wasAvailable && (world.readUntil.get(first.session) ?? 0) >= restedAt;
+  return target === 'account' && isConfirmed && again.session.begunAt >= restedAt;
+}
+
+function excuseOfRepetition(world: World, message: Message, first: Reading, again: Reading): Excuse | undefined {
+  const { failures } = world;
+  const { to, sentAt, target } = message;
+  const resent =
+    resendingOf(world, partiesOf(message), sentAt, first.at)
+    ?? resendingOf(world, [to, again.session.jid], sentAt, first.at);
+  if (resent !== undefined || target !== 'account') return citing('repeated', resent);
+  const until = failures.settledAfter([to], first.at);
+  const forgotten =
+    brokenWriteOf(first)
+    ?? failures.find(['store'], [to], sentAt, until)
+    ?? failures.find(['crash'], [to], sentAt, failures.settledAfter([siteOf(to)], first.at));
+  if (forgotten !== undefined) return citing('repeated', forgotten);
+  const crash = failures.find(['crash'], [to], sentAt, until);
+  if (crash !== undefined) return citing('repeated-behind-a-sleeping-session', crash);
+  // A copy that was set aside and the original from a dead socket are known as one only by their archive id.
+  const isSetAside = world.sessions.some(
+    ({ account, wasEverAvailable }) => account === bareOf(to) && !wasEverAvailable,
+  );
+  if (isArchived(world, message) || !isSetAside) return undefined;
+  return citing('repeated', failures.find(['connection'], [to], sentAt, until));
+}
+
+function judgeErrors(world: World, ledger: Obligations, message: Message, live: readonly Reading[]): void {
+  const { failures } = world;
+  const { id, from, sentAt } = message;
+  const bounces = world.bounces.get(id) ?? [];
+  const [first] = bounces;
+  if (first === undefined) return;
+  const excuse = (): Excuse | undefined => {
+    const until = failures.settledAfter(partiesOf(message), first.at);
+    const forgotten = failures.find(['crash', 'store'], partiesOf(message), sentAt, until);
+    return citing('repeated', forgotten ?? resendingOf(world, partiesOf(message), sentAt, first.at));
+  };
+  // An error that its reader has not acknowledged is kept for the account, like a message.
+  const sessions = bounces.map(({ session }) => session);
+  const isTwice =
+    new Set(sessions).size < sessions.length
+    || sessions.slice(0, -1).some((each) => each === from && each.counts === undefined);
+  ledger.check(isTwice && `${describe(message)} is bounced twice`, excuse);
+  // A client that acknowledges may read a message and go before it has said so.
+  const reading = live.find(({ session }) => session.counts === undefined);
+  ledger.check(
+    reading && `${describe(message)} is bounced, and read by ${reading.session.name}`,
+    () => excuse() ?? citing('repeated', reading && brokenWriteOf(reading)),
+  );
+}
+
+export const once: Theorem = {
+  number: 'T3',
+  name: 'no message is read twice, or read and bounced',
+  statement:
+    'No session reads a message or its error twice, also across a resumption. A message that an available client has '
+    + 'confirmed does not come to a later session. A message that is bounced is not read.',
+  excuses: ['repeated', 'repeated-behind-a-sleeping-session'],
+  spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
+  judge: (world, ledger) => ({
+    rested(phase) {
+      for (const message of phase === 'last login' ? world.messages.values() : []) {
+        const live = (world.readings.get(message.id) ?? []).filter(({ how }) => how === 'live');
+        for (const [index, again] of live.entries()) {
+          const first = live.slice(0, index).findLast((each) => isRepetition(world, message, each, again));
+          ledger.check(
+            first && `${describe(message)} is read by ${first.session.name}, and again by ${again.session.name}`,
+            () => first && excuseOfRepetition(world, message, first, again),
+          );
+        }
+        if (message.target === 'account') judgeErrors(world, ledger, message, live);
+      }
+    },
+  }),
+};

@@ -1,0 +1,22 @@
+/** What the theorems about rooms share: why a client and a room may disagree about a visit. @module */
+import type { Session } from '../client/session.ts';
+import { citing } from '../excuses.ts';
+import type { Excuse } from '../excuses.ts';
+import { RESTARTS, siteOf } from '../failures.ts';
+import type { World } from '../world.ts';
+
+/** What {@link excuseOfVisit} can say. */
+export const VISIT_LOSSES = ['store-refused', 'link-down', 'stale-room'] as const;
+
+/** The failure that has touched the last visit of a session to a room, from its request to enter.
+ *  @param until the end of the visit, if it has one */
+export function excuseOfVisit({ failures }: World, session: Session, room: string, until?: number): Excuse | undefined {
+  const parties = [session.jid, room];
+  const since = session.enteredAt.get(room) ?? session.begunAt;
+  const isRemote = siteOf(room) !== siteOf(session.jid);
+  return (
+    citing('link-down', failures.find(['limits'], parties, since, until))
+    ?? citing('stale-room', isRemote ? failures.find(['link', ...RESTARTS], parties, since, until) : undefined)
+    ?? citing('store-refused', failures.find(['store'], parties, since, until))
+  );
+}
