@@ -1,5 +1,6 @@
 /** A history as a person reads it: what was done, and what each client read. @module */
 import type { Element } from 'ltx';
+import type { Heard } from './client/stream.ts';
 import { describeFailure } from './failures.ts';
 import type { Act } from './generator/acts.ts';
 import type { History } from './generator/history.ts';
@@ -60,6 +61,13 @@ function sketchOf(element: Element): string {
   return shortName(xml).replaceAll('"', "'");
 }
 
+/** The same for the stanzas of one burst, and for others that differ in numbers only. */
+function kindOf(heard: Heard): string {
+  if (typeof heard === 'string') return heard;
+  const burst = /^m\d+\./.exec(heard.attrs.id ?? '')?.[0];
+  return burst ? `${burst} ${heard.attrs.type} ${heard.getChild('delay') ? 'late' : ''}` : sketchOf(heard).replace(/\d+/g, '');
+}
+
 /** Leaves out the lines of the lowest rank, the oldest first, and says how many. */
 function fitted(lines: readonly Line[]): string[] {
   const surplus = lines.length > MAX_LINES ? lines.length - MAX_LINES + 1 : 0;
@@ -108,7 +116,7 @@ export async function dialogueOf(history: History, violation: Violation, options
           const text = isElement ? sketchOf(heard) : heard;
           const isNamed = isElement && words.has(heard.attrs.id ?? '');
           const rank = isNamed ? ranks.ofMessage : words.has(name) ? ranks.ofClient : ranks.other;
-          say(rank, `    ${shortName(name)} ← ${text}`, isNamed ? text : `${name} ${text.replace(/\d+/g, '')}`);
+          say(rank, `    ${shortName(name)} ← ${text}`, isNamed ? text : `${name} ${kindOf(heard)}`);
         },
         rested(phase) {
           if (phase !== 'acts') say(ranks.act, `— ${phase}`);

@@ -5,6 +5,7 @@ import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
 import { LOSSY } from '../failures.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { MESSAGE_LOSSES, deadSocketOf, excuseOfLoss, isSettled, isWaived } from './losses.ts';
@@ -45,6 +46,14 @@ function awaiterOf(world: World, { id, from, to, sentAt, acceptedAt }: Message):
   });
 }
 
+/** Whether a message lies in the socket of a client without stream management that may yet go on reading. */
+function isInSocket({ sessions }: World, { id }: Message): boolean {
+  return sessions.some(({ counts, stream }) => {
+    const isPaused = counts === undefined && stream.deafSince !== undefined && stream.state !== 'over';
+    return isPaused && stream.line.initiator.input.unread.includes(`id="${id}"`);
+  });
+}
+
 export const promptness: Theorem = {
   number: 'T3',
   name: 'no message waits while a client is there',
@@ -59,15 +68,14 @@ export const promptness: Theorem = {
     sent(message) {
       if (!isDurable(message)) return;
       const { to, sentAt } = message;
-      const silence = (): ReturnType<typeof world.failures.find> =>
-        world.failures.find(['connection'], [to], world.loop.now);
+      const silence = (): Failure | undefined => world.failures.find(['connection'], [to], world.loop.now);
       const isNew = (session: Session): boolean => session.begunAt > (message.acceptedAt ?? sentAt);
       ledger.owe({
         parties: partiesOf(message),
         fault: () => !isSettled(world, message) && `${describe(message)} waits, though a client is there for it`,
         isDue() {
           const awaiter = awaiterOf(world, message);
-          return awaiter !== undefined && (silence() === undefined || isNew(awaiter));
+          return awaiter !== undefined && (silence() === undefined || isNew(awaiter)) && !isInSocket(world, message);
         },
         isWaived: () => isWaived(world, message) || awaiterOf(world, message) === undefined,
         excuse: () => excuseOfLoss(world, message) ?? citing('kept-by-a-sleeping-session', silence()),

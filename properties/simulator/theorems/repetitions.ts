@@ -60,14 +60,16 @@ function excuseOfRepetition(world: World, message: Message, first: Reading, agai
     ?? failures.find(['store'], [to], sentAt, until)
     ?? failures.find(['crash'], [to], sentAt, failures.settledAfter([siteOf(to)], first.at));
   if (forgotten !== undefined) return citing('repeated', forgotten);
+  const silence = failures.find(['connection'], [to], sentAt, until);
   const crash = failures.find(['crash'], [to], sentAt, until);
-  if (crash !== undefined) return citing('repeated-behind-a-sleeping-session', crash);
+  if (crash !== undefined || first.session !== again.session)
+    return citing('repeated-behind-a-sleeping-session', crash ?? silence);
   // A copy that was set aside and the original from a dead socket are known as one only by their archive id.
   const isSetAside = world.sessions.some(
     ({ account, wasEverAvailable }) => account === bareOf(to) && !wasEverAvailable,
   );
   if (isArchived(world, message) || !isSetAside) return undefined;
-  return citing('repeated', failures.find(['connection'], [to], sentAt, until));
+  return citing('repeated', silence);
 }
 
 function judgeErrors(world: World, ledger: Obligations, message: Message, live: readonly Reading[]): void {
