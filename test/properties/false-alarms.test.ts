@@ -1,0 +1,107 @@
+/** Reduced histories in which the server is right, and which a judge can easily take for a fault. @module */
+import { expect, test } from 'vitest';
+import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
+
+test('a crash may cut off a login that follows a stop', async () => {
+  const fault = await faultOf({ seed: 476883766 }, { [ROMEO]: { login: 'scram', management: 'resumption' } }, [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, then: 'none' },
+    { do: 'presence', by: ROMEO_DESK, priority: 1, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'slow', then: 'none' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'moment' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 10, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a crash may come amid logins and subscriptions across two servers', async () => {
+  const fault = await faultOf(
+    { seed: 5411013, servers: 2, latencyMs: 2 },
+    {
+      [JULIET]: { login: 'scram', management: 'resumption', presence: 0, roster: true, push: true },
+      [ROMEO]: { transport: 'starttls', login: 'scram' },
+      [NURSE]: { roster: true },
+    },
+    [
+      { do: 'message', by: NURSE, to: NURSE, isFull: true, type: 'error', content: 'text', then: 'rest' },
+      { do: 'subscription', by: ROMEO_DESK, to: ROMEO_DESK, isReversed: false, type: 'subscribe', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 36, then: 'none' },
+      { do: 'subscription', by: NURSE_DESK, to: ROMEO, isReversed: true, type: 'subscribed', then: 'moment' },
+      { do: 'roster', by: NURSE, to: NURSE, change: 'get', then: 'moment' },
+      { do: 'subscription', by: JULIET, to: NURSE_DESK, isReversed: false, type: 'subscribe', then: 'moment' },
+      { do: 'subscription', by: JULIET, to: ROMEO, isReversed: false, type: 'subscribed', then: 'none' },
+      { do: 'subscription', by: JULIET_DESK, to: NURSE, isReversed: true, type: 'subscribed', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a silent client has its time from when the server writes to it', async () => {
+  const fault = await faultOf({ seed: 914590108, config: { 'limits.maxQueuedBytes': 65540 } }, {}, [
+    { do: 'doze', by: JULIET, room: 0, how: 'frozen', then: 'rest' },
+    { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, then: 10 },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
+    { do: 'doze', by: JULIET, room: 0, how: 'silence', then: 'rest' },
+    { do: 'close', by: NURSE, how: 'bad XML', then: 'rest' },
+    { do: 'carbons', by: JULIET_DESK, is: true, then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'groupchat', content: 'event', then: 'rest' },
+    { do: 'carbons', by: NURSE, is: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('phones may sleep until their sessions have ended', async () => {
+  const fault = await faultOf(
+    { seed: 1774451482 },
+    { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption' } },
+    [
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'doze', by: JULIET_DESK, room: 0, how: 'reset', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET_DESK, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'push', by: ROMEO, is: true, then: 700 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a message may be stored late, while its recipient closes its stream', async () => {
+  const fault = await faultOf(
+    { seed: 1671020103, latencyMs: 30 },
+    {
+      [JULIET]: { login: 'scram', management: 'resumption', presence: -1 },
+      [NURSE]: { login: 'scram', carbons: true },
+    },
+    [
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a message has one explanation when its reader has stopped and its queue is full', async () => {
+  const fault = await faultOf(
+    { seed: 934078061, config: { push: false, 'limits.maxQueuedBytes': 65536 }, storeLatencyMs: 2, bufferBytes: 65536 },
+    { [JULIET]: { presence: 0 }, [JULIET_DESK]: { login: 'token' }, [ROMEO]: { presence: 2 } },
+    [
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'cut', by: ROMEO, how: 'hang-up', then: 'rest' },
+      { do: 'read', by: JULIET_DESK, speed: 'slow', then: 'rest' },
+      { do: 'read', by: ROMEO, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: true, count: 8, then: 'rest' },
+      { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 8, then: 'none' },
+      { do: 'unavailable', by: ROMEO, then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'reset', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'half-close', then: 'rest' },
+      { do: 'cut', by: JULIET_DESK, how: 'reset', then: 'rest' },
+      { do: 'burst', by: JULIET, to: JULIET_DESK, isFull: true, count: 20, then: 'rest' },
+      { do: 'relogin', by: JULIET_DESK, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
