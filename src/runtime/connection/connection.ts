@@ -321,8 +321,11 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     // A write that was pending when its socket was destroyed may be reported without an error.
     if (error || this.isDestroyed) output.hasFailed = true;
     else if (!output.hasFailed) {
-      // Only a peer that reads makes room in a full socket.
-      if (output.isBlocked) this.heard();
+      // Only a peer that reads makes room in a full socket. It has yet to read what has taken that room.
+      if (output.isBlocked) {
+        this.heard();
+        this.spoke();
+      }
       output.written(this.#clock.now(), lingerOf(this.surroundings.limits));
       this.#writeBatches(1);
     }
