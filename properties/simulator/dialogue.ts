@@ -110,6 +110,8 @@ export async function dialogueOf(history: History, violation: Violation, options
           say(rankOf(name, ranks.login), `${shortName(name)} ${verb}${profile.length > 0 ? ` (${profile.join(', ')})` : ''}`);
         },
         closed: ({ name }) => say(rankOf(name, ranks.login), `    ${shortName(name)} → closing tag`),
+        notified: ({ node, text }) =>
+          say(rankOf(node, ranks.other), `    ${shortName(node)} is woken: ${text.slice(0, 16)}`, `${node} woken`),
         heard({ name }, heard) {
           const isElement = typeof heard !== 'string';
           if (isElement && (/^(a|r|enabled)$/.test(heard.name) || heard.attrs.type === 'result')) return;

@@ -151,6 +151,8 @@ class Run {
     const devices = world.accounts.map((account) => new Device(world, account, 'last', profile));
     for (const device of devices) device.logIn(false);
     await this.#rest('acts');
+    // At the limit of resources a login waits for a route that drains.
+    if (devices.some(({ session }) => session === undefined)) await this.#wait(world.config.drainTimeoutMs, 'acts');
     const sessions = devices.flatMap(({ session }) => session ?? []);
     // What is said finds the occupants that a failure has left behind (XEP-0045 §18.1.2).
     for (const session of rooms.size > 0 ? sessions : []) {

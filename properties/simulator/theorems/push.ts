@@ -189,9 +189,23 @@ function isAwake(world: World, device: Device, message: Message): boolean {
   const login = loginsOf(world, device).at(-1);
   if (session === undefined || login?.stream !== session.stream || !world.connected.includes(session)) return false;
   const { wasDeaf, wasSlow } = session.stream;
-  const isSettled = world.failures.rests.some((at) => at > login.begunAt && at <= message.sentAt);
+  // A device that opts in while a message is being stored is woken, like one that logs in meanwhile.
+  const cameAt = Math.max(login.begunAt, session.hasOptedOutEver ? (session.presenceAt ?? 0) : 0);
+  const isSettled = world.failures.rests.some((at) => at > cameAt && at <= message.sentAt);
   const isPrompt = !wasDeaf && !wasSlow && world.conditions.diskStalledUntil < message.sentAt;
   return isSettled && isPrompt && isUnrestricted(world, device, message);
+}
+
+/** The connection without acknowledgements that a device has just lost before it has read a message. Its socket gives
+ *  the message back, and the device must come once more. */
+function lostSocketOf(world: World, { sessions }: Device, { id, sentAt }: Message): Failure | undefined {
+  const lost = sessions.find((session) => {
+    const { releasedAt = -Infinity, wasDeaf, wasSlow } = session.stream;
+    const isJustLost = (wasDeaf || wasSlow) && releasedAt >= Math.max(sentAt, world.loop.now - SLACK_MS);
+    const hasRead = world.readings.get(id)?.some((each) => each.session === session) === true;
+    return isJustLost && session.counts?.isEnabled !== true && !hasRead;
+  });
+  return lost && { kind: 'connection', at: lost.name, from: sentAt, until: world.loop.now };
 }
 
 export const notWoken: Theorem = {
@@ -201,7 +215,9 @@ export const notWoken: Theorem = {
     'Each notification is for text, an invitation or a call from somebody else, and is the device’s only one for it. '
     + 'A device that reads and acknowledges is woken for calls only. One that has disabled push, or whose password has '
     + 'been changed by somebody else, is not woken at all.',
-  unless: 'for a repetition or a device that is awake, limits are lowered or flooded',
+  unless:
+    'for a repetition or a device that is awake, limits are lowered or flooded; the device logs in or opts in while '
+    + 'the message is under way',
   excuses: ['repeated'],
   spec: ['XEP-0357 §6', 'XEP-0357 §7', 'XEP-0357 §9'],
   judge: (world, ledger) => {
@@ -236,8 +252,10 @@ export const notWoken: Theorem = {
         const device = world.devices.find(({ registration }) => registration.node === notification.node);
         if (device === undefined) return ledger.check(`${notification.node} is woken, though there is no such device`);
         const [fault, ...messages] = faultOf(device, notification);
+        const failureOf = (message: Message): Failure | undefined =>
+          disturbanceOf(world, device, message) ?? lostSocketOf(world, device, message);
         ledger.check(fault && `${notification.node} is woken ${fault}`, () =>
-          citing('repeated', messages.flatMap((message) => disturbanceOf(world, device, message) ?? [])[0]),
+          citing('repeated', messages.flatMap((message) => failureOf(message) ?? [])[0]),
         );
       },
     };

@@ -1,0 +1,48 @@
+/** Reduced histories about repetitions, order, archives and push, in which the server or a judge was once wrong. They
+ *  are written out, since a seed makes another history whenever the generator changes. @module */
+import { expect, test } from 'vitest';
+import { check } from '../../properties/simulator/check.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
+
+const [JULIET, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
+
+/** @param devices how the devices differ from plain ones, by their numbers */
+async function faultOf(acts: Act[], devices: Record<number, Partial<Profile>>, changes: Partial<Settings> = {}) {
+  const profiles = Array.from({ length: DEVICES }, (_, device) => ({ ...plainProfile, ...devices[device] }));
+  return (await check({ settings: { ...plainSettings, seed: 1, profiles, ...changes }, acts }))?.fault;
+}
+
+test('the archive is read by a last login that has had to wait for a draining route (THEOREMS T13)', async () => {
+  const acts: Act[] = [
+    { do: 'join', by: ROMEO, room: 1, nick: 'own', then: 'rest' },
+    { do: 'restart', server: 1, signal: 'SIGKILL', step: 31, isAtStore: false, then: 'rest' },
+    { do: 'burst', by: JULIET, to: JULIET, isFull: true, count: 48, then: 'rest' },
+  ];
+  const settings: Partial<Settings> = { seed: 1_937_540_564, servers: 2, config: { 'accounts.resourceLimit': 1 } };
+  expect(await faultOf(acts, {}, settings)).toBeUndefined();
+});
+
+test('a device is woken for each socket that dies with its message (THEOREMS T16)', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'stream error', then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'message', by: NURSE, to: ROMEO, isFull: false, type: 'error', content: 'text', then: 130 },
+  ];
+  const settings: Partial<Settings> = { seed: 1_869_502_988 };
+  expect(await faultOf(acts, { [JULIET]: { push: true } }, settings)).toBeUndefined();
+});
+
+test('a device that opts in while a message is stored may be woken (THEOREMS T16)', async () => {
+  const acts: Act[] = [
+    { do: 'roster', by: NURSE, to: ROMEO, change: 'get', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: -1, content: 'plain', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'normal', content: 'text', then: 'none' },
+    { do: 'presence', by: JULIET, priority: 1, content: 'long', then: 'rest' },
+  ];
+  const settings: Partial<Settings> = { seed: 1_934_337_070 };
+  expect(await faultOf(acts, { [JULIET]: { push: true }, [NURSE]: { presence: 5 } }, settings)).toBeUndefined();
+});
