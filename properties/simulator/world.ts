@@ -60,7 +60,7 @@ export interface Reading extends HeardMessage {
   readonly at: number;
   /** How many bytes of its stream the client had read by then. */
   readonly offset: number;
-  /** The client had sent available presence with a priority that is not negative. */
+  /** The client had sent available presence with a priority that is not negative, and it was not refused. */
   readonly wasAvailable: boolean;
 }
 
@@ -340,7 +340,8 @@ export class World implements DeviceHost {
     const sent = this.messages.get(heard?.message.attrs.id ?? '');
     if (heard === undefined || sent === undefined) return;
     if (heard.message.attrs.type !== 'error' || sent.type === 'error') {
-      const wasAvailable = session.priority !== undefined && !session.hasOptedOut;
+      const isRefused = (session.echoedPriority ?? -1) < 0 && this.refusalOf(session) !== undefined;
+      const wasAvailable = session.priority !== undefined && !session.hasOptedOut && !isRefused;
       append(this.readings, sent.id, {
         ...heard,
         session,

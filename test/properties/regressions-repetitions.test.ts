@@ -46,3 +46,16 @@ test('a device that opts in while a message is stored may be woken (THEOREMS T16
   const settings: Partial<Settings> = { seed: 1_934_337_070 };
   expect(await faultOf(acts, { [JULIET]: { push: true }, [NURSE]: { presence: 5 } }, settings)).toBeUndefined();
 });
+
+test('a client whose presence was refused takes no message away from later ones (DESIGN D10)', async () => {
+  const acts: Act[] = [
+    { do: 'login', by: DESK, then: 'moment' },
+    { do: 'message', by: 5, to: DESK, isFull: false, type: 'chat', content: 'text', then: 'none' },
+    { do: 'disk', server: 1, how: 'flaky', forMs: 3000, step: 3, isAtStore: true, then: 'none' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 10 },
+    { do: 'message', by: 5, to: 5, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'message', by: ROMEO, to: NURSE, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+  ];
+  const settings: Partial<Settings> = { seed: 1_244_108_626 };
+  expect(await faultOf(acts, { 5: { presence: 0 } }, settings)).toBeUndefined();
+});
