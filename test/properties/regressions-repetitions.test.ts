@@ -59,3 +59,12 @@ test('a client whose presence was refused takes no message away from later ones 
   const settings: Partial<Settings> = { seed: 1_244_108_626 };
   expect(await faultOf(acts, { 5: { presence: 0 } }, settings)).toBeUndefined();
 });
+
+test('the archive of an account that was made anew is read under any resourcepart (THEOREMS T13)', async () => {
+  const acts: Act[] = [
+    { do: 'remove', by: 5, who: 'operator', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+  ];
+  const settings: Partial<Settings> = { seed: 720_038_019 };
+  expect(await faultOf(acts, {}, settings)).toBeUndefined();
+});

@@ -12,8 +12,11 @@ import { resendingOf } from './repetitions.ts';
 function judgeEntries(world: World, ledger: Obligations, message: Message): void {
   const { conditions, failures } = world;
   const { id, from, to, sentAt, acceptedAt = sentAt } = message;
-  const entriesOf = (account: string): Reading[] =>
-    (world.readings.get(id) ?? []).filter(({ how, session }) => how === 'archive' && session.jid === `${account}/last`);
+  const entriesOf = (account: string): Reading[] => {
+    // The server may have chosen the resourcepart of the last session.
+    const last = world.sessions.findLast((session) => session.account === account);
+    return (world.readings.get(id) ?? []).filter(({ how, session }) => how === 'archive' && session === last);
+  };
   const read = readingsOf(world, message).filter(({ how }) => how !== 'archive');
   const entries = entriesOf(bareOf(to));
   const until = (): number => failures.settledAfter(partiesOf(message), acceptedAt);
