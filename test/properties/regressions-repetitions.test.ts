@@ -68,3 +68,13 @@ test('the archive of an account that was made anew is read under any resourcepar
   const settings: Partial<Settings> = { seed: 720_038_019 };
   expect(await faultOf(acts, {}, settings)).toBeUndefined();
 });
+
+test('a stored message that is read and not acknowledged still waits (THEOREMS T16)', async () => {
+  const acts: Act[] = [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+    { do: 'doze', by: DESK, room: 0, how: 'reset', then: 700 },
+    { do: 'doze', by: DESK, room: 0, how: 'reset', then: 700 },
+  ];
+  const settings: Partial<Settings> = { seed: 1_736_849_130 };
+  expect(await faultOf(acts, { [DESK]: { management: 'resumption' } }, settings)).toBeUndefined();
+});

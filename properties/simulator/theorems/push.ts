@@ -5,13 +5,13 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../bounds.ts';
 import type { Device, Login } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
-import type { Message } from '../client/session.ts';
+import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
 import { DISTURBING } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
-import type { World } from '../world.ts';
+import type { Reading, World } from '../world.ts';
 import { describe } from './messages.ts';
 import { excuseOfEnd, hasCause } from './sessions.ts';
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
@@ -141,6 +141,16 @@ export const woken: Theorem = {
   },
 };
 
+/** Whether a message may wait for a session: no client of its account has confirmed it by a time, or the store has
+ *  sent it to the session since. */
+function mayWaitFor(world: World, sleeper: Session, message: Message, since: number): boolean {
+  if (bareOf(message.to) !== sleeper.account || world.bounces.has(message.id)) return false;
+  const readings = (world.readings.get(message.id) ?? []).filter(({ session }) => session.account === sleeper.account);
+  const isConfirmed = ({ session, at }: Reading): boolean =>
+    at <= since && (at <= (world.readUntil.get(session) ?? 0) || session.stream.hasClosingTag);
+  return !readings.some(isConfirmed) || readings.some(({ session, at }) => session === sleeper && at > since);
+}
+
 export const lasting: Theorem = {
   number: 'T16',
   name: 'a sleeping device keeps its session',
@@ -165,10 +175,7 @@ export const lasting: Theorem = {
         const since = world.readUntil.get(resuming) ?? -Infinity;
         const deafSince = resuming.stream.deafSince ?? loop.now;
         const awayMs = loop.now - deafSince;
-        const isUnread = ({ id, to }: Message): boolean =>
-          bareOf(to) === account
-          && !world.readings.get(id)?.some((each) => each.session.account === account && each.at <= since);
-        const isWaiting = [...world.messages.values()].some((each) => isUnread(each) && !world.bounces.has(each.id));
+        const isWaiting = [...world.messages.values()].some((each) => mayWaitFor(world, resuming, each, since));
         const isQuiet = !isWaiting && (writtenAt.get(account) ?? -1) < since && registration.changedAt <= deafSince;
         const isEnded = resuming.stream.hasClosingTag || hasCause(world, account, resuming.stream.openedAt);
         if (!isQuiet || !conditions.isWithinLimits || isEnded || conditions.hasChatter || conditions.isInDoubt(account))
