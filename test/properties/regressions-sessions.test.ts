@@ -1,6 +1,6 @@
-/** Reduced histories about sessions, presence and rooms, in which the server once broke a theorem. @module */
+/** Reduced histories about sessions, presence and rooms, in which a theorem was once broken. @module */
 import { expect, test } from 'vitest';
-import { faultOf, JULIET, ROMEO } from './written-history.ts';
+import { faultOf, JULIET, NURSE, ROMEO } from './written-history.ts';
 
 test('a client whose line dies behind a backlog that filled its socket is given up (RFC 6120 §4.6.1)', async () => {
   const fault = await faultOf({ seed: 644427958 }, { [JULIET]: { presence: 0 } }, [
@@ -8,6 +8,17 @@ test('a client whose line dies behind a backlog that filled its socket is given 
     { do: 'read', by: JULIET, speed: 'full', then: 'rest' },
     { do: 'cut', by: JULIET, how: 'silence', step: 4, isAtStore: false, then: 130 },
     { do: 'login', by: JULIET, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a room may show a new session in, whose full JID a crash has left there', async () => {
+  const fault = await faultOf({ seed: 1043914188, servers: 2 }, {}, [
+    { do: 'join', by: NURSE, room: 1, nick: 'own', then: 'rest' },
+    { do: 'join', by: JULIET, room: 1, nick: 'own', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 41, isAtStore: false, then: 'rest' },
+    { do: 'moderate', by: ROMEO, room: 1, to: JULIET, what: 'make member', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 127, content: 'capabilities', then: 'rest' },
   ]);
   expect(fault).toBeUndefined();
 });

@@ -37,24 +37,40 @@ export const goodbye: Theorem = {
     + 'each of its rooms, local or remote, and then the closing tag. At a stop, a client that may resume reads the '
     + 'goodbyes but no closing tag, at which it would forget its session.',
   unless: 'the client has stopped reading; its session goes on without its stream',
-  excuses: ['slow-reader', 'in-memory'],
+  excuses: ['slow-reader', 'in-memory', 'stale-room', 'link-down'],
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
   judge: (world, ledger) => {
     const judgeOf = judgesOf();
+    /** By session and room: when it last read a goodbye. */
+    const toldAt = new Map<string, number>();
+    /** A room on another server that has missed the end of a visit may show the full JID in again, unasked. */
+    const excuseOfGhost = (session: Session): Excuse | undefined => {
+      const { isAvailable, rooms } = judgeOf(session);
+      const found = rooms.map((room) => {
+        const isOver = (toldAt.get(`${session.name} ${room}`) ?? -1) >= (session.enteredAt.get(room) ?? -1);
+        const excuse = isOver && !session.rooms.has(room) ? excuseOfVisit(world, session, room) : undefined;
+        return excuse?.name === 'store-refused' ? undefined : excuse;
+      });
+      return isAvailable || found.includes(undefined) ? undefined : found[0];
+    };
     return {
       heard(session, heard) {
         const { stream, counts, jid, name } = session;
         const judge = judgeOf(session);
-        if (heard === 'closing tag') return ledger.check(judge.closed()?.replace(jid, name));
+        if (heard === 'closing tag')
+          return ledger.check(judge.closed()?.replace(jid, name), () => excuseOfGhost(session));
         if (heard !== 'disconnected') {
+          const { rooms } = judge;
           const fault = judge.read(heard);
+          for (const room of rooms) if (!judge.rooms.includes(room)) toldAt.set(`${name} ${room}`, world.loop.now);
           return fault === undefined ? undefined : ledger.check(fault.replace(jid, name));
         }
         const isStopped = world.failures.find(['stop'], [jid], stream.openedAt) !== undefined;
         if (stream.hasClosingTag || stream.wasDeaf || (isStopped && world.isSaved(session))) return;
         const isResumable = counts?.id !== undefined;
         const excuse = (): Excuse | undefined => excuseOfBreak(world, session);
-        if (isResumable && isStopped) ledger.check(judge.closed()?.replace(jid, name), excuse);
+        if (isResumable && isStopped)
+          ledger.check(judge.closed()?.replace(jid, name), () => excuse() ?? excuseOfGhost(session));
         else if (!isResumable || stream.closedAt !== undefined)
           ledger.check(`${name} keeps reading, and its connection ends without the closing tag`, excuse);
       },

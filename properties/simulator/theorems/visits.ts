@@ -8,11 +8,16 @@ import type { World } from '../world.ts';
 /** What {@link excuseOfVisit} can say. */
 export const VISIT_LOSSES = ['store-refused', 'link-down', 'stale-room'] as const;
 
-/** The failure that has touched the last visit of a session to a room, from its request to enter.
+/** The failure that has touched the last visit of a session to a room, from its request to enter. A room knows
+ *  only the full JID, so a session that has made no request has the visit of the last one that has.
  *  @param until the end of the visit, if it has one */
-export function excuseOfVisit({ failures }: World, session: Session, room: string, until?: number): Excuse | undefined {
+export function excuseOfVisit(world: World, session: Session, room: string, until?: number): Excuse | undefined {
+  const { failures, sessions } = world;
   const parties = [session.jid, room];
-  const since = session.enteredAt.get(room) ?? session.begunAt;
+  const visitor = sessions.findLast(
+    ({ jid, begunAt, enteredAt }) => jid === session.jid && begunAt <= session.begunAt && enteredAt.has(room),
+  );
+  const since = visitor?.enteredAt.get(room) ?? session.begunAt;
   const isRemote = siteOf(room) !== siteOf(session.jid);
   return (
     citing('link-down', failures.find(['limits'], parties, since, until))
