@@ -297,7 +297,8 @@ export class World implements DeviceHost {
 
   loginBegun(login: Login): void {
     this.logins.push(login);
-    for (const session of this.sessions) if (session.account === login.account) session.noteRead();
+    for (const session of this.sessions)
+      if (session.account === login.account && !this.hasEnded(session)) session.noteRead('conflict');
     this.conditions.change(login.account);
   }
 

@@ -83,7 +83,7 @@ export class Session {
   #unaccepted: Message[] = [];
   /** Without stream management: where in the stream each message ends, and how far the server is known to have read. */
   readonly #offsets = new Map<Message, number>();
-  #readOffset = 0;
+  readonly #readOffsets = new Map<string | undefined, number>();
 
   /** @param number how many sessions the full JID has had, this one included */
   constructor(jid: string, number: number, stream: ClientStream, view: View, listener: SessionListener) {
@@ -166,9 +166,10 @@ export class Session {
     else this.request(['get', ping], () => this.#accept((message) => messages.includes(message)));
   }
 
-  /** The server is about to be given a reason to end the stream. It must still handle what it has read by now. */
-  noteRead(): void {
-    this.#readOffset = this.stream.line.initiator.output.taken;
+  /** The server is about to be given a reason to end the stream. It must still handle what it has read by now.
+   *  @param condition of the stream error that says so */
+  noteRead(condition: 'conflict' | 'system-shutdown'): void {
+    this.#readOffsets.set(condition, this.stream.line.initiator.output.taken);
   }
 
   /** @param priority undefined for unavailable presence */
@@ -207,7 +208,8 @@ export class Session {
     if (heard === 'closing tag' && counts?.isEnabled === true) stream.send(counts.ackXml);
     if (heard === 'closing tag') {
       const isAnswer = stream.closedAt !== undefined && ANSWERS.has(stream.error);
-      this.#accept((message) => isAnswer || (this.#offsets.get(message) ?? Infinity) <= this.#readOffset);
+      const readOffset = this.#readOffsets.get(stream.error) ?? 0;
+      this.#accept((message) => isAnswer || (this.#offsets.get(message) ?? Infinity) <= readOffset);
     }
     if (typeof heard === 'string') return;
     switch (heard.name) {

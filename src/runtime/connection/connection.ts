@@ -92,6 +92,8 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   protected abstract readonly unsent: number;
   protected abstract suspendReading(): void;
   protected abstract resumeReading(): void;
+  /** Has the socket emit what Node has buffered while reading was suspended. */
+  protected abstract readBuffered(): void;
   /** Tells the peer, after what was written, that nothing more will come. */
   protected abstract hangUp(): void;
   /** The peer's next element begins a new stream (RFC 6120 §4.3.3). */
@@ -253,6 +255,14 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
   resume(): void {
     this.#pausedByCore = false;
     this.#goOn();
+  }
+
+  flushInput(): void {
+    // A stranger has sent no stanza that could be lost.
+    if (this.regime !== this.surroundings.regimes.trusted) return;
+    this.readBuffered();
+    this.#intake.flush();
+    if (!this.#mayGoOn) this.#holdIntake();
   }
 
   /** Works on what comes in, unless something is against it. */

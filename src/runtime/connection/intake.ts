@@ -75,6 +75,14 @@ export class Intake implements Sharer {
     this.go();
   }
 
+  /** Does all that waits at once, even if it is held. */
+  flush(): void {
+    while (this.isBusy) {
+      this.#isHeld = false;
+      this.work(Infinity);
+    }
+  }
+
   /** Forgets what waits, and holds nothing back. */
   clear(): void {
     this.#isHeld = false;

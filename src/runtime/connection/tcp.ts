@@ -163,6 +163,10 @@ export class TcpConnection extends Connection {
     if (!this.#securing) this.#socket.resume();
   }
 
+  protected override readBuffered(): void {
+    if (this.#socket.readableLength > 0) this.#socket.read(this.#socket.readableLength);
+  }
+
   protected override hangUp(): void {
     if (this.#securing) this.destroy();
     else this.#socket.end();

@@ -157,6 +157,10 @@ export class WebSocketConnection extends Connection {
     this.#webSocket.resume();
   }
 
+  protected override readBuffered(): void {
+    if (this.#socket.readableLength > 0) this.#socket.read(this.#socket.readableLength);
+  }
+
   protected override hangUp(): void {
     this.#webSocket.close(normalClosure);
   }

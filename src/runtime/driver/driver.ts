@@ -163,6 +163,10 @@ class CoreDriver implements StartableDriver {
 
   async stop(graceMs: number): Promise<void> {
     const isIdle = (): boolean => this.#performer.idle;
+    // A hook may ask for the stop while a connection is in the middle of what it has read.
+    if (this.#stepping) await Promise.resolve();
+    // A peer without acknowledgements would never learn that these stanzas were dropped (RFC 6120 §4.4).
+    this.#performer.flushInput();
     this.feed({ type: 'server.stopping' });
     await this.#until(isIdle, graceMs);
     this.#performer.destroy();

@@ -106,6 +106,11 @@ export class Performer {
     }
   }
 
+  /** Has every connection feed what it has read. */
+  flushInput(): void {
+    for (const { transport } of [...this.#attached.values()]) transport.flushInput?.();
+  }
+
   cancelTimers(): void {
     this.#timers.cancelAll();
   }

@@ -29,6 +29,8 @@ export interface Transport {
   whenSent(done: (sent: boolean) => void): void;
   pause(): void;
   resume(): void;
+  /** Feeds all that has been read from the peer and still waits, whatever holds it back. */
+  flushInput?(): void;
   /** Ends the connection at once; what waits to be sent is lost. */
   destroy(): void;
 }
