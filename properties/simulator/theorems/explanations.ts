@@ -13,7 +13,9 @@ import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { deadSocketOf } from './losses.ts';
 import { describe, partiesOf, readingsOf } from './messages.ts';
-import { brokenWriteOf, resendingOf } from './repetitions.ts';
+import { brokenWriteOf, resendingOf, returnBesideCopyOf } from './repetitions.ts';
+
+const AT_LINK = new Set(['link', 'server-acknowledgement']);
 
 /** Copies that a room makes, and errors, have the `id` of a message too. */
 const isAbout = ({ type, from }: Message, report: MessageName): boolean =>
@@ -151,15 +153,21 @@ export const explanations: Theorem = {
     const check = (message: Message, fault: string | false | undefined, isMissing = false): void =>
       ledger.check(fault, () => {
         const doubt = doubtOf(world, message);
-        return isMissing && doubt?.kind !== 'connection' ? lostIn(doubt) : citing('repeated', doubt);
+        return isMissing && doubt?.kind !== 'connection'
+          ? lostIn(doubt)
+          : citing('repeated', doubt ?? (isMissing ? undefined : returnBesideCopyOf(world, message)));
       });
     return {
       sent: (message) => void open.add(message),
       rested(phase) {
         const waiting = open.size === 0 ? undefined : Map.groupBy(world.reports.waiting, ({ id }) => id);
         for (const message of open) {
-          const isWaiting = waiting?.get(message.id)?.some((each) => isAbout(message, each)) === true;
+          const waits = waiting?.get(message.id)?.filter((each) => isAbout(message, each)) ?? [];
+          const isWaiting = waits.length > 0;
           const hasEnded = endsOf(world, message).length > 0;
+          // The sender's server learns only over a link that works that the other one has the message.
+          const isAtLink = isWaiting && waits.every(({ wait: { code } }) => AT_LINK.has(code));
+          if (hasEnded && isAtLink && !world.failures.isHealed(partiesOf(message), world.loop.now)) continue;
           const isOwed = message.acceptedAt !== undefined;
           if (hasEnded || (isOwed && !isWaiting)) open.delete(message);
           const fault = isWaiting === hasEnded && (hasEnded ? 'has a fate and waits' : 'is nowhere');

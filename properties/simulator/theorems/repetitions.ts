@@ -34,6 +34,19 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
   return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
 }
 
+/** A copy that was set aside and the original from a dead socket are known as one only by their archive id. */
+const mayBeAsideUnarchived = (world: World, message: Message): boolean =>
+  !isArchived(world, message)
+  && world.sessions.some(({ account, wasEverAvailable }) => account === bareOf(message.to) && !wasEverAvailable);
+
+/** The dead socket that has given back such a message: its copy aside stays, whatever becomes of the original. */
+export function returnBesideCopyOf(world: World, message: Message): Failure | undefined {
+  const reports = world.reports.byId.get(message.id) ?? [];
+  const isReturned = reports.some((each) => 'event' in each && each.event.code === 'returned');
+  if (!isReturned || !mayBeAsideUnarchived(world, message)) return undefined;
+  return world.failures.find(['connection'], [message.to], message.sentAt);
+}
+
 /** The rest by which a client that reads has told its server that it has a message. */
 const confirmedAt = ({ failures }: World, { at }: Reading): number =>
   failures.rests.find((rest) => rest > at) ?? Infinity;
@@ -64,12 +77,7 @@ function excuseOfRepetition(world: World, message: Message, first: Reading, agai
   const crash = failures.find(['crash'], [to], sentAt, until);
   if (crash !== undefined || first.session !== again.session)
     return citing('repeated-behind-a-sleeping-session', crash ?? silence);
-  // A copy that was set aside and the original from a dead socket are known as one only by their archive id.
-  const isSetAside = world.sessions.some(
-    ({ account, wasEverAvailable }) => account === bareOf(to) && !wasEverAvailable,
-  );
-  if (isArchived(world, message) || !isSetAside) return undefined;
-  return citing('repeated', silence);
+  return mayBeAsideUnarchived(world, message) ? citing('repeated', silence) : undefined;
 }
 
 function judgeErrors(world: World, ledger: Obligations, message: Message, live: readonly Reading[]): void {
@@ -93,7 +101,7 @@ function judgeErrors(world: World, ledger: Obligations, message: Message, live: 
   const reading = live.find(({ session }) => session.counts === undefined);
   ledger.check(
     reading && `${describe(message)} is bounced, and read by ${reading.session.name}`,
-    () => excuse() ?? citing('repeated', reading && brokenWriteOf(reading)),
+    () => excuse() ?? citing('repeated', (reading && brokenWriteOf(reading)) ?? returnBesideCopyOf(world, message)),
   );
 }
 

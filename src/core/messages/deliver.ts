@@ -13,6 +13,7 @@ import { detached } from '../xml/detached.ts';
 import { isAnyComing } from './coming.ts';
 import { behindOf, hold, inTurn, isAwaited, isPaced, put, sendersOf } from './held.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { OwedMessage, Receipt } from '../state/outbox.ts';
 import { flush, hasHad } from './delivery.ts';
@@ -25,7 +26,7 @@ import { deliver, route } from '../kernel/destination.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import { isKeptError, reachOf } from './reach.ts';
-import { mayBeReturn } from './returned.ts';
+import { isSigned, mayBeReturn, signError } from './returned.ts';
 import { aboutOf, bounce, bounceOverLimit, bounceUnstored, fateOf, refuseUnknown, settle } from './fate.ts';
 import { deliveredTo, followUp, lostOn, writtenTo } from './report.ts';
 
@@ -129,7 +130,7 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   if (first !== undefined && holders.length === 1 && first.outbox === undefined && first.written === undefined) {
     // The one client needs no record: if its socket gives the message back, nobody has it.
     put(kernel, first, xml, tracked(first, notice, undefined));
-    copy?.(holders);
+    copy?.(holders, []);
   } else {
     // A chat state that every client defers has its fate only with a receipt, too.
     const isAcknowledged =
@@ -152,6 +153,19 @@ function receiptOf(kernel: Kernel, route: Resource, message: UnderWay): Receipt 
     (isReceived ? received(kernel, route, message) : decideAgain(kernel, message));
   receipt.message = message;
   return tracked(route, message.notice, receipt);
+}
+
+/** The receipt of an error that is written straight to the sender of a message, if it must be kept (returned.ts). A
+ *  client that never reads it may still learn from a failed resumption that the message was handled. */
+export function receiptOfError(kernel: Kernel, route: Resource, error: Element, message: Element): Receipt | undefined {
+  const to = route.outbox !== undefined && message.name === 'message' ? parseJid(route.jid) : undefined;
+  if (to === undefined) return undefined;
+  const kept = parse(serialize(error));
+  // The archive files it under its sender, which a malformed address can't be.
+  if (parseJid(kept.attrs.from ?? '') === undefined) kept.attrs.from = kernel.config.domain;
+  signError(kernel, kept, message, to);
+  if (!isSigned(kernel, kept)) return undefined;
+  return receiptOf(kernel, route, { xml: serialize(kept), to, at: kernel.at, about: aboutOf(kernel, kept, to) });
 }
 
 /** The record of who receives a message that these routes get, itself or as a carbon.

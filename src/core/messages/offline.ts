@@ -8,6 +8,7 @@ import { whetherToBare } from '../../../machines/whether.ts';
 import { numberIn } from '../archive/marked.ts';
 import { passesBy } from './content.ts';
 import { asideOf, flush, nameOf, noteHad, watchAvailability } from './delivery.ts';
+import type { SetAside } from './recipients.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
@@ -100,10 +101,9 @@ function sinceOf({ at, config: { domain } }: Kernel, message: Element): number {
 }
 
 /** What sets aside a message that goes out on these routes, once it is received; undefined when it need not be: it would not be stored without
- *  them, or one of them has shown itself. Nobody waits for the store: the message is delivered, whatever becomes of this.
- *  @returns to be called with those that have received it */
-export function copyFor(kernel: Kernel, account: Account, message: Element, routes: readonly Resource[]): ((by: readonly Resource[]) => void) | undefined {
-  if (!account.canSetAside || routes.some(({ isAvailable }) => isAvailable)) return undefined;
+ *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes of this. */
+export function copyFor(kernel: Kernel, account: Account, message: Element, routes: readonly Resource[]): SetAside | undefined {
+  if (!account.canSetAside || routes.every(({ isAvailable }) => isAvailable)) return undefined;
   if (whetherToBare(messageTypeOf(message), []).reach !== 'store' || passesBy(message) !== undefined) return undefined;
   if (account.privacy !== undefined && !admits(kernel, account, message)) return undefined;
   // Whom a privacy list has kept it from is not to have it later.
@@ -113,10 +113,10 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
   const name = nameOf({ xml, archived });
   // It may take a while until somebody has received it.
   const since = sinceOf(kernel, message);
-  const shown = routes.map(watchAvailability);
-  return (by) => {
-    // One of them has shown itself since, and has it.
-    if (account.copying + xml.length > COPYING_LENGTH || shown.some((wasAvailable) => wasAvailable())) return;
+  const shown = new Map(routes.map((route) => [route, watchAvailability(route)]));
+  return (by, open) => {
+    const isShown = [...by, ...open].some((route) => shown.get(route)?.());
+    if (isShown || account.copying + xml.length > COPYING_LENGTH) return false;
     account.copying += xml.length;
     // The others have it when they come back, or when their turn comes; if they go before, the next session under their name is to have it.
     const later = routes.filter((route) => !by.includes(route));
@@ -135,7 +135,9 @@ export function copyFor(kernel: Kernel, account: Account, message: Element, rout
     };
     kernel.ask({ op: 'offline.append', account: account.jid, at: since, xml, limit: aside.limit, screened: true, aside, ...(archived !== undefined && { archived }) }, stored, done);
     // Somebody may have shown himself before it was received, and waits for nothing more.
-    for (const other of account.resources.values()) if (other.isAvailable && !had.includes(other) && !other.hasOptedOut) flush(kernel, other);
+    const others = [...account.resources.values()].filter((other) => !had.includes(other) && !shown.has(other));
+    for (const other of others) if (other.isAvailable && !other.hasOptedOut) flush(kernel, other);
+    return true;
   };
 }
 

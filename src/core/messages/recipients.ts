@@ -19,14 +19,20 @@ export interface UnderWay extends OwedMessage {
   readonly about: About;
 }
 
+/** Sets a message aside, unless a client with available presence has received it or still may.
+ *  @param by the clients that have received it
+ *  @param open those that still may
+ *  @returns whether it has */
+export type SetAside = (by: readonly Resource[], open: readonly Resource[]) => boolean;
+
 /** What follows from the receipts of one message. */
 export interface Outcome {
   /** Its fate is reported when it is written, and not with the first receipt. */
   readonly isReported: boolean;
   /** A client has received it while it had no fate. */
   readonly received: (by: Resource) => void;
-  /** These clients have received it, and none of the others will say so soon: it can be set aside. */
-  readonly setAside: ((by: readonly Resource[]) => void) | undefined;
+  /** Some clients have received it, and none of the others will say so soon: it can be set aside. */
+  readonly setAside: SetAside | undefined;
   /** Nobody has received it, and nobody will. */
   readonly lost: () => void;
 }
@@ -78,9 +84,15 @@ export class Recipients {
       this.#isReported = true;
       this.#outcome.received(route);
     }
-    if (this.#isSetAside || [...this.#open].some(({ isHeldBack, isDetached }) => !isHeldBack && !isDetached)) return;
-    this.#isSetAside = true;
-    this.#outcome.setAside?.(this.#receivers);
+    this.#trySetAside();
+  }
+
+  #trySetAside(): void {
+    const { setAside } = this.#outcome;
+    if (setAside === undefined || this.#isSetAside || this.#receivers.length === 0) return;
+    const open = [...this.#open];
+    if (open.every(({ isHeldBack, isDetached }) => isHeldBack || isDetached))
+      this.#isSetAside = setAside(this.#receivers, open);
   }
 
   /** The message has not left the socket of a route after all.
@@ -92,6 +104,7 @@ export class Recipients {
     // A message that nobody has waits again, and its next receipt is its fate.
     this.#isReported = this.#message.isReceived;
     reportReturn(this.#kernel, this.#message, route, !this.#isReported);
+    this.#trySetAside();
     return undefined;
   }
 

@@ -9,6 +9,7 @@ import { suspend } from '../sessions/end.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
+import { receiptOfError } from '../messages/deliver.ts';
 import { bounce, reportRefusal } from '../messages/fate.ts';
 import { isForArchive, isForStore, isHandedOver } from '../messages/reach.ts';
 import { acceptAgain, isRepeating } from '../messages/repeated.ts';
@@ -173,7 +174,8 @@ function refuse(
 ): undefined {
   if (reason !== undefined) reportRefusal(kernel, stanza, error.condition, reason);
   const answer = bounceOf(stanza, error);
-  if (answer !== undefined) write(kernel, resource, serialize(answer));
+  if (answer === undefined) return;
+  write(kernel, resource, serialize(answer), receiptOfError(kernel, resource, answer, stanza));
 }
 
 /** A message without `to` is for the sender's own account (RFC 6120 §10.3.1). */
