@@ -103,3 +103,18 @@ test('without an archive, a copy aside stays when its original is bounced', asyn
     await faultOf(acts, {}, { seed: 1644967926, config: { 'archive.accounts': false, 'offline.limit': 4 } }),
   ).toBeUndefined();
 });
+
+test('a server that proves its domain in another way does not resume, and may repeat', async () => {
+  const acts: Act[] = [
+    { do: 'join', by: 0, room: 1, nick: 'own', then: 'rest' },
+    { do: 'link', how: 'reset', forMs: 500, step: 2, isAtStore: false, server: 0, then: 'none' },
+    { do: 'message', by: 4, to: 0, isFull: true, type: 'normal', content: 'correction', then: 'rest' },
+  ];
+  expect(
+    await faultOf(
+      acts,
+      { '0': { presence: 0 } },
+      { seed: 75216298, servers: 2, contacts: 'any', latencyMs: 30, links: 'mixed' },
+    ),
+  ).toBeUndefined();
+});

@@ -22,6 +22,8 @@ export class Network {
   readonly #settings: Settings;
   readonly #siteOf: (domain: string) => Site | undefined;
   readonly #failures: Failures;
+  /** By its two domains, the latest connection, and whether its initiator had a trusted certificate. */
+  readonly #latest = new Map<string, { readonly line: Line; readonly isCertified: boolean }>();
   #links: Line[] = [];
   #partitionedUntil = 0;
   #unansweredUntil = 0;
@@ -97,7 +99,13 @@ export class Network {
       this.#loop.io(this.#random.below(8 * (latencyMs + 1)), () => (isReset ? line.reset() : line.silence()));
       this.#loop.after(this.#unansweredUntil - this.#loop.now + 1_000, () => line.restore());
     }
-    to.server.accept(line.acceptor, { kind: 'server', transport, certified: namesOf(request.from) });
+    const certified = namesOf(request.from);
+    const pair = `${request.from} ${request.domain}`;
+    const former = this.#latest.get(pair);
+    // A server that proves its domain in another way than before can't resume its stream.
+    if (former?.line.state === 'reset' && former.isCertified !== (certified !== undefined)) this.#note('link', 0);
+    this.#latest.set(pair, { line, isCertified: certified !== undefined });
+    to.server.accept(line.acceptor, { kind: 'server', transport, certified });
     from.accept(line.initiator, {
       kind: 'server',
       transport,
