@@ -297,8 +297,12 @@ export class World implements DeviceHost {
 
   loginBegun(login: Login): void {
     this.logins.push(login);
-    for (const session of this.sessions)
-      if (session.account === login.account && !this.hasEnded(session)) session.noteRead('conflict');
+    for (const session of this.conditions.isPrompt ? this.connected : []) {
+      // A conflict drops what the runtime holds back, from a client that sends too fast or reads too slowly.
+      const { wasDeaf, wasSlow } = session.stream;
+      if (session.account === login.account && !wasDeaf && !wasSlow && !this.hasEnded(session))
+        session.noteRead('conflict');
+    }
     this.conditions.change(login.account);
   }
 

@@ -118,3 +118,13 @@ test('a server that proves its domain in another way does not resume, and may re
     ),
   ).toBeUndefined();
 });
+
+test('a conflict waits for the stanzas that the former session has sent (RFC 6120 §10.1)', async () => {
+  const acts: Act[] = [
+    { do: 'login', by: 0, then: 'rest' },
+    ...Array.from({ length: 20 }, (): Act => ({ do: 'request', by: 0, to: 0, what: 'read the archive', then: 'none' })),
+    { do: 'message', by: 0, to: 2, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+    { do: 'relogin', by: 0, resume: false, then: 'rest' },
+  ];
+  expect(await faultOf(acts, {}, { storeLatencyMs: 30 })).toBeUndefined();
+});

@@ -4,6 +4,7 @@ import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/v
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
 import { replaceSession, speakForOtherHomes, speakForRooms } from '../presence/farewells.ts';
+import { isSubscriptionType } from '../presence/subscriptions.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
 import { prepareResourcepart } from '../stanzas/jid.ts';
@@ -12,7 +13,7 @@ import { NS } from '../xml/namespaces.ts';
 import { childElements, ownText } from '../stanzas/stanza.ts';
 import { serialize } from '../xml/writer.ts';
 import { Resource } from '../state/resources.ts';
-import type { Account, Stream } from '../state/resources.ts';
+import type { Account, Queued, Stream } from '../state/resources.ts';
 import { askClient } from './sign-of-life.ts';
 import type { Task } from '../store/task.ts';
 
@@ -59,12 +60,37 @@ export function bindAs(kernel: Kernel, stream: Stream, jid: BareJid, resourcepar
 /** Acquires the account. If it has no place for the resource, finds out which of its clients are dead. */
 function* prepare(kernel: Kernel, stream: Stream, jid: BareJid, resourcepart: string): Task<Account> {
   const account = yield* acquire(kernel, jid);
+  const former = connectedOf(account).find((resource) => wouldLoseStanzas(resource, stream, resourcepart));
+  if (former !== undefined) yield* kernel.until((done) => awaitIdle(kernel, former.stream, stream, done));
   const hasFormer = stream.client !== undefined && connectedOf(account).some(({ client }) => client === stream.client);
   // While the clients are being asked, all are silent that have not answered yet.
   const mustWait = stream.state.matches('negotiating') && !hasFormer && isFullFor(kernel, account, resourcepart)
     && (kernel.waitingToBind.has(jid) || silentOf(account) === undefined);
   if (mustWait) yield* kernel.until((done) => askClients(kernel, account, done));
   return account;
+}
+
+/** Whether a binding would replace a session whose stanzas still wait. Without acknowledgements its client would never
+ *  learn that they were dropped. */
+function wouldLoseStanzas(resource: Resource, { client }: Stream, resourcepart: string): boolean {
+  const isReplaced = resource.resourcepart === resourcepart || (client !== undefined && resource.client === client);
+  const { outbox, stream } = resource;
+  return isReplaced && outbox === undefined && stream.isBound && stream.queue.some(isLasting);
+}
+
+/** Other presence ends with its session, and a client notices a request that is not answered. */
+const isLasting = (input: Queued): boolean =>
+  input.type === 'stream.element' && (input.element.name === 'message' || isSubscriptionType(input.element.attrs.type));
+
+/** Waits until a stream has processed all that it has brought, but no longer than a client waits for its binding. */
+function awaitIdle(kernel: Kernel, former: Stream, { id }: Stream, done: () => void): void {
+  const goOn = (): void => {
+    former.successors?.delete(goOn);
+    kernel.cancelTimer(`replace ${id}`);
+    done();
+  };
+  (former.successors ??= new Set()).add(goOn);
+  kernel.startTimer(`replace ${id}`, '', goOn, ANSWER_MS);
 }
 
 /** Asks all clients of an account for a sign of life, once for all bindings that wait (RFC 6120 §4.6.1). */

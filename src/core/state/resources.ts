@@ -87,6 +87,8 @@ export class Stream {
   repeatsUntil = 0;
   /** The client was asked for a sign of life, and has sent nothing since. */
   isSilent = false;
+  /** The bindings that will replace its session once it has processed what it has brought. */
+  successors: Set<() => void> | undefined;
   queue: Queued[] = [];
 
   constructor(id: StreamId, channel: Channel, { origin = '', entropy = '' }: { readonly origin?: string; readonly entropy?: string }) {

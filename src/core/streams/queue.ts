@@ -52,6 +52,8 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
   stream.isShowing = false;
   settle(kernel, stream);
   inputs.drain(kernel, stream);
+  if (stream.successors === undefined || stream.isBusy || stream.queue.length > 0) return;
+  for (const goOn of stream.successors) goOn();
 }
 
 /** What waits for the presence that the stream brings may be able to go on. */
