@@ -12,6 +12,7 @@ import { obligationsOf } from './campaign/tables.ts';
 import { readCommandLine, refuse } from './command-line.ts';
 import { check, statements } from './simulator/check.ts';
 import { Counts } from './simulator/coverage/counts.ts';
+import { recordRare } from './simulator/coverage/report.ts';
 import { describeFailure } from './simulator/failures.ts';
 import { reportOf } from './simulator/finding.ts';
 import type { History } from './simulator/generator/history.ts';
@@ -36,13 +37,14 @@ const { values } = readCommandLine({
     jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where failures are saved' },
     unreduced: { type: 'boolean', about: 'reports failures as they were found' },
+    'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
     full: { type: 'boolean', about: 'prints the whole dialogue of a failure, and what has failed in it' },
   },
 });
 
 const { ticks, history: file, cluster: isCluster, seed: first = randomInt(2 ** 31) } = values;
-if (isCluster && (ticks ?? values.servers ?? file) !== undefined)
-  refuse('--cluster takes neither --ticks nor --servers nor --history.');
+if (isCluster && (values['update-rare'] || (ticks ?? values.servers ?? file) !== undefined))
+  refuse('--cluster takes none of --ticks, --servers, --history and --update-rare.');
 const shape = {
   length: ticks === undefined ? undefined : Math.ceil(ticks / TICKS_PER_ACT),
   servers: values.servers === undefined ? undefined : (Number(values.servers) as 1 | 2),
@@ -77,7 +79,7 @@ async function playOne(history: History, name: string): Promise<[number, number]
 function* jobsOf(runs: number | undefined): Generator<ServerJob | ClusterJob> {
   const deadline = runs === undefined ? performance.now() + values.minutes * 60_000 : Infinity;
   for (const slice of slicesOf(first, Math.max(1, runs ?? Infinity))) {
-    yield isCluster ? { kind: 'cluster', ...slice } : { kind: 'server', ...slice, ...shape };
+    yield isCluster ? { kind: 'cluster', ...slice } : { kind: 'server', ...slice, ...shape, isCounted: values['update-rare'] };
     if (performance.now() >= deadline) return;
   }
 }
@@ -89,9 +91,10 @@ async function playMany(runs: number | undefined): Promise<[number, number]> {
   await campaign.report(reporting, console.log);
   await pool.close();
   const { counts, histories, failed, summary } = campaign;
+  if (values['update-rare']) recordRare(counts, histories);
+  if (!isCluster) console.log(`\n${obligationsOf(counts, statements)}`);
+  for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
   if (failed > 0) console.log(`\nBy cause:\n${summary}`);
-  else if (!isCluster) console.log(`\n${obligationsOf(counts, statements)}`);
-  else for (const [name, times] of counts.tallies.premises) console.log(`  ${name}: put to the test ${times} times`);
   return [histories, failed];
 }
 

@@ -26,7 +26,9 @@ function talliesOf(counts: Counts): [title: string, Tally][] {
 
 const shareOf = ({ total, missed }: AreaCoverage): number => (total - missed.length) / total;
 
-/** Whatever can occur and has not. */
+const isBeyondReach = (name: string): boolean => /impossible|elsewhere/.test(exceptionOf(name)?.kind ?? '');
+
+/** Whatever can occur and has not, and whatever has occurred though an exception says that it can't. */
 export function gapsOf(counts: Counts, areas: readonly AreaCoverage[], { isThorough }: ReportOptions): string[] {
   const isDue = (name: string): boolean => {
     const kind = exceptionOf(name)?.kind;
@@ -34,7 +36,10 @@ export function gapsOf(counts: Counts, areas: readonly AreaCoverage[], { isThoro
   };
   return [
     ...talliesOf(counts).flatMap(([, tally]) =>
-      [...tally].flatMap(([name, count]) => (count === 0 && isDue(name) ? name : [])),
+      [...tally].flatMap(([name, count]) => {
+        if (count > 0) return isBeyondReach(name) ? `${name} occurs, and needs no exception` : [];
+        return isDue(name) ? name : [];
+      }),
     ),
     ...areas.flatMap((each) =>
       shareOf(each) >= LEAST_SHARE ? [] : `functions of the ${each.area}: ${each.missed.join(', ')}`,
@@ -70,10 +75,15 @@ export function tableOf(counts: Counts, areas: readonly AreaCoverage[], { isList
   return [`Coverage${isListed ? '' : ' (--coverage lists each count)'}`, ...tallies, ...functions].join('\n');
 }
 
-/** Records the transitions that so many histories have taken in under one of a hundred. */
+/** Records the transitions that so many histories have taken in under one of a hundred, and those that none has. */
 export function recordRare(counts: Counts, histories: number): void {
-  const isRare = ([name, count]: [string, number]): boolean =>
-    count < histories / 100 && (exceptionOf(name)?.kind ?? 'rare') === 'rare';
-  const names = [...counts.historiesByTransition].filter(isRare).map(([name]) => name);
-  writeFileSync(new URL('rare.json', import.meta.url), `${JSON.stringify(names, undefined, 2)}\n`);
+  const open = [...counts.historiesByTransition].filter(([name]) => !isBeyondReach(name));
+  const namesOf = (isMeant: (count: number) => boolean): string[] =>
+    open.flatMap(([name, count]) => (isMeant(count) ? name : []));
+  const recorded = {
+    histories,
+    rare: namesOf((count) => count > 0 && count < histories / 100),
+    unreached: namesOf((count) => count === 0),
+  };
+  writeFileSync(new URL('rare.json', import.meta.url), `${JSON.stringify(recorded, undefined, 2)}\n`);
 }

@@ -1,0 +1,123 @@
+/** A campaign goes on after a failure, groups failures by cause and reduces one of each; and what a person sees of a
+ *  failure. @module */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { perform } from '../../properties/campaign/jobs.ts';
+import { coreJobsOf, jobsOf } from '../../properties/campaign/plan.ts';
+import { Pool } from '../../properties/campaign/pool.ts';
+import { causeOf, check, statements } from '../../properties/simulator/check.ts';
+import { Counts } from '../../properties/simulator/coverage/counts.ts';
+import { exceptionOf, exceptions } from '../../properties/simulator/coverage/exceptions.ts';
+import { MAX_LINES, dialogueOf } from '../../properties/simulator/dialogue.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
+import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import { allTheorems } from '../../properties/theorems.ts';
+import { without } from './wrong-servers.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+
+function folder(): string {
+  const path = mkdtempSync(join(tmpdir(), 'waystate-campaign-'));
+  onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+  return path;
+}
+
+/** @param env further variables of the environment */
+function run(script: string, args: string, env = {}) {
+  const options = { cwd: folder(), env: { ...process.env, ...env } };
+  return new Promise<{ code: unknown; stdout: string; cwd: string }>((resolve) => {
+    execFile(process.execPath, [join(root, 'properties', script), ...args.split(' ')], options, (error, stdout) =>
+      resolve({ code: error?.code ?? 0, stdout, cwd: options.cwd }),
+    );
+  });
+}
+
+test('a run plays every theorem of the core, and each seed of the server once', () => {
+  const jobs = jobsOf({ seed: 5, scale: 1, runs: 25, traces: '' });
+  const names = jobs.flatMap((job) => (job.kind === 'core' && job.core === undefined ? job.theorems : []));
+  expect(names.toSorted()).toEqual(allTheorems.map(({ name }) => name).sort());
+  expect(jobs.flatMap((job) => (job.kind === 'server' ? `${job.seed}+${job.runs}` : []))).toEqual([
+    '5+10',
+    '15+10',
+    '25+5',
+  ]);
+});
+
+test('theorems that share their histories name the one that fails', async () => {
+  const [job] = coreJobsOf(allTheorems, { seed: 1, scale: 1, runs: 50, traces: folder() }, 'no-goodbye').filter(
+    ({ theorems }) => theorems.length > 1,
+  );
+  expect((await perform(job!)).findings.map(({ cause }) => cause)).toEqual([
+    "a stream ends with the resource's own goodbye",
+  ]);
+});
+
+test('threads count what one thread does', async () => {
+  const jobs = [1, 2, 3].map((seed) => ({ kind: 'server', seed, runs: 1, isCounted: true }) as const);
+  const [pool, counts] = [new Pool({ countsFunctions: false }, 2), new Counts()];
+  onTestFinished(() => pool.close());
+  await pool.run(jobs, ({ tallies }) => counts.add(tallies));
+  expect(counts.tallies).toEqual((await perform({ ...jobs[0]!, runs: 3 })).tallies);
+});
+
+test('a campaign goes on after a failure, groups by cause, and saves one history of each', async () => {
+  const hook = `--import=${join(root, 'properties/mutants/code/hook.ts')}`;
+  const env = { NODE_OPTIONS: hook, WAYSTATE_CODE_FAULT: 'store-without-presence-when-push-is-on' };
+  const { code, stdout, cwd } = await run('simulate.ts', '--seed 1 --runs 40 --ticks 600 --jobs 1', env);
+  const sizes = [...stdout.slice(stdout.indexOf('By cause:')).matchAll(/^ +(\d+) {2}T/gm)].map(([, size]) =>
+    Number(size),
+  );
+  const failed = sizes.reduce((a, b) => a + b, 0);
+  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([1, `${failed} of 40 failed`]);
+  expect(failed).toBeGreaterThan(sizes.length);
+  expect(stdout.match(/^FAILED/gm)).toHaveLength(sizes.length);
+  expect(readdirSync(join(cwd, 'traces'))).toHaveLength(sizes.length);
+}, 180_000);
+
+test('a run that misses transitions fails only where coverage is required', async () => {
+  const [usual, strict] = await Promise.all(
+    ['', ' --require-coverage'].map((more) => run('run.ts', `--seed 1 --runs 1 --jobs 1${more}`)),
+  );
+  expect([usual!.code, strict!.code]).toEqual([0, 1]);
+  expect(usual!.stdout).toMatch(/judged +excused +known\n[^]*machine transitions \(.*\d+ missed/);
+  expect(strict!.stdout).toContain('NOT COVERED');
+}, 180_000);
+
+test('an exception names a whole input or transition, and covers no other', () => {
+  const counts = new Counts();
+  const known = [...counts.tallies.inputs.keys(), ...counts.transitions.keys()];
+  expect(exceptions.flatMap(({ names }) => names).filter((name) => !known.includes(name))).toEqual([]);
+  expect(exceptionOf('stream: bound / stanza.received → bound')).toBeUndefined();
+});
+
+test('failures that differ in names and numbers have one cause', () => {
+  const faults = [
+    'message m3 (chat, text) from romeo@verona.test/phone#2 to juliet@verona.test is read under 2 stanza ids',
+    'message m14.7 (normal, long) from nurse@mantua.test/desk to romeo@verona.test/desk is read under 3 stanza ids',
+    'message m3 (chat, text) from romeo@verona.test/phone to juliet@verona.test is nowhere',
+  ];
+  expect(new Set(faults.map((fault) => causeOf({ theorem: statements[0]!, fault }))).size).toBe(2);
+});
+
+describe('the dialogue of a failure', () => {
+  const again: Act[] = Array.from({ length: 12 }, () => ({ do: 'relogin', by: 0, resume: false, then: 'rest' }));
+  const acts: Act[] = [...again, { do: 'join', by: 0, room: 0, nick: 'own', then: 'rest' }];
+  const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, presence: 0 }));
+  const history = { settings: { ...plainSettings, seed: 1, profiles }, acts };
+  const wrong = without(/^<presence(?=[^>]* from="hall@)(?=[^>]* type="unavailable")/);
+
+  test('shows the client’s own close, numbers the sessions of one name, and fits on a screen', async () => {
+    const found = (await check(history, wrong))!;
+    const lines = (await dialogueOf(history, found, wrong)).split('\n');
+    expect(found.fault).toMatch(/^juliet@verona.test\/phone#13 is closed without/);
+    expect(lines).toContainEqual(expect.stringMatching(/juliet\/phone#13 → closing tag$/));
+    expect(lines.length).toBeLessThanOrEqual(MAX_LINES + 1);
+    expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(120);
+    expect((await dialogueOf(history, found, { ...wrong, isFull: true })).split('\n').length).toBeGreaterThan(
+      2 * MAX_LINES,
+    );
+  });
+});
