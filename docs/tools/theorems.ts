@@ -3,6 +3,8 @@
  *  with `--check` it writes nothing and fails on a difference. Not here: what they say (theorems-data.ts). @module */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bounds } from '../../properties/simulator/bounds.ts';
+import { knownFaults } from '../../properties/simulator/known-faults.ts';
 import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
 import { controls } from '../../properties/cluster/controls.ts';
 import { listOf } from '../../properties/cluster/plan.ts';
@@ -53,6 +55,10 @@ export function theoremsPage(data: TheoremsSheet): string {
     `## ${ways.simulated}`, '',
     '`npm run properties` and `npm run simulate`: the whole server, judged by what its clients read.', '',
     ...groupsOf(ways.simulated).map(({ theorems }) => table(['Theorem', 'In words', 'Exempt', 'Sections'], theorems.map(({ name, statement, exempt, spec }) => [name, statement, exempt ?? '', spec.join(', ')]))), '',
+    'Excuses are the rows of [what can still be lost](../explanation/failure-model.md#what-can-still-be-lost). The theorems state these bounds:', '',
+    table(['Bound', 'Value', 'Meaning'], Object.entries(bounds).map(([name, { value, about }]) => [`\`${name}\``, String(value), about])), '',
+    'The judges find these faults of the server, which are not mended yet. A run counts them apart, and goes on:', '',
+    table(['Known fault', 'What goes wrong'], Object.entries(knownFaults).map(([name, about]) => [`\`${name}\``, about])), '',
     '## A cluster', '',
     ...clusterRows(), '',
     '## The event loop', '',

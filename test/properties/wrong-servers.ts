@@ -15,14 +15,14 @@ const tampered = (makeTamper: () => Tamper): CheckOptions => ({
 });
 const changed = (tamper: Tamper) => tampered(() => tamper);
 const matches = (pattern: RegExp) => (effect: Effect) => effect.type === 'send' && pattern.test(effect.xml);
-const without = (pattern: RegExp) => changed((effects) => effects.filter((effect) => !matches(pattern)(effect)));
+export const without = (pattern: RegExp) => changed((effects) => effects.filter((effect) => !matches(pattern)(effect)));
 const twice = (pattern: RegExp) =>
   changed((effects) => effects.flatMap((effect) => (matches(pattern)(effect) ? [effect, effect] : [effect])));
 const rewritten = (pattern: RegExp, by: (...groups: string[]) => string) =>
   changed((effects) =>
     effects.map((each) => (each.type === 'send' ? { ...each, xml: each.xml.replace(pattern, by) } : each)),
   );
-const backwards = (pattern: RegExp) =>
+export const backwards = (pattern: RegExp) =>
   changed((effects) => {
     const reversed = effects.filter(matches(pattern)).reverse();
     return effects.map((effect) => (matches(pattern)(effect) ? reversed.shift()! : effect));
@@ -75,7 +75,7 @@ const withoutOrder = (type: string): CheckOptions => ({
   wrapCore: (core) => ({ ...core, order: (order, at) => (order.type === type ? [] : core.order!(order, at)) }),
 });
 
-const wrongStore = (
+export const wrongStore = (
   op: string,
   answer: (request: never, perform: (request: never) => unknown) => unknown,
 ): CheckOptions => ({
@@ -85,6 +85,19 @@ const wrongStore = (
       (request as { op: string }).op === op ? answer(request, store.perform) : store.perform(request)) as never,
   }),
 });
+
+/** Each account's first reading of its stored messages finds none. */
+export const forgetfulAtFirst: CheckOptions = {
+  wrapStore(store) {
+    const asked = new Set<string>();
+    const answer = async (request: { account: string }, perform: (request: never) => unknown) => {
+      const page = (await perform(request as never)) as { messages: unknown[] };
+      const isFirst = page.messages.length > 0 && !asked.has(request.account) && asked.add(request.account);
+      return isFirst ? { ...page, messages: [], more: false } : page;
+    };
+    return wrongStore('offline.read', answer).wrapStore!(store);
+  },
+};
 
 const ofRoom = '^<presence(?=[^>]* from="\\w+@rooms\\.)(?=[^>]* type="unavailable")';
 const afterResumed = changed((effects) => {
@@ -155,6 +168,13 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     'sends a message twice',
     twice(/^<message to="[^"]*" type="normal"/),
     'no message is read twice, or read and bounced',
+  ],
+  ['finds stored messages only at the second attempt', forgetfulAtFirst, 'no message waits while a client is there'],
+  ['drops what a program sends', without(/^<message from="news@/), 'what a program sends arrives'],
+  [
+    'drops the text of a status',
+    rewritten(/^(<presence .*)<status>\d+/, (_, before) => `${before}<status>`),
+    'what is believed of presence is the truth',
   ],
   ['bounces twice', twice(/^<message[^>]* type="error"/), 'no message is read twice, or read and bounced'],
   [
