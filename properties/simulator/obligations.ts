@@ -5,7 +5,6 @@ import { excuses } from './excuses.ts';
 import type { Excuse, ExcuseName } from './excuses.ts';
 import type { FailureKind, Failures } from './failures.ts';
 import type { Phase } from './judge.ts';
-import type { Statement } from './theorem.ts';
 
 /** What is wrong; false or undefined where nothing is. */
 export type Fault = string | false | undefined;
@@ -40,8 +39,14 @@ export interface LedgerListener {
   violated(fault: string): void;
 }
 
+/** What a ledger needs to know of its theorem. */
+interface Terms {
+  readonly name: string;
+  readonly excuses: readonly ExcuseName[];
+}
+
 export class Obligations {
-  readonly #theorem: Statement;
+  readonly #theorem: Terms;
   readonly #failures: Failures;
   readonly #listener: LedgerListener;
   readonly #open = new Set<Obligation>();
@@ -49,7 +54,7 @@ export class Obligations {
   /** The expectations that have been excused since they were last met, so that each lapse counts once. */
   readonly #excused = new Set<string>();
 
-  constructor(theorem: Statement, failures: Failures, listener: LedgerListener) {
+  constructor(theorem: Terms, failures: Failures, listener: LedgerListener) {
     this.#theorem = theorem;
     this.#failures = failures;
     this.#listener = listener;

@@ -6,6 +6,7 @@ import { check, shrink, statements } from '../../properties/simulator/check.ts';
 import type { CheckOptions } from '../../properties/simulator/check.ts';
 import { dialogueOf } from '../../properties/simulator/dialogue.ts';
 import { kinds } from '../../properties/simulator/generator/acts.ts';
+import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { historyOf } from '../../properties/simulator/generator/history.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
@@ -15,15 +16,23 @@ import { wrongServers } from './wrong-servers.ts';
 
 const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, index) => first + index);
 
-/** @param needs only histories with such an act are played */
-async function refute(wrong: CheckOptions, name: string, needs?: string) {
+/** For wrong servers that few histories can show: the act that such a history has. */
+const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
+  [/password/, (act) => act.do === 'password'],
+  [/wake|frozen|sleep/, (act) => act.do === 'doze'],
+  [/certificate/, (act) => act.do === 'peer' && /by certificate/.test(act.stage) && /somebody else/.test(act.ending)],
+  [/without a deadline/, (act) => act.do === 'link' && act.how !== 'reset' && act.forMs > 500],
+  [/program/, (act) => act.do === 'announce'],
+];
+
+async function refute(about: string, wrong: CheckOptions, name: string) {
   const only = statements.filter((each) => each.name === name);
+  const [, isNeeded = () => true] = needs.find(([pattern]) => pattern.test(about)) ?? [];
   expect(only).toHaveLength(1);
-  for (const seed of seeds(1_500)) {
+  for (const seed of seeds(5_000)) {
     const history = historyOf(seed);
-    if (needs !== undefined && !history.acts.some((act) => act.do === needs)) continue;
-    const found = await check(history, { ...wrong, only });
-    if (found !== undefined) return found;
+    const found = history.acts.some(isNeeded) ? await check(history, { ...wrong, only }) : undefined;
+    if (found?.theorem.name === name) return found;
   }
   return undefined;
 }
@@ -55,8 +64,9 @@ describe('the whole server', () => {
   });
 
   test('leaves a trace that is replayed without it, also of two servers and a restart', async () => {
+    // A trace leaves saved sessions out, since they hold secrets.
     const isWanted = ({ settings, acts }: History) =>
-      settings.servers === 2 && acts.some((act) => act.do === 'restart');
+      settings.servers === 2 && !settings.config['resumption.acrossRestarts'] && acts.some((act) => act.do === 'restart');
     const trace = decodeTrace(encodeTrace(await traceOf(seeds(200).map((seed) => historyOf(seed)).find(isWanted)!)));
     expect(trace.steps.map(({ label }) => label)).toContainEqual(expect.stringMatching(/\.test: the server starts anew$/));
     const replayed = decodeTrace(encodeTrace({ ...trace, steps: [...replayers.simulation!(trace)] }));
@@ -65,13 +75,13 @@ describe('the whole server', () => {
 });
 
 describe('a wrong server', () => {
-  test.each(wrongServers.filter((_, index) => isFull || index % 10 === 0))('that %s is refuted', async (_, wrong, name) => {
-    expect((await refute(wrong, name, /wake|woken|sleep/.test(name) ? 'doze' : undefined))?.theorem.name).toBe(name);
+  test.each(wrongServers.filter((_, index) => isFull || index % 10 === 0))('that %s is refuted', async (about, wrong, name) => {
+    expect(await refute(about, wrong, name)).toBeDefined();
   });
 
   test('is reduced to a short dialogue, and to a trace that names the theorem', async () => {
-    const [, wrong, name] = wrongServers[0]!;
-    const found = await shrink((await refute(wrong, name))!, wrong);
+    const [about, wrong, name] = wrongServers[0]!;
+    const found = await shrink((await refute(about, wrong, name))!, wrong);
     expect(found.history.acts.map((act) => act.do)).toEqual(['unavailable', 'message']);
     expect(await dialogueOf(found.history, found, wrong)).toMatch(/logs in[^]*: unavailable[^]*: message \(to /);
     const { header, steps } = await traceOf(found.history, { ...wrong, failure: found });
