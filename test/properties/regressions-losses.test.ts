@@ -128,3 +128,15 @@ test('a conflict waits for the stanzas that the former session has sent (RFC 612
   ];
   expect(await faultOf(acts, {}, { storeLatencyMs: 30 })).toBeUndefined();
 });
+
+test('the socket of a removed account gives nothing back', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: 0, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: 2, to: 0, isFull: false, count: 20, then: 'rest' },
+    { do: 'close', by: 0, how: 'bad frame', then: 'rest' },
+    { do: 'presence', by: 0, priority: 5, content: 'plain', then: 'rest' },
+    { do: 'presence', by: 0, priority: -1, content: 'away', then: 10 },
+    { do: 'remove', by: 0, who: 'operator', then: 'rest' },
+  ];
+  expect(await faultOf(acts, {}, { seed: 511260130, servers: 2, contacts: 'both' })).toBeUndefined();
+});

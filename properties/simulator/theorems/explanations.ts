@@ -128,7 +128,12 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
   if (fate.fate === 'delivered') {
     const isReturned = sessionsOf('returned').some((jid) => fate.routes?.includes(jid));
     const isRead = readings.some(({ session }) => isReturned || fate.routes?.includes(session.jid));
-    const mayBeUnread = (): boolean => fate.reason?.code === 'written' && deadSocketOf(world, message.id) !== undefined;
+    // The socket of a removed account gives nothing back, or its successor would inherit that.
+    const isGivenUp = (): boolean =>
+      world.conditions.happened(['removal'], message.to, message.sentAt) !== undefined
+      && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && (stream.wasDeaf || stream.wasSlow));
+    const mayBeUnread = (): boolean =>
+      fate.reason?.code === 'written' && (deadSocketOf(world, message.id) !== undefined || isGivenUp());
     return isRead || mayBeUnread() ? undefined : `${fate.routes?.join(', ')} has not read it`;
   }
   // A client that acknowledges may read a message and go before it has said so.
@@ -146,6 +151,7 @@ export const explanations: Theorem = {
   statement:
     'At rest each accepted message has one fate with a reason, or else is listed as waiting. The history has given '
     + 'cause for the reason, and the fate agrees with what clients have read, also in the condition of an error.',
+  unless: 'it was written to a client that has not read it, and whose socket died or whose account was removed',
   excuses: ['in-memory', 'link-down', 'store-refused', 'repeated'],
   spec: ['DESIGN D7', 'RFC 6121 §8.5'],
   judge: (world, ledger) => {
