@@ -78,3 +78,16 @@ test('a stored message that is read and not acknowledged still waits (THEOREMS T
   const settings: Partial<Settings> = { seed: 1_736_849_130 };
   expect(await faultOf(acts, { [DESK]: { management: 'resumption' } }, settings)).toBeUndefined();
 });
+
+test('a message that was set aside and given back comes once to one of two clients (DESIGN D10)', async () => {
+  const acts: Act[] = [
+    { do: 'burst', by: 3, to: 3, isFull: false, count: 32, then: 'moment' },
+    { do: 'read', by: 5, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 8, then: 'rest' },
+    { do: 'login', by: ROMEO, then: 130 },
+  ];
+  const settings: Partial<Settings> = { seed: 1_748_170_434, servers: 2 };
+  expect(
+    await faultOf(acts, { 5: { transport: 'starttls', management: 'resumption', carbons: true } }, settings),
+  ).toBeUndefined();
+});

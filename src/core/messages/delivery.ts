@@ -2,21 +2,19 @@
  *  behind them. Spec: XEP-0160, RFC 6120 §10.1, DESIGN D8, D10. Not here: the states (machines/delivery.ts), storing
  *  (offline.ts), what is held (held.ts), full and dead sockets (congested.ts). @module */
 import { parse } from 'ltx';
-import type { Element } from 'ltx';
 import { stepDelivery } from '../../../machines/delivery.ts';
 import { isWaiting } from '../stanzas/time.ts';
 import type { DeliveryEvent } from '../../../machines/delivery.ts';
 import { release } from '../accounts/account.ts';
-import { numberIn, textOf } from '../archive/marked.ts';
+import { textOf } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { itemAgainst } from '../privacy/filter.ts';
-import { Recent } from '../recent.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
 import { whenReceived, write } from '../kernel/write.ts';
-import { NS } from '../xml/namespaces.ts';
+import { nameOf, noteHad } from './had.ts';
 import { resume } from './held.ts';
 import { followUp } from './report.ts';
 
@@ -191,24 +189,6 @@ function forgetComing(kernel: Kernel, resource: Resource): void {
   cursor.coming = undefined;
   forget(kernel, resource, cursor.seen, cursor.upTo);
 }
-
-/** Spares a resource a second delivery of a message. Only its number in the archive tells a message from one that
- *  reads the same. */
-export function noteHad(kernel: Kernel, { cursor }: Resource, archived: number | undefined): void {
-  if (archived === undefined) return;
-  (cursor.copied ??= new Recent(kernel.config.offlineLimit)).set(nameOf({ xml: '', archived }), true);
-}
-
-/** Whether {@link noteHad} has spared a resource a message. Nearly all are told by their lack of a delay. */
-export function hasHad(kernel: Kernel, { account, cursor: { copied } }: Resource, message: Element): boolean {
-  if (copied === undefined || message.getChild('delay', NS.delay) === undefined) return false;
-  const archived = numberIn(kernel, message, account.jid);
-  return archived !== undefined && copied.has(nameOf({ xml: '', archived }));
-}
-
-/** A stored message as a resource remembers it. */
-export const nameOf = ({ xml, archived }: { readonly xml: string; readonly archived?: number | undefined }): string =>
-  archived === undefined ? xml : `archived ${archived}`;
 
 /** Who has had what is to be set aside, and how long it is kept. */
 export const asideOf = (kernel: Kernel, had: readonly Resource[]): Aside => ({

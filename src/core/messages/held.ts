@@ -11,6 +11,8 @@ import type { Receipt } from '../state/outbox.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Backlog, HeldStanza, Resource } from '../state/resources.ts';
 import type { HeldMessage, Pace } from '../state/backlog.ts';
+import { NS } from '../xml/namespaces.ts';
+import { hasHad } from './had.ts';
 
 /** How much may be held back for an account of which a resource does not read what is stored for it; twice as
  *  much while it is the store that is awaited. */
@@ -210,9 +212,14 @@ function resumeOnce(kernel: Kernel, account: Account, backlog: Backlog): void {
     if (mustWait || ('senders' in held && !fitsSlice(kernel, account, backlog))) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
     else if (held.done !== undefined && held.resource.isDraining) held.done(false);
+    else if (hasComeFromStore(kernel, held)) held.done?.(true);
     else put(kernel, held.resource, held.xml, held.done);
   }
 }
+
+/** Whether a held stanza is a message that was set aside before, and that the store has brought in the meantime. */
+const hasComeFromStore = (kernel: Kernel, { resource, xml }: HeldStanza): boolean =>
+  resource.cursor.copied !== undefined && xml.includes(NS.delay) && hasHad(kernel, resource, parse(xml));
 
 /** A resource becomes unavailable: what it was told of others while it was available comes out before it hears
  *  so. Afterwards it would believe in them, and nobody would tell it that they go (RFC 6121 §8.5.2.1.2). */
