@@ -1,6 +1,6 @@
 /** Reduced histories about sessions, presence and rooms, in which a theorem was once broken. @module */
 import { expect, test } from 'vitest';
-import { faultOf, JULIET, NURSE, ROMEO } from './written-history.ts';
+import { faultOf, JULIET, JULIET_DESK, NURSE, ROMEO } from './written-history.ts';
 
 test('a client whose line dies behind a backlog that filled its socket is given up (RFC 6120 §4.6.1)', async () => {
   const fault = await faultOf({ seed: 644427958 }, { [JULIET]: { presence: 0 } }, [
@@ -19,6 +19,15 @@ test('a room may show a new session in, whose full JID a crash has left there', 
     { do: 'restart', server: 0, signal: 'SIGKILL', step: 41, isAtStore: false, then: 'rest' },
     { do: 'moderate', by: ROMEO, room: 1, to: JULIET, what: 'make member', then: 'rest' },
     { do: 'presence', by: JULIET, priority: 127, content: 'capabilities', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a block of a stranger on another server says nothing of their directed presence', async () => {
+  const fault = await faultOf({ seed: 974173140, servers: 2 }, { [NURSE]: { presence: 1 } }, [
+    { do: 'block', by: NURSE, to: JULIET_DESK, is: false, how: 'command', then: 'rest' },
+    { do: 'directed', by: JULIET, to: NURSE, isReversed: false, isFull: false, type: 'available', then: 'rest' },
+    { do: 'block', by: NURSE, to: JULIET, is: true, how: 'command', then: 'rest' },
   ]);
   expect(fault).toBeUndefined();
 });

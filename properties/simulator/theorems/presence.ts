@@ -45,6 +45,20 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
   return subscribed && isListening && !subject.everDirected.has(watcher.account) ? true : undefined;
 }
 
+/** Whether the watcher's own block may have ended what a resource has told it directly, without a word of its server.
+ *  That speaks for a user elsewhere only to those who get the user's broadcasts (docs/explanation/privacy.md). */
+function isBlockedSilently(
+  { blocks, conditions, rosters }: World,
+  watcher: Session,
+  jid: string,
+  since: number,
+): boolean {
+  const { account, priority, wasInvisible, presenceAt = Infinity } = watcher;
+  if (siteOf(jid) === siteOf(account) || !blocks.mayBlock(account, bareOf(jid), since)) return false;
+  const isListening = priority !== undefined && !wasInvisible && presenceAt < conditions.restedAt;
+  return !isListening || !/^(to|both)/.test(rosters.get(account)?.get(bareOf(jid))?.subscription ?? '');
+}
+
 /** The failure that has kept a watcher from the truth about a resource.
  *  @param since when the truth was last known to it, or was last sent to it */
 function excuseOfBelief(world: World, watcher: Session, jid: string, since: number): Excuse | undefined {
@@ -68,7 +82,9 @@ export const beliefs: Theorem = {
     'At rest an available client believes in the available resources of its own account and of its subscriptions, and '
     + 'has the last status of each. It believes in no resource that has gone, is invisible or is blocked, and in no '
     + 'other that has not told it directly.',
-  unless: 'the client is inactive; the two rosters disagree; a privacy list is active between the two',
+  unless:
+    'the client is inactive; the two rosters disagree; a privacy list is active between the two; the client blocks a '
+    + 'user of another server from whom it gets only directed presence',
   excuses: ['store-refused', 'link-down', 'stale-presence'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, ledger) => {
@@ -79,6 +95,15 @@ export const beliefs: Theorem = {
     const disagreedAt = new Map<string, number>();
     /** By watcher and resource: what its last available presence said. */
     const statuses = new Map<string, string>();
+    /** By watcher and resource: the rest before the directed presence that it believes. */
+    const directedAfter = new Map<string, number>();
+    const forgetBlocked = (watcher: Session): void => {
+      for (const from of judgeOf(watcher).believed) {
+        const since = directedAfter.get(`${watcher.name} ${from}`);
+        if (since !== undefined && isBlockedSilently(world, watcher, from, since))
+          judgeOf(watcher).readPresence({ from, to: watcher.jid, type: 'unavailable' });
+      }
+    };
     const judge = (watcher: Session, connected: readonly Session[]): void => {
       const { believed } = judgeOf(watcher);
       const expect = (jid: string, fault: string | false, toldAt = -Infinity): void =>
@@ -105,8 +130,11 @@ export const beliefs: Theorem = {
       heard(session, heard) {
         if (typeof heard === 'string') return;
         const judge = judgeOf(session);
-        const { from = '', type } = heard.attrs;
+        const { from = '', type, id } = heard.attrs;
         judge.read(heard);
+        if (heard.name === 'presence' && type === 'unavailable') directedAfter.delete(`${session.name} ${from}`);
+        else if (id === 'directed' && type === undefined)
+          directedAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
         // The server doesn't know the resources of a blocked user elsewhere, and says of the bare JID that it has gone.
         const isBlocked = type === 'unavailable' && world.blocks.mayBlock(session.account, from, session.begunAt);
         if (heard.name === 'presence' && type === undefined) statuses.set(`${session.name} ${from}`, statusOf(heard));
@@ -125,6 +153,7 @@ export const beliefs: Theorem = {
           if (isSubscribed(world, watcher, account) === undefined) disagreedAt.set(key, Infinity);
           else if (disagreedAt.get(key) === Infinity) disagreedAt.set(key, loop.now);
         }
+        world.sessions.forEach(forgetBlocked);
         for (const watcher of connected) if (watcher.isActive) judge(watcher, connected);
       },
     };
