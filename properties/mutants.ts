@@ -1,14 +1,9 @@
 /** `npm run mutants`: wrong versions of every machine, each of which a theorem must refute, or which can't
- *  be told from the machine. `--scope test` takes only the scopes of the tests, `--machine NAME` one
- *  machine, `--name TEXT` the mutants whose name has it, `--json FILE` writes the counts down, `--list FILE` each mutant with what
- *  became of it, `--every-killer` counts every statement that notices a mutant and not only the first.
- *  `--code` applies one-line faults to the server's source instead (mutants/code/campaign.ts), with `--only TEXT`,
- *  `--jobs N`, `--seed N`, `--judge properties|monitors`, `--timeout SECONDS` and `--json FILE`. @module */
+ *  be told from the machine. With `--code`, wrong versions of the server's source (mutants/code/campaign.ts). @module */
 import { writeFileSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { catalogue } from '../machines/catalogue.ts';
 import { checks } from './checks.ts';
-import { campaign } from './mutants/code/campaign.ts';
+import { readCommandLine, refuse } from './command-line.ts';
 import { listOf } from './mutants/list.ts';
 import { mutantsOf } from './mutants/operators.ts';
 import type { Mutant } from './mutants/operators.ts';
@@ -17,15 +12,29 @@ import { Trial, summaryOf } from './mutants/run.ts';
 import type { Extent, Verdict } from './mutants/run.ts';
 import survivors from './mutants/survivors.json' with { type: 'json' };
 
-const text = { type: 'string' } as const;
-const { values } = parseArgs({
+const { values } = readCommandLine({
+  name: 'mutants',
+  about: 'Applies small faults to every machine, or to the code of the server, and counts those that a theorem finds.',
   options: {
-    scope: text, machine: text, name: text, json: text, list: text, 'every-killer': { type: 'boolean', default: false },
-    code: { type: 'boolean', default: false }, only: text, jobs: text, seed: text, judge: text, timeout: text,
+    scope: { type: 'string', value: 'NAME', choices: ['test', 'pull-request'], default: 'pull-request', about: 'the largest scopes' },
+    machine: { type: 'string', value: 'NAME', about: 'only this machine' },
+    name: { type: 'string', about: 'only the mutants of machines whose name contains the text' },
+    list: { type: 'string', value: 'FILE', about: 'keeps each mutant of a machine with its result' },
+    'every-killer': { type: 'boolean', about: 'counts every statement that finds a mutant, not only the first' },
+    json: { type: 'string', value: 'FILE', about: 'where the report goes' },
+    code: { type: 'boolean', about: "applies the written faults to the server's code; the options below need it" },
+    generated: { type: 'boolean', about: 'takes a sample of mechanical mutants instead of the written faults' },
+    sample: { type: 'integer', min: 1, about: 'how many mechanical mutants; 150 unless it is given' },
+    only: { type: 'string', about: 'only the faults whose name contains the text' },
+    judge: { type: 'string', value: 'WHO', choices: ['properties', 'monitors'], about: 'only one of the two scores' },
+    seed: { type: 'integer', min: 0, about: 'of the sample and of the histories; 1 unless it is given' },
+    runs: { type: 'integer', min: 1, about: 'fewer histories, as in "npm run properties"' },
+    jobs: { type: 'integer', min: 1, about: 'how many threads; one for each core unless it is given' },
+    timeout: { type: 'integer', value: 'SECONDS', min: 1, about: 'for one unit of histories; 60 unless it is given' },
+    resume: { type: 'boolean', about: 'finishes the run of the report, and prints its score' },
+    survivors: { type: 'boolean', about: 'tries the survivors of the report again, and updates it' },
   },
 });
-const extents: Readonly<Record<string, Extent>> = { test: 'test', 'pull-request': 'pull request' };
-const extent = extents[values.scope ?? 'pull-request'];
 
 const isAsked = (name: string): boolean => (values.machine === undefined || name.startsWith(`${values.machine}: `)) && name.includes(values.name ?? '');
 const show = (line: string): void => {
@@ -55,15 +64,12 @@ function run(taken: Extent): void {
   process.exitCode = verdicts.size > 0 && summary.faults.length === 0 ? 0 : 1;
 }
 
-const misplaced = (['only', 'jobs', 'seed', 'judge', 'timeout'] as const).find((name) => values[name] !== undefined);
+const ofCode = ['generated', 'sample', 'only', 'judge', 'seed', 'runs', 'jobs', 'timeout', 'resume', 'survivors'] as const;
+const misplaced = ofCode.find((name) => values[name] !== undefined && values[name] !== false);
 
 if (values.code) {
-  const isEnough = await campaign(values).catch((error: Error) => console.error(error.message));
-  process.exitCode = isEnough === true ? 0 : 1;
-} else if (misplaced !== undefined) {
-  console.error(`--${misplaced} needs --code`);
-  process.exitCode = 1;
-} else if (extent === undefined) {
-  console.error(`--scope is ${Object.keys(extents).join(' or ')}`);
-  process.exitCode = 1;
-} else run(extent);
+  // Only this needs the TypeScript compiler and the simulation, which take seconds to load.
+  const { campaign } = await import('./mutants/code/campaign.ts');
+  process.exitCode = (await campaign(values).catch((error: Error) => refuse(error.message))) ? 0 : 1;
+} else if (misplaced !== undefined) refuse(`--${misplaced} needs --code.`);
+else run(values.scope === 'test' ? 'test' : 'pull request');

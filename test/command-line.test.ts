@@ -12,6 +12,17 @@ const commands: [Script, string[]][] = [
   ['properties', ['--only nothing', '--core nothing', '--judge nobody', '--runs many']],
   ['simulate', ['--servers 3', '--cluster --ticks 5', '--history nothing.jsonl']],
   ['explore', ['--only nothing']],
+  [
+    'mutants',
+    [
+      '--scope nothing',
+      '--jobs 2',
+      '--code --jobs 0',
+      '--code --judge nobody',
+      '--code --sample 5',
+      '--code --only nothing-like-it',
+    ],
+  ],
   ['spin', ['--limit many']],
   ['prove', ['--wrong nothing']],
   ['report', []],

@@ -2,8 +2,12 @@
  *  the same job gives the same result. Not here: which jobs a run has (plan.ts), the threads (pool.ts). @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
+import type { History as CoreHistory } from '../arbitrary/history.ts';
 import { simulateCluster } from '../cluster/commands.ts';
+import { play as playNodes } from '../cluster/play.ts';
+import { randomPlan } from '../cluster/random-plan.ts';
 import { coreNamed, traceOf } from '../random-trace.ts';
 import { causeOf, check, statements } from '../simulator/check.ts';
 import type { Counterexample } from '../simulator/check.ts';
@@ -45,10 +49,14 @@ export interface CoreJob extends Seeds {
   readonly core?: string | undefined;
   readonly path?: string | undefined;
   readonly traces: string;
+  /** A failure is only named: it is neither reduced nor saved, and nothing is counted. */
+  readonly isUnreduced?: boolean;
 }
 
 export interface ClusterJob extends Seeds {
   readonly kind: 'cluster';
+  /** A failure is only named, and not reduced. */
+  readonly isUnreduced?: boolean;
 }
 
 /** Reduces a failing history of the whole server, and tells it. */
@@ -66,6 +74,8 @@ export interface Finding {
   readonly cause: string;
   /** What to print. A history of the whole server has none until a {@link ReportJob} has reduced it. */
   readonly text?: string;
+  /** The history has ended with an exception, before a theorem was broken. */
+  readonly isThrown?: boolean;
   readonly found?: Omit<Counterexample, 'theorem'> & { readonly theorem: string };
 }
 
@@ -98,14 +108,26 @@ async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
       if (found !== undefined) findings.push(findingOf(found, `${seed}`));
     } catch (error) {
       const text = `FAILED  the simulation throws, in history ${seed}\n\n${(error as Error).stack}`;
-      findings.push({ name: `${seed}`, cause: `the simulation throws: ${(error as Error).message}`, text });
+      findings.push({
+        name: `${seed}`,
+        cause: `the simulation throws: ${(error as Error).message}`,
+        text,
+        isThrown: true,
+      });
     }
     counts.endHistory();
   }
   return findings;
 }
 
-function playCore({ theorems: names, seed, runs, core, path, traces }: CoreJob, counts: Counts): Finding[] {
+/** The histories that a job of the core plays. A `path` that is one number skips so many. */
+export function coreHistoriesIn({ theorems: names, seed, runs, path }: CoreJob): CoreHistory[] {
+  const { given } = allTheorems.find(({ name }) => names.includes(name)) as Theorem;
+  return fc.sample(given, { seed, numRuns: runs, ...(path && { path }) });
+}
+
+function playCore(job: CoreJob, counts: Counts): Finding[] {
+  const { theorems: names, seed, runs, core, path, traces } = job;
   const theorems = allTheorems.filter(({ name }) => names.includes(name));
   const makeCore = core === undefined ? undefined : coreNamed(core);
   const together: Theorem = {
@@ -117,9 +139,19 @@ function playCore({ theorems: names, seed, runs, core, path, traces }: CoreJob, 
       return 0;
     },
   };
+  const brokenBy = (history: CoreHistory): Theorem =>
+    theorems.find((each) => judge(each, history, makeCore).fault !== undefined) ?? together;
+  if (job.isUnreduced === true) {
+    for (const history of coreHistoriesIn(job)) {
+      const { run, fault } = judge(together, history, makeCore);
+      if (fault === undefined) continue;
+      return [{ name: `${seed}`, cause: run === undefined ? fault : brokenBy(history).name, isThrown: !run }];
+    }
+    return [];
+  }
   const { failure } = checkCore(together, { seed, runs, ...(path && { path }), ...(makeCore && { makeCore }) });
   if (failure === undefined) return [];
-  const theorem = theorems.find((each) => judge(each, failure.history, makeCore).fault !== undefined) ?? together;
+  const theorem = brokenBy(failure.history);
   const { name, statement, formula, spec, bounds } = theorem;
   const file = join(traces, `${name.replace(/\W+/g, '-')}-${failure.seed}.jsonl`);
   const again = `npm run waystate -- replay ${quoted(file)}`;
@@ -132,10 +164,11 @@ function playCore({ theorems: names, seed, runs, core, path, traces }: CoreJob, 
   return [{ name: `${seed}`, cause: name, text }];
 }
 
-function playCluster({ seed: first, runs }: ClusterJob, counts: Counts): Finding[] {
+function playCluster({ seed: first, runs, isUnreduced }: ClusterJob, counts: Counts): Finding[] {
   return Array.from({ length: runs }, (_, index) => first + index).flatMap((seed) => {
     let text = '';
-    const { failure, premises } = simulateCluster(seed, (said) => (text = said.trim()));
+    const { failure, premises } =
+      isUnreduced === true ? playNodes(randomPlan(seed)) : simulateCluster(seed, (said) => (text = said.trim()));
     for (const [name, times] of Object.entries(premises)) counts.onPremises(`nodes: ${name}`, times);
     return failure ? { name: `${seed}`, cause: `${failure.theorem.name} ${failure.theorem.title}`, text } : [];
   });

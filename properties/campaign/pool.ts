@@ -14,12 +14,14 @@ export interface ThreadOptions {
 /** Histories make much that is short-lived: with more room for that, less time goes into collecting it. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192, maxOldGenerationSizeMb: 4_096 };
 
+export const startThread = (script: URL, workerData: unknown): Worker =>
+  new Worker(script, { workerData, resourceLimits });
+
 export class Pool {
   readonly #workers: readonly Worker[];
 
   constructor(workerData: ThreadOptions, size = availableParallelism()) {
-    const start = (): Worker => new Worker(new URL('thread.ts', import.meta.url), { workerData, resourceLimits });
-    this.#workers = Array.from({ length: size }, start);
+    this.#workers = Array.from({ length: size }, () => startThread(new URL('thread.ts', import.meta.url), workerData));
   }
 
   /** Does the jobs, and takes the next only when a thread is free.

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { campaign, runWith } from '../../properties/mutants/code/campaign.ts';
 import { codeFaults, pathOf, withFault } from '../../properties/mutants/code/fault.ts';
 import type { CodeFault } from '../../properties/mutants/code/fault.ts';
+import { runWith } from '../../properties/mutants/code/run-with.ts';
 
 test.each(codeFaults)('$name applies exactly once, and leaves a module that parses', (fault) => {
   const source = readFileSync(pathOf(fault), 'utf8');
@@ -45,12 +45,4 @@ test('a run loads the changed module, and only a line that begins with FAILED fi
     { result: 'crashed', line: 'ReferenceError: missing is not defined' },
   ]);
   expect(readFileSync(pathOf(fault), 'utf8')).toBe(before);
-});
-
-test.each([
-  [{ jobs: '0' }, '--jobs is a whole number from 1'],
-  [{ judge: 'nobody' }, '--judge is properties or monitors'],
-  [{ only: 'nothing like it' }, 'no fault has "nothing like it" in its name'],
-])('the option %j is refused', async (options, message) => {
-  await expect(campaign(options)).rejects.toThrow(message);
 });

@@ -2,7 +2,7 @@
  *  and crashes as a real one does. @module */
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../machines/vocabulary.ts';
-import { runWith } from '../../properties/mutants/code/campaign.ts';
+import { runWith } from '../../properties/mutants/code/run-with.ts';
 import { codeFaults } from '../../properties/mutants/code/fault.ts';
 import { Disk, DiskFailure } from '../../properties/simulator/environment/disk.ts';
 import type { DiskOptions } from '../../properties/simulator/environment/disk.ts';

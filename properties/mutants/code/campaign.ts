@@ -1,124 +1,154 @@
-/** `npm run mutants -- --code`: runs `npm run properties` once for each fault of faults.json and each set of judges,
- *  and counts the faults that it finds. Not here: how a fault is applied (fault.ts, hook.ts). @module */
-import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** `npm run mutants -- --code`: counts the mutants of the server's source that `npm run properties` finds. They are the
+ *  written faults (fault.ts), or a sample of mechanical ones (generate.ts). Not here: the runs (search.ts). @module */
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { codeFaults, pathOf, root } from './fault.ts';
-import type { CodeFault } from './fault.ts';
+import { codeFaults, root } from './fault.ts';
+import { population, sampleOf } from './generate.ts';
+import labels from './labels.json' with { type: 'json' };
+import { Player, sourcesOf } from './player.ts';
+import { isFound, judges, readReport, scoreOf, summaryOf, writeReport } from './report.ts';
+import type { Judge, Outcome, Report, Row } from './report.ts';
+import type { CodeMutant } from './schemata.ts';
+import { search } from './search.ts';
+import type { Subject } from './search.ts';
+import { unitsOf } from './units.ts';
+import { mutantOf } from './written.ts';
 
-/** The arguments of properties/run.ts for each score. */
-const judges = { properties: [], monitors: ['--judge', 'monitors'] } as const;
-type Judge = keyof typeof judges;
+/** The report is saved after each batch. */
+const UNITS_PER_BATCH = 20;
 
-/** Where the score of a whole campaign is kept. */
-const report = join(root, 'docs/reference/reports/code-mutants.json');
-
-/** What came of one run. Only `found` counts: a run that crashes or hangs has named no theorem. */
-export interface Outcome {
-  readonly result: 'found' | 'missed' | 'not loaded' | 'crashed' | 'timed out';
-  /** The line that begins with `FAILED`, or the last line of a crash. */
-  readonly line?: string;
-  readonly seconds: number;
-}
-
-/** The options of the command, as they were typed. */
+/** The options of the command; see its `--help`. */
 export interface CampaignOptions {
-  /** Only faults whose name contains this text. */
-  readonly only?: string;
-  /** `properties` or `monitors`; both unless given. */
-  readonly judge?: string;
-  readonly jobs?: string;
-  readonly seed?: string;
-  /** Seconds for one run. */
-  readonly timeout?: string;
-  readonly json?: string;
+  readonly generated?: boolean;
+  readonly sample?: number | undefined;
+  readonly only?: string | undefined;
+  readonly judge?: Judge | undefined;
+  readonly seed?: number | undefined;
+  readonly runs?: number | undefined;
+  readonly jobs?: number | undefined;
+  /** Seconds for one unit. */
+  readonly timeout?: number | undefined;
+  readonly json?: string | undefined;
+  readonly resume?: boolean;
+  readonly survivors?: boolean;
 }
 
-/** Runs a script with a fault, or without one, in a directory of its own, so that its traces stay out of the checkout.
- *  @param args the script and its arguments */
-export function runWith(fault: CodeFault | undefined, args: readonly string[], timeoutMs: number): Promise<Outcome> {
+const pending = (): Outcome => ({ result: 'pending', reached: 0, played: 0 });
+
+function chosenOf<T extends Row>(rows: readonly T[], only = ''): T[] {
+  const chosen = rows.filter(({ name }) => name.includes(only));
+  if (chosen.length === 0) throw new Error(`No fault has "${only}" in its name.`);
+  return chosen;
+}
+
+function newReport(all: readonly CodeMutant[], options: CampaignOptions): Report {
+  const { generated, sample = 150, seed = 1, runs, only, judge } = options;
+  const rows: Row[] = generated
+    ? sampleOf(all, sample, seed).map(({ name }) => ({ name, place: '' }))
+    : codeFaults.map(({ name, theorem }) => ({ name, theorem, place: '' }));
+  const results = chosenOf(rows, only);
+  const chosen = judge === undefined && !generated ? judges : [judge ?? 'properties'];
+  for (const row of results) for (const each of chosen) row[each] = pending();
+  const size = generated ? all.length : undefined;
+  return { seed, runs, population: size, faults: results.length, found: {}, units: {}, results };
+}
+
+/** An earlier report, in which the survivors are pending again if the options ask for that. */
+function reopen(file: string, options: CampaignOptions): Report {
+  const fixed = (['seed', 'runs', 'sample'] as const).find((name) => options[name] !== undefined);
+  if (fixed !== undefined) throw new Error(`With --resume and --survivors, the report decides --${fixed}.`);
+  if (options.resume && options.survivors) throw new Error('Give --resume or --survivors, not both.');
+  const report = readReport(file);
+  if ((report.population !== undefined) !== (options.generated === true))
+    throw new Error(`${file} was made ${options.generated ? 'without' : 'with'} --generated.`);
+  for (const row of options.survivors ? chosenOf(report.results, options.only) : [])
+    for (const judge of options.judge === undefined ? judges : [options.judge])
+      if (row[judge] !== undefined && !isFound(row[judge])) row[judge] = pending();
+  return report;
+}
+
+/** Plays the units of one judge until no mutant is pending. */
+async function measure(
+  report: Report,
+  judge: Judge,
+  all: readonly CodeMutant[],
+  { jobs = availableParallelism(), timeout = 60 }: CampaignOptions,
+  save: () => void,
+): Promise<void> {
   const began = performance.now();
-  const cwd = mkdtempSync(join(tmpdir(), 'waystate-mutant-'));
-  // In NODE_OPTIONS the hook reaches the threads and processes that the script starts, too.
-  const NODE_OPTIONS = `${process.env['NODE_OPTIONS'] ?? ''} --import=${new URL('hook.ts', import.meta.url).href}`;
-  const env = { ...process.env, NO_COLOR: '1', ...(fault && { NODE_OPTIONS, WAYSTATE_CODE_FAULT: fault.name }) };
-  const options = { cwd, env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: 2 ** 28 } as const;
-  return new Promise((resolve) => {
-    execFile(process.execPath, args, options, (error, stdout, stderr) => {
-      rmSync(cwd, { recursive: true, force: true });
-      const seconds = Math.round((performance.now() - began) / 1000);
-      const line = /^\s*(FAILED.*)/m.exec(`${stdout}\n${stderr}`)?.[1];
-      const isApplied = fault === undefined || stderr.includes(`applied the fault ${fault.name}\n`);
-      if (error === null) resolve({ result: isApplied ? 'missed' : 'not loaded', seconds });
-      else if (line !== undefined) resolve({ result: 'found', line, seconds });
-      else if (error.killed === true) resolve({ result: 'timed out', seconds });
-      else resolve({ result: 'crashed', line: /^\w*Error.*/m.exec(stderr)?.[0] ?? `exit code ${error.code}`, seconds });
-    });
+  const byName = new Map(all.map((mutant) => [mutant.name, mutant]));
+  const rows = report.results.flatMap((row) => (row[judge] === undefined ? [] : { row, outcome: row[judge] }));
+  for (const { row, outcome } of rows)
+    if (outcome.result === 'pending' && !byName.has(row.name)) outcome.result = 'gone';
+  const open = new Set(rows.filter(({ outcome }) => outcome.result === 'pending'));
+  if (open.size === 0) return;
+  const units = unitsOf(judge, report.seed, report.runs);
+  const first = Math.min(...[...open].map(({ outcome }) => outcome.played));
+  const counted = (report.units[judge] = (first > 0 && report.units[judge]) || { all: units.length, failing: [] });
+  if (counted.all !== units.length) throw new Error('The run has other histories than it had; use --survivors.');
+
+  const mutants: CodeMutant[] = [];
+  const subjects = rows.flatMap((each): Subject[] => {
+    const { row, outcome } = each;
+    const mutant = byName.get(row.name);
+    // The reach of a mutant that an interrupted run has found is counted on.
+    if (mutant === undefined || !(open.has(each) || (first > 0 && outcome.played === first))) return [];
+    row.place = `${mutant.file}:${mutant.line}`;
+    return [{ id: mutants.push(mutant) - 1, file: mutant.file, outcome, conflicts: new Set() }];
   });
-}
-
-function integerOf(option: string, text: string, least: number): number {
-  if (!/^\d{1,10}$/.test(text) || Number(text) < least) throw new Error(`--${option} is a whole number from ${least}`);
-  return Number(text);
-}
-
-async function inParallel<T>(jobs: number, items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const queue = items.values();
-  await Promise.all(
-    Array.from({ length: Math.min(jobs, items.length) }, async () => {
-      for (const item of queue) await work(item);
-    }),
-  );
-}
-
-/** Runs the campaign, prints each outcome and the scores, and writes them to `json`; those of a whole campaign go to
- *  docs/reference/reports unless that is given.
- *  @returns whether the properties found at least nine in ten of the faults, where they were run
- *  @throws Error for a bad option, a fault that no longer applies, or a run that fails without any fault */
-export async function campaign(options: CampaignOptions): Promise<boolean> {
-  const jobs = integerOf('jobs', options.jobs ?? '1', 1);
-  const seed = integerOf('seed', options.seed ?? '1', 0);
-  const timeoutMs = 1000 * Math.min(integerOf('timeout', options.timeout ?? '900', 1), 86_400);
-  const chosen = (Object.keys(judges) as Judge[]).filter((judge) => judge === (options.judge ?? judge));
-  if (chosen.length === 0) throw new Error(`--judge is ${Object.keys(judges).join(' or ')}`);
-  const faults = codeFaults.filter(({ name }) => name.includes(options.only ?? ''));
-  if (faults.length === 0) throw new Error(`no fault has "${options.only}" in its name`);
-  faults.forEach(pathOf);
-  const isWhole = faults.length === codeFaults.length;
-  const run = (fault: CodeFault | undefined, judge: Judge): Promise<Outcome> =>
-    runWith(
-      fault,
-      [join(root, 'properties/run.ts'), '--seed', String(seed), '--unreduced', ...judges[judge]],
-      timeoutMs,
-    );
-
-  // A run that fails by itself would find every fault.
-  await inParallel(jobs, isWhole ? chosen : [], async (judge) => {
-    const { result, line } = await run(undefined, judge);
-    if (result !== 'missed') throw new Error(`the ${judge} don't pass without a fault: ${line ?? result}`);
-  });
-
-  const rows = faults.map((fault) => ({ fault, outcomes: {} as Partial<Record<Judge, Outcome>> }));
-  await inParallel(
-    jobs,
-    chosen.flatMap((judge) => rows.map((row) => ({ ...row, judge }))),
-    async (job) => {
-      const { fault, outcomes, judge } = job;
-      const { result, line = '', seconds } = (outcomes[judge] = await run(fault, judge));
-      const columns = [judge.padEnd(10), result.padEnd(10), `${seconds} s`.padStart(6), fault.name, line];
-      console.log(columns.join('  ').trimEnd());
-    },
-  );
-
-  const foundBy = (judge: Judge): number => rows.filter(({ outcomes }) => outcomes[judge]?.result === 'found').length;
-  console.log('');
-  for (const judge of chosen) console.log(`The ${judge} find ${foundBy(judge)} of ${rows.length} faults.`);
-  const file = options.json ?? (isWhole && options.judge === undefined ? report : undefined);
-  if (file !== undefined) {
-    const found = Object.fromEntries(chosen.map((judge) => [judge, foundBy(judge)]));
-    const results = rows.map(({ fault: { name, theorem }, outcomes }) => ({ name, theorem, ...outcomes }));
-    writeFileSync(file, `${JSON.stringify({ seed, faults: rows.length, found, results }, undefined, 2)}\n`);
+  const sources = sourcesOf(mutants);
+  const timeoutMs = 1000 * Math.min(timeout, 86_400);
+  const players = Array.from({ length: Math.min(jobs, UNITS_PER_BATCH) }, () => new Player(sources, timeoutMs));
+  try {
+    const [atLoad = []] = await Promise.all(players.map((player) => player.start()));
+    for (const { id, outcome } of subjects) if (atLoad.includes(id)) outcome.result = 'runs at load';
+    for (let from = first; open.size > 0; from += UNITS_PER_BATCH) {
+      const due = subjects.filter(({ outcome }) => outcome.played === from);
+      const batch = units.slice(from, from + UNITS_PER_BATCH);
+      const queue = batch.values();
+      await Promise.all(
+        players.map(async (player) => {
+          for (const unit of queue) if (!(await search(unit, due, player))) counted.failing.push(unit.name);
+        }),
+      );
+      for (const { outcome } of due) outcome.played += batch.length;
+      for (const each of open) {
+        const { row, outcome } = each;
+        if (outcome.result === 'pending' && outcome.played < units.length) continue;
+        if (outcome.result === 'pending') outcome.result = outcome.reached === 0 ? 'not reached' : 'missed';
+        outcome.seconds = Math.round((performance.now() - began) / 1000);
+        open.delete(each);
+        const columns = [judge.padEnd(10), outcome.result.padEnd(12), `${outcome.seconds} s`.padStart(6), row.name];
+        console.log([...columns, outcome.line ?? ''].join('  ').trimEnd());
+      }
+      save();
+    }
+  } finally {
+    await Promise.all(players.map((player) => player.stop()));
   }
-  return !chosen.includes('properties') || 10 * foundBy('properties') >= 9 * rows.length;
+}
+
+/** Runs the campaign, and prints each outcome and the scores. The report goes to `json`; that of a whole campaign goes
+ *  to docs/reference/reports unless this is given.
+ *  @returns whether the properties find at least nine in ten of the harmful mutants, where they were run
+ *  @throws Error for options that don't fit together, a written fault that no longer applies, or a bad label */
+export async function campaign(options: CampaignOptions): Promise<boolean> {
+  const { generated = false, sample, only, judge, runs, json } = options;
+  if (sample !== undefined && !generated) throw new Error('--sample needs --generated.');
+  const usual = join(root, `docs/reference/reports/${generated ? 'generated' : 'code'}-mutants.json`);
+  const all = generated ? population() : codeFaults.map(mutantOf);
+  const isReopened = options.resume === true || options.survivors === true;
+  const report = isReopened ? reopen(json ?? usual, options) : newReport(all, options);
+  const isWhole = [only, judge, runs].every((option) => option === undefined) && (sample ?? 150) >= 150;
+  const file = json ?? (isWhole || isReopened ? usual : undefined);
+  const chosen = judges.filter((each) => report.results.some((row) => row[each] !== undefined));
+  const save = (): void => {
+    for (const each of chosen) report.found[each] = scoreOf(report.results, each, labels).found;
+    if (file !== undefined) writeReport(file, report);
+  };
+  save();
+  for (const each of chosen) if (each === (judge ?? each)) await measure(report, each, all, options, save);
+  save();
+  for (const each of chosen) console.log(`\n${summaryOf(report, each, labels)}`);
+  return scoreOf(report.results, 'properties', labels).share >= 0.9;
 }

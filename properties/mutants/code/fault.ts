@@ -1,5 +1,5 @@
 /** A one-line fault in the server's source, and how it is applied to a text. The list is faults.json.
- *  Not here: loading the changed source (hook.ts), and the runs that look for the fault (campaign.ts). @module */
+ *  Not here: compiling it in (schemata.ts), and the runs that look for it (search.ts). @module */
 import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import list from './faults.json' with { type: 'json' };
@@ -33,6 +33,12 @@ function patternOf(text: string): RegExp {
     return ')]}'.includes(character) ? `(?:,\\s*)?${escaped}` : escaped;
   });
   return new RegExp(parts.join('\\s*'), 'g');
+}
+
+/** Where the old text of a fault is in its file. */
+export function rangeOf(source: string, { old }: Pick<CodeFault, 'old'>): { start: number; end: number } {
+  const { index, 0: text } = patternOf(old).exec(source) as RegExpExecArray;
+  return { start: index, end: index + text.length };
 }
 
 /** The source with the fault in it. */
