@@ -91,3 +91,14 @@ test('a message that was set aside and given back comes once to one of two clien
     await faultOf(acts, { 5: { transport: 'starttls', management: 'resumption', carbons: true } }, settings),
   ).toBeUndefined();
 });
+
+test('what a dead socket gives back is set aside in its order (THEOREMS T4)', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: DESK, speed: 'stopped', then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'silence', step: 16, isAtStore: false, then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 8, then: 'rest' },
+  ];
+  const settings: Partial<Settings> = { seed: 2_120_665_295 };
+  expect(await faultOf(acts, { [JULIET]: { presence: 0 }, [DESK]: { carbons: true } }, settings)).toBeUndefined();
+});

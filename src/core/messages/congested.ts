@@ -81,14 +81,15 @@ function lostAmong(kernel: Kernel, resource: Resource, stanzas: readonly string[
   const records = new Map<string, (typeof all)[number][]>(all.map(({ xml }) => [xml, []]));
   for (const record of all) records.get(record.xml)?.push(record);
   // From the end, since an identical message before them may have left.
-  return stanzas
+  const unsent = stanzas
+    .filter((xml) => xml.startsWith('<message') && !resource.cursor.pages.some((page) => page.has(xml)))
     .toReversed()
-    .flatMap((xml) => {
-      if (!xml.startsWith('<message') || resource.cursor.pages.some((page) => page.has(xml))) return [];
-      const record = records.get(xml)?.pop();
-      return (record === undefined ? soleCopy(kernel, resource.account.jid, xml) : record.revoke()) ?? [];
-    })
+    .map((xml) => ({ xml, record: records.get(xml)?.pop() }))
     .toReversed();
+  // From the beginning, since a revoked message may be set aside at once.
+  return unsent.flatMap(
+    ({ xml, record }) => (record === undefined ? soleCopy(kernel, resource.account.jid, xml) : record.revoke()) ?? [],
+  );
 }
 
 /** A message without a record went to no other client. Undefined for a carbon or a result of the archive, which only
