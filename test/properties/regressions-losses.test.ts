@@ -140,3 +140,13 @@ test('the socket of a removed account gives nothing back', async () => {
   ];
   expect(await faultOf(acts, {}, { seed: 511260130, servers: 2, contacts: 'both' })).toBeUndefined();
 });
+
+test('a returned message counts as written to a client that was sent its copy aside', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: 1, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: 2, to: 1, isFull: false, count: 8, then: 'rest' },
+    { do: 'read', by: 0, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: 2, to: 0, isFull: false, count: 48, then: 700 },
+  ];
+  expect(await faultOf(acts, { '0': { management: 'resumption' } }, { seed: 20589471 })).toBeUndefined();
+});

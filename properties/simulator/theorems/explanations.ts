@@ -126,7 +126,9 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
     );
   if (fate.reason?.code === 'deferred') return undefined;
   if (fate.fate === 'delivered') {
-    const isReturned = sessionsOf('returned').some((jid) => fate.routes?.includes(jid));
+    // What a socket gives back goes to another client. So does a copy from the store that its client never confirms.
+    const copied = sessionsOf('returned').length > 0 ? sessionsOf('sent-from-store') : [];
+    const isReturned = [...sessionsOf('returned'), ...copied].some((jid) => fate.routes?.includes(jid));
     const isRead = readings.some(({ session }) => isReturned || fate.routes?.includes(session.jid));
     // The socket of a removed account gives nothing back, or its successor would inherit that.
     const isGivenUp = (): boolean =>
