@@ -150,3 +150,19 @@ test('a returned message counts as written to a client that was sent its copy as
   ];
   expect(await faultOf(acts, { '0': { management: 'resumption' } }, { seed: 20589471 })).toBeUndefined();
 });
+
+test('a carbon of what a program sends counts as read', async () => {
+  const acts: Act[] = [
+    { do: 'doze', by: 1, room: 1, how: 'frozen', then: 'rest' },
+    { do: 'close', by: 0, how: 'tag', then: 'moment' },
+    { do: 'announce', to: 0, isFull: false, type: 'chat', content: 'text', sender: 'the domain', then: 'moment' },
+    { do: 'cut', by: 0, how: 'silence', step: 0, isAtStore: false, then: 'rest' },
+  ];
+  expect(
+    await faultOf(
+      acts,
+      { '0': { management: 'resumption' }, '1': { presence: -1, carbons: true } },
+      { seed: 371641874, latencyMs: 30 },
+    ),
+  ).toBeUndefined();
+});

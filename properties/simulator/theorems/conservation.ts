@@ -1,6 +1,7 @@
 /** T3 for every message, whatever has happened on its way: it arrives or returns, and soon. Not here: that it does so
  *  once (repetitions.ts), and in order (order.ts). @module */
 import { bareOf } from '../../../src/judges/presence.ts';
+import { messageIn } from '../../world/copies.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
@@ -123,13 +124,15 @@ export const programs: Theorem = {
   name: 'what a program sends arrives',
   statement:
     'A chat message that the embedding program sends to a user, in the name of the server or of another user, is read '
-    + 'by the last login if it is of a kind that is stored. No session reads one twice.',
+    + 'by the last login if it is of a kind that is stored, itself or as a carbon. No session reads one twice.',
   unless: 'the store keeps less than by default, or is flooded; one of the two blocks the other, or is removed',
   excuses: [...LOSSES, 'dead-socket', 'repeated'],
   spec: ['RFC 6121 §8.5', 'DESIGN D7'],
   judge: (world, ledger) => {
     const { blocks, conditions, config, failures } = world;
     const readers = new Map<string, Session[]>();
+    /** The ids of those that a client of the recipient has read as a carbon. */
+    const copied = new Set<string | undefined>();
     return {
       submitted({ id, from, to, type, content, sentAt }) {
         const own: Session[] = [];
@@ -137,7 +140,8 @@ export const programs: Theorem = {
         if (type !== 'chat' || !contents[content].isStored) return;
         ledger.owe({
           parties: [to],
-          fault: () => own.length === 0 && `message ${id} (${content}) of a program to ${to} is not read`,
+          fault: () =>
+            own.length === 0 && !copied.has(id) && `message ${id} (${content}) of a program to ${to} is not read`,
           isDue: () => false,
           isWaived: () =>
             config.offline.limit < 1_000
@@ -149,6 +153,8 @@ export const programs: Theorem = {
         });
       },
       heard(session, heard) {
+        const copy = readers.size === 0 || typeof heard === 'string' ? undefined : messageIn(heard, session.account);
+        if (copy?.how === 'received') copied.add(copy.message.attrs.id);
         const message = world.submittedIn(session, heard);
         const own = readers.get(message?.id ?? '');
         if (message === undefined || own === undefined) return;
