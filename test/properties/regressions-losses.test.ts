@@ -166,3 +166,14 @@ test('a carbon of what a program sends counts as read', async () => {
     ),
   ).toBeUndefined();
 });
+
+test('a crash may lose a chat state that has waited for an inactive client', async () => {
+  const acts: Act[] = [
+    { do: 'presence', by: 1, priority: 127, content: 'busy', then: 'rest' },
+    { do: 'message', by: 4, to: 1, isFull: false, type: 'normal', content: 'chat state', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, isAtStore: false, then: 'rest' },
+  ];
+  expect(
+    await faultOf(acts, { '1': { management: 'resumption', inactive: true } }, { seed: 1608666394 }),
+  ).toBeUndefined();
+});

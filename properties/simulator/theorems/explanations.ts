@@ -158,9 +158,13 @@ export const explanations: Theorem = {
   spec: ['DESIGN D7', 'RFC 6121 §8.5'],
   judge: (world, ledger) => {
     const open = new Set<Message>();
+    /** The last rest at which each message was listed as waiting, and so was in the memory of a server. */
+    const waitedAt = new Map<Message, number>();
     const check = (message: Message, fault: string | false | undefined, isMissing = false): void =>
       ledger.check(fault, () => {
-        const doubt = doubtOf(world, message);
+        const since = isMissing ? waitedAt.get(message) : undefined;
+        const crash = since === undefined ? undefined : world.failures.find(['crash'], partiesOf(message), since);
+        const doubt = crash ?? doubtOf(world, message);
         return isMissing && doubt?.kind !== 'connection'
           ? lostIn(doubt)
           : citing('repeated', doubt ?? (isMissing ? undefined : returnBesideCopyOf(world, message)));
@@ -172,6 +176,7 @@ export const explanations: Theorem = {
         for (const message of open) {
           const waits = waiting?.get(message.id)?.filter((each) => isAbout(message, each)) ?? [];
           const isWaiting = waits.length > 0;
+          if (isWaiting) waitedAt.set(message, world.loop.now);
           const hasEnded = endsOf(world, message).length > 0;
           // The sender's server learns only over a link that works that the other one has the message.
           const isAtLink = isWaiting && waits.every(({ wait: { code } }) => AT_LINK.has(code));
