@@ -31,3 +31,13 @@ test('a block of a stranger on another server says nothing of their directed pre
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a block says nothing of presence that another server sends without a subscription', async () => {
+  const fault = await faultOf({ seed: 588737695, servers: 2, contacts: 'any' }, { [NURSE]: { presence: 0 } }, [
+    { do: 'presence', by: JULIET_DESK, priority: 0, then: 'rest' },
+    { do: 'relogin', by: NURSE, resume: true, then: 'rest' },
+    { do: 'block', by: JULIET_DESK, to: NURSE, is: true, how: 'command', then: 'rest' },
+    { do: 'cut', by: NURSE, how: 'reset', step: 6, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -45,8 +45,8 @@ function mustBelieve(world: World, watcher: Session, subject: Session, disagreed
   return subscribed && isListening && !subject.everDirected.has(watcher.account) ? true : undefined;
 }
 
-/** Whether the watcher's own block may have ended what a resource has told it directly, without a word of its server.
- *  That speaks for a user elsewhere only to those who get the user's broadcasts (docs/explanation/privacy.md). */
+/** Whether the watcher's own block may have ended what a resource has told it, without a word of its server.
+ *  That speaks for a user elsewhere only to available subscribers (docs/explanation/privacy.md). */
 function isBlockedSilently(
   { blocks, conditions, rosters }: World,
   watcher: Session,
@@ -84,7 +84,7 @@ export const beliefs: Theorem = {
     + 'other that has not told it directly.',
   unless:
     'the client is inactive; the two rosters disagree; a privacy list is active between the two; the client blocks a '
-    + 'user of another server from whom it gets only directed presence',
+    + 'user of another server while it is unavailable or has no subscription to them',
   excuses: ['store-refused', 'link-down', 'stale-presence'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, ledger) => {
@@ -95,11 +95,11 @@ export const beliefs: Theorem = {
     const disagreedAt = new Map<string, number>();
     /** By watcher and resource: what its last available presence said. */
     const statuses = new Map<string, string>();
-    /** By watcher and resource: the rest before the directed presence that it believes. */
-    const directedAfter = new Map<string, number>();
+    /** By watcher and resource: the rest before its last available presence. */
+    const shownAfter = new Map<string, number>();
     const forgetBlocked = (watcher: Session): void => {
       for (const from of judgeOf(watcher).believed) {
-        const since = directedAfter.get(`${watcher.name} ${from}`);
+        const since = shownAfter.get(`${watcher.name} ${from}`);
         if (since !== undefined && isBlockedSilently(world, watcher, from, since))
           judgeOf(watcher).readPresence({ from, to: watcher.jid, type: 'unavailable' });
       }
@@ -130,11 +130,10 @@ export const beliefs: Theorem = {
       heard(session, heard) {
         if (typeof heard === 'string') return;
         const judge = judgeOf(session);
-        const { from = '', type, id } = heard.attrs;
+        const { from = '', type } = heard.attrs;
         judge.read(heard);
-        if (heard.name === 'presence' && type === 'unavailable') directedAfter.delete(`${session.name} ${from}`);
-        else if (id === 'directed' && type === undefined)
-          directedAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
+        if (heard.name === 'presence' && type === undefined)
+          shownAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
         // The server doesn't know the resources of a blocked user elsewhere, and says of the bare JID that it has gone.
         const isBlocked = type === 'unavailable' && world.blocks.mayBlock(session.account, from, session.begunAt);
         if (heard.name === 'presence' && type === undefined) statuses.set(`${session.name} ${from}`, statusOf(heard));
