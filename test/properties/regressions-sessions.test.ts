@@ -41,3 +41,18 @@ test('a block says nothing of presence that another server sends without a subsc
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('presence that comes while an unblocking is unanswered is still believed', async () => {
+  const fault = await faultOf(
+    { seed: 1658549253, servers: 2, contacts: 'both' },
+    { [JULIET]: { presence: 0 }, [NURSE]: { presence: 4 } },
+    [
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'block', by: JULIET, to: NURSE, is: false, how: 'command', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'subscription', by: JULIET, to: ROMEO, isReversed: true, type: 'subscribe', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -97,11 +97,13 @@ export const beliefs: Theorem = {
     const statuses = new Map<string, string>();
     /** By watcher and resource: the rest before its last available presence. */
     const shownAfter = new Map<string, number>();
-    const forgetBlocked = (watcher: Session): void => {
+    /** The same keys, where a block may have kept the end of that presence from the watcher. */
+    const unended = new Set<string>();
+    const noteBlocks = (watcher: Session): void => {
       for (const from of judgeOf(watcher).believed) {
         const since = shownAfter.get(`${watcher.name} ${from}`);
         if (since !== undefined && isBlockedSilently(world, watcher, from, since))
-          judgeOf(watcher).readPresence({ from, to: watcher.jid, type: 'unavailable' });
+          unended.add(`${watcher.name} ${from}`);
       }
     };
     const judge = (watcher: Session, connected: readonly Session[]): void => {
@@ -117,13 +119,14 @@ export const beliefs: Theorem = {
         const { jid, account, name, status, presenceAt } = subject;
         const must = mustBelieve(world, watcher, subject, disagreedAt.get(`${watcher.account} ${account}`) ?? -1);
         const isOld = statuses.get(`${watcher.name} ${jid}`) !== status;
+        if (unended.has(`${watcher.name} ${jid}`) && must === false) continue;
         if (must === false) expect(jid, believed.includes(jid) && `believes wrongly that ${name} is available`);
         else if (must && !believed.includes(jid)) expect(jid, `does not know that ${name} is available`, presenceAt);
         else if (must) expect(jid, isOld && `has an old status of ${name}`, presenceAt);
       }
       for (const jid of believed.filter((each) => !isOfRoom(each))) {
         const isThere = world.sessions.some((session) => session.jid === jid && !world.hasEnded(session));
-        if (!isThere) expect(jid, `believes in ${jid}, which has gone`);
+        if (!isThere && !unended.has(`${watcher.name} ${jid}`)) expect(jid, `believes in ${jid}, which has gone`);
       }
     };
     return {
@@ -132,6 +135,8 @@ export const beliefs: Theorem = {
         const judge = judgeOf(session);
         const { from = '', type } = heard.attrs;
         judge.read(heard);
+        if (heard.name === 'presence' && (type === undefined || type === 'unavailable'))
+          unended.delete(`${session.name} ${from}`);
         if (heard.name === 'presence' && type === undefined)
           shownAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
         // The server doesn't know the resources of a blocked user elsewhere, and says of the bare JID that it has gone.
@@ -152,7 +157,7 @@ export const beliefs: Theorem = {
           if (isSubscribed(world, watcher, account) === undefined) disagreedAt.set(key, Infinity);
           else if (disagreedAt.get(key) === Infinity) disagreedAt.set(key, loop.now);
         }
-        world.sessions.forEach(forgetBlocked);
+        world.sessions.forEach(noteBlocks);
         for (const watcher of connected) if (watcher.isActive) judge(watcher, connected);
       },
     };
