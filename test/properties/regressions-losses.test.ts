@@ -1,6 +1,7 @@
 /** Reduced histories in which a message was once lost, or had no explanation, or in which a judge said so wrongly. They
  *  are written out, since a seed makes another history whenever the generator changes. @module */
 import { expect, test } from 'vitest';
+import { play } from '../../properties/simulator/play.ts';
 import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
@@ -176,4 +177,67 @@ test('a crash may lose a chat state that has waited for an inactive client', asy
   expect(
     await faultOf(acts, { '1': { management: 'resumption', inactive: true } }, { seed: 1608666394 }),
   ).toBeUndefined();
+});
+
+test('stored messages are read again after the store has failed (XEP-0160 §2)', async () => {
+  const acts: Act[] = [
+    { do: 'message', by: 0, to: 4, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'moderate', by: 2, room: 0, to: 1, what: 'members only', then: 'moment' },
+    { do: 'message', by: 4, to: 0, isFull: true, type: 'chat', content: 'text', then: 'none' },
+    { do: 'moderate', by: 0, room: 3, to: 3, what: 'ban', then: 'moment' },
+    { do: 'disk', server: 1, how: 'fail', forMs: 3000, step: 23, isAtStore: false, then: 'rest' },
+  ];
+  expect(
+    await faultOf(
+      acts,
+      { '4': { management: 'acks', presence: 5, carbons: true } },
+      { seed: 1672978149, servers: 2, storeLatencyMs: 40, latencyMs: 2 },
+    ),
+  ).toBeUndefined();
+});
+
+test('a message that a socket gave back is kept for the next session of that name (DESIGN D10)', async () => {
+  const acts: Act[] = [
+    { do: 'unavailable', by: 0, then: 'rest' },
+    { do: 'read', by: 0, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: 4, to: 0, isFull: false, count: 8, then: 'rest' },
+    { do: 'message', by: 1, to: 4, isFull: true, type: 'error', content: 'text', then: 'rest' },
+    { do: 'login', by: 0, then: 130 },
+    { do: 'join', by: 0, room: 0, nick: 'own', then: 'rest' },
+    { do: 'close', by: 0, how: 'tag', then: 'rest' },
+  ];
+  expect(await faultOf(acts, { '0': { presence: 0 } }, { seed: 52174977 })).toBeUndefined();
+});
+
+test('a stored message has no stanza id once the archive has let go of it', async () => {
+  const acts: Act[] = [
+    { do: 'read', by: 0, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: 2, to: 0, isFull: false, count: 20, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: true, then: 'rest' },
+    { do: 'clock', server: 1, aheadMs: 3456000000, then: 'rest' },
+  ];
+  expect(await faultOf(acts, { '0': { management: 'resumption' } }, { seed: 374412905 })).toBeUndefined();
+});
+
+test('a stored message keeps its delay once the archive has let go of it (XEP-0160 §3)', async () => {
+  const acts: Act[] = [
+    { do: 'message', by: 2, to: 0, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'clock', server: 0, aheadMs: 3_456_000_000, then: 'rest' },
+    { do: 'message', by: 2, to: 0, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+  ];
+  const profiles = Array.from({ length: DEVICES }, () => plainProfile);
+  const children: string[] = [];
+  await play(
+    { settings: { ...plainSettings, seed: 1, profiles }, acts },
+    {
+      theorems: [],
+      watch: () => ({
+        heard(_, heard) {
+          if (typeof heard !== 'string' && heard.attrs.id === 'm1')
+            children.push(...heard.getChildElements().map(({ name }) => name));
+        },
+      }),
+    },
+  );
+  expect(children).toEqual(['body', 'delay']);
 });

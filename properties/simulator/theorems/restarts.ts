@@ -14,13 +14,13 @@ export const survival: Theorem = {
     + 'archived, without asking the archive, or a client of its sender has read an error, also if the sender had left. '
     + 'Every copy has the same stanza id.',
   unless: 'the archive is off; whoever should read it blocks the other, or is removed',
-  excuses: ['dead-socket', 'store-refused', 'link-down', 'error-not-kept', 'repeated'],
+  excuses: ['dead-socket', 'store-refused', 'link-down', 'error-not-kept', 'repeated', 'expired'],
   spec: ['XEP-0198 §4', 'XEP-0359 §3', 'RFC 6120 §10.4.3'],
   judge: (world, ledger) => ({
     rested(phase) {
       const { failures, messages, reportedBounces } = world;
       for (const message of phase === 'last login' ? messages.values() : []) {
-        const { id, sentAt } = message;
+        const { id, to, sentAt } = message;
         const parties = partiesOf(message);
         if (!isArchived(world, message) || isWaived(world, message)) continue;
         if (!reportedBounces.has(id) && !failures.find(RESTARTS, parties, sentAt)) continue;
@@ -34,7 +34,12 @@ export const survival: Theorem = {
           ids.size > 1 && `${describe(message)} is read under ${ids.size} stanza ids`,
           () =>
             citing('repeated', resendingOf(world, parties, sentAt, readings[0]?.at ?? sentAt))
-            ?? citing('store-refused', failures.during(['store'], parties, sentAt)),
+            ?? citing('store-refused', failures.during(['store'], parties, sentAt))
+            // A stored message outlasts its entry in the archive, and has no id then.
+            ?? citing(
+              'expired',
+              ids.size === 2 && ids.has(undefined) ? failures.find(['clock'], [to], sentAt) : undefined,
+            ),
         );
       }
     },

@@ -84,11 +84,13 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
 /** The text in which an offline message is sent. An archived one gets its `<stanza-id/>` and `<delay/>` here
  *  (XEP-0203 §4). */
 export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
-  if (archived === undefined) return xml;
+  // The text that a store keeps when the archive lets go of a message has no delay yet (XEP-0160 §3).
+  if (archived === undefined && (xml.includes(NS.delay) || !xml.endsWith('</message>'))) return xml;
   const delay = serialize(
     new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
   );
-  const text = withFirst(xml, markXml(owner, idsOf(kernel, owner).idOfMessage({ id: archived, formerId })));
+  const id = archived === undefined ? undefined : idsOf(kernel, owner).idOfMessage({ id: archived, formerId });
+  const text = id === undefined ? xml : withFirst(xml, markXml(owner, id));
   const end = text.lastIndexOf('</');
   return text.slice(0, end) + delay + text.slice(end);
 }

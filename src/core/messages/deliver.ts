@@ -118,7 +118,10 @@ function deliverTo(kernel: Kernel, account: Account, routes: readonly Resource[]
   const [first] = routes;
   for (const route of ready) {
     // It was set aside when it was first written, and the store has brought it since.
-    if (hasHad(kernel, route, message)) return settle(kernel, message, to, writtenTo([route], xml));
+    if (!hasHad(kernel, route, message)) continue;
+    // That copy names the client whose socket gave it back as one that has had it, so there must be another.
+    if (isForAnybody) copyFor(kernel, account, message, [route])?.([route], []);
+    return settle(kernel, message, to, writtenTo([route], xml));
   }
   const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
   kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : first);

@@ -18,7 +18,7 @@ import { nameOf, noteHad } from './had.ts';
 import { resume } from './held.ts';
 import { followUp } from './report.ts';
 
-/** Milliseconds before the store is asked again to forget what it could not. */
+/** Milliseconds before the store is asked again to read or forget what it could not. */
 const RETRY_AFTER = 10_000;
 
 /** Unconfirmed pages that a resource remembers. Mostly there is one; messages of an older one may come twice. */
@@ -30,6 +30,7 @@ export function advanceDelivery(kernel: Kernel, resource: Resource, event: Deliv
   if (resource.delivery.value === 'closed') return;
   const { state, effects } = kernel.transit('delivery', resource.jid, stepDelivery, resource.delivery, event);
   resource.delivery = state;
+  if (state.value === 'closed') kernel.cancelTimer(timerOf(resource));
   for (const { type } of effects) {
     if (type === 'readPage') readPage(kernel, resource);
     if (type !== 'releaseHeld') continue;
@@ -90,6 +91,7 @@ function readPage(kernel: Kernel, resource: Resource): void {
   const replied = (page?: OfflinePage): void => {
     // After a failure the held messages go out without another attempt, or each would wait for the store again.
     if (page === undefined) cursor.retryAt = kernel.at + 1;
+    if (page === undefined && canFlush(resource)) readLater(kernel, resource);
     if (page !== undefined && canFlush(resource)) sendPage(kernel, resource, page, request);
     else endReading(kernel, resource);
     release(kernel, account);
@@ -98,6 +100,14 @@ function readPage(kernel: Kernel, resource: Resource): void {
   const range = { maxBytes: pageLengthOf(kernel.config), ...(account.canSetAside && { after: cursor.seen }) };
   kernel.ask({ op: 'offline.read', account: account.jid, ...range }, replied, () => replied());
 }
+
+/** The store has failed, and no later message may come that would have it read again. */
+function readLater(kernel: Kernel, resource: Resource): void {
+  kernel.cancelTimer(timerOf(resource));
+  kernel.startTimer(timerOf(resource), '', () => void (canFlush(resource) && flush(kernel, resource)), RETRY_AFTER);
+}
+
+const timerOf = ({ generation }: Resource): string => `stored ${generation}`;
 
 interface PageRequest {
   /** What `kept` of the account was when the page was asked for. */
