@@ -18,7 +18,8 @@ export const conservation: Theorem = {
   statement:
     'After healing and a last available login, a client of the recipient has read each accepted chat or normal '
     + 'message, without asking the archive, or a client of its sender has read an error. A message is accepted when '
-    + 'the server has acknowledged it, has answered a later request, or has read it and then closed the stream in order.',
+    + 'the server has acknowledged it, has answered a later request, or has read it and then closed the stream '
+    + 'in order.',
   unless: 'whoever should read it blocks the other, or is removed',
   excuses: MESSAGE_LOSSES,
   spec: ['RFC 6121 §8.5', 'RFC 6120 §4.4', 'DESIGN D7', 'DESIGN D15'],
