@@ -1,6 +1,6 @@
 /** Reduced histories about sessions, presence and rooms, in which a theorem was once broken. @module */
 import { expect, test } from 'vitest';
-import { faultOf, JULIET, JULIET_DESK, NURSE, ROMEO } from './written-history.ts';
+import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 
 test('a client whose line dies behind a backlog that filled its socket is given up (RFC 6120 §4.6.1)', async () => {
   const fault = await faultOf({ seed: 644427958 }, { [JULIET]: { presence: 0 } }, [
@@ -52,6 +52,28 @@ test('presence that comes while an unblocking is unanswered is still believed', 
       { do: 'block', by: JULIET, to: NURSE, is: false, how: 'command', then: 'rest' },
       { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
       { do: 'subscription', by: JULIET, to: ROMEO, isReversed: true, type: 'subscribe', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a stop that closes the store under an abandoned login logs no error', async () => {
+  const fault = await faultOf(
+    {
+      seed: 370654383,
+      config: { 'archive.accounts': false, 'resumption.acrossRestarts': true },
+      store: 'sqlite',
+      storeLatencyMs: 40,
+    },
+    { [NURSE_DESK]: { transport: 'websocket', login: 'token', management: 'resumption' } },
+    [
+      { do: 'login', by: NURSE, then: 'rest' },
+      { do: 'presence', by: NURSE_DESK, priority: 5, content: 'away', then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'normal', content: 'text', then: 'rest' },
+      { do: 'restart', server: 1, signal: 'SIGTERM', step: 15, isAtStore: false, then: 'rest' },
+      { do: 'cut', by: ROMEO_DESK, how: 'hang-up', step: 1, isAtStore: true, then: 'none' },
+      { do: 'login', by: NURSE_DESK, then: 'moment' },
+      { do: 'restart', server: 1, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest' },
     ],
   );
   expect(fault).toBeUndefined();

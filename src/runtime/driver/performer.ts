@@ -202,7 +202,9 @@ export class Performer {
       this.#options.feed(inputOf(stream, outcome, attached.client), stream);
     };
     attempt(() => exchange.respond(data)).then(conclude, (error: unknown) => {
-      this.#options.log.error({ err: error, stream }, 'a SASL exchange failed');
+      // A stop doesn't wait for an exchange whose stream is gone, and closes the store under it.
+      const level = attached.exchange === exchange ? 'error' : 'warn';
+      this.#options.log[level]({ err: error, stream }, 'a SASL exchange failed');
       conclude({ type: 'failure', condition: 'temporary-auth-failure' });
     });
   }
