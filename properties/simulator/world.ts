@@ -136,7 +136,7 @@ export class World implements DeviceHost {
             onFate: ({ fate, id = '' }) =>
               void (fate === 'bounced' && this.reportedBounces.set(id, { domain, at: loop.now })),
           });
-          return this.reports.watch(domain, wrapCore(core, ...rest));
+          return this.reports.watch(domain, wrapCore(core, ...rest), () => loop.now);
         },
         onError: (source, sentence) => void this.errors[source].push(sentence),
       });

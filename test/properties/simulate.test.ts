@@ -18,6 +18,8 @@ const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, in
 
 /** For wrong servers that few histories can show: the act that such a history has. */
 const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
+  [/expires an archive/, (act) => act.do === 'clock' && act.aheadMs > 3_600_000],
+  [/refused request/, (act) => act.do === 'request' && act.what === 'no such domain'],
   [/password/, (act) => act.do === 'password'],
   [/wake|frozen|sleep/, (act) => act.do === 'doze'],
   [/certificate/, (act) => act.do === 'peer' && /by certificate/.test(act.stage) && /somebody else/.test(act.ending)],

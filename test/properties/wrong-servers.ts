@@ -122,6 +122,10 @@ const misreporting = (change: (fate: Fate) => readonly Fate[]): CheckOptions => 
 });
 const ofFate = (name: Fate['fate'], change: Partial<Fate>) =>
   misreporting((fate) => [fate.fate === name ? { ...fate, ...change } : fate]);
+const silentOn = (report: 'onRefusal' | 'onFollowUp'): CheckOptions => ({
+  wrapCore: (core) => ({ ...core, observe: (observer) => core.observe({ ...observer, [report]: () => {} }) }),
+});
+const intact = 'a message arrives as it was sent';
 const explained = 'every message has one explanation';
 
 const keepingPush = withoutOrder('password.changed');
@@ -249,6 +253,16 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['calls a stored message delivered', ofFate('stored', { fate: 'delivered', routes: [] }), explained],
   ['reports each fate twice', misreporting((fate) => [fate, fate]), explained],
   ['lists no waiting message', { wrapCore: (core) => ({ ...core, waitingMessages: () => [] }) }, explained],
+  ['changes the text of a message', rewritten(/ x<\/body>/, () => ' y</body>'), intact],
+  ['dates a stored message wrongly', rewritten(/stamp="2026/, () => 'stamp="2025'), intact],
+  ['never expires an archive', wrongStore('archive.expire', () => 0), 'an archive forgets what is too old'],
+  ['reports no refused request', silentOn('onRefusal'), 'a refused request is explained'],
+  ['reports no notification that it sends to wake', silentOn('onFollowUp'), 'notifications are explained'],
+  [
+    'lets a sleeping session keep a message',
+    withDelay(/^push /, (ms) => (ms > 15_000 ? 2 * ms : ms)),
+    'push does not prolong the wait of a message',
+  ],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
   ['wakes twice', twice(/<notification/), notWoken],

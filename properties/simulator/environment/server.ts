@@ -38,7 +38,7 @@ import type { End } from './line.ts';
 import { SimulatedSocket } from './socket.ts';
 
 /** 2026-01-01, the time of day at which each history begins. */
-const EPOCH = 1_767_225_600_000;
+export const EPOCH = 1_767_225_600_000;
 
 /** What TLS 1.3 offers to bind SASL to (RFC 9266). */
 const bindings = new Map([['tls-exporter', new Uint8Array(32)]]);

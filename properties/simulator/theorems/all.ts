@@ -1,12 +1,14 @@
 /** Every theorem of the simulation that one run can show. @module */
 import type { Theorem } from '../theorem.ts';
-import { archives } from './archives.ts';
+import { archives, privateCopies, retention } from './archives.ts';
 import { conservation, programs, promptness, setAside } from './conservation.ts';
 import { explanations } from './explanations.ts';
+import { followUps, refusals } from './follow-ups.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
+import { integrity } from './integrity.ts';
 import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
-import { lasting, notWoken, woken } from './push.ts';
+import { lasting, notHidden, notWoken, woken } from './push.ts';
 import { choice, copies, reach } from './reach.ts';
 import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
@@ -45,10 +47,16 @@ export const theorems: readonly Theorem[] = [
   monitors,
   copies,
   archives,
+  privateCopies,
+  retention,
+  integrity,
   woken,
   notWoken,
   lasting,
+  notHidden,
   survival,
   // Last: where a server is wrong, the theorem about what clients read names the fault better.
   explanations,
+  refusals,
+  followUps,
 ];

@@ -1,13 +1,18 @@
 /** T13 for every message: what the last clients find in their archives. Not here: carbons (reach.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Message } from '../client/session.ts';
+import { EPOCH } from '../environment/server.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
+import { DISTURBING, siteOf } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { describe, isArchived, partiesOf, readingsOf } from './messages.ts';
 import { resendingOf } from './repetitions.ts';
+
+const DAY_MS = 86_400_000;
 
 function judgeEntries(world: World, ledger: Obligations, message: Message): void {
   const { conditions, failures } = world;
@@ -59,6 +64,59 @@ export const archives: Theorem = {
       if (phase !== 'archives' || world.config.archive?.accounts !== true) return;
       for (const message of world.messages.values())
         if (message.target === 'account') judgeEntries(world, ledger, message);
+    },
+  }),
+};
+
+export const privateCopies: Theorem = {
+  number: 'T13',
+  name: 'a private message in a room is archived once',
+  statement: 'Two clients that share a nickname read a private message under the same identifier of their archive.',
+  unless: 'it races with a login or a failure; limits are lowered or flooded',
+  excuses: [],
+  spec: ['XEP-0045 §7.5', 'XEP-0313 §6.1', 'XEP-0359 §3'],
+  judge: (world, ledger) => ({
+    rested(phase) {
+      const { conditions, failures } = world;
+      for (const message of phase === 'archives' && conditions.isWithinLimits ? world.messages.values() : []) {
+        const { id, target, from, to, sentAt } = message;
+        if (target !== 'occupant' || conditions.diskStalledUntil >= sentAt) continue;
+        const [one, other] = (world.readings.get(id) ?? []).filter(({ how, session, message: read }) => {
+          const isSettled = failures.rests.some((rest) => rest > session.begunAt && rest <= sentAt);
+          return how === 'live' && isSettled && read.attrs.to === session.jid && !read.getChild('delay', NS.delay);
+        });
+        if (one === undefined || other?.session.account !== one.session.account) continue;
+        if (failures.find(DISTURBING, [from.jid, to, one.session.jid], sentAt)) continue;
+        ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
+      }
+    },
+  }),
+};
+
+export const retention: Theorem = {
+  number: 'T13',
+  name: 'an archive forgets what is too old',
+  statement: 'A client that logs in finds no message in its archive that is a day older than `archive.days`.',
+  excuses: ['store-refused'],
+  spec: ['XEP-0313 §3.2'],
+  judge: (world, ledger) => ({
+    heard({ account, name, begunAt }, heard) {
+      const days = world.config.archive?.days;
+      if (typeof heard === 'string' || typeof days !== 'number') return;
+      const forwarded = heard.getChild('result', NS.archive)?.getChild('forwarded', NS.forward);
+      const stamp = forwarded?.getChild('delay', NS.delay)?.attrs.stamp;
+      if (stamp === undefined) return;
+      const { failures, loop } = world;
+      const ageMs = EPOCH + loop.now + (world.siteOf(account)?.clockSkewMs ?? 0) - Date.parse(stamp);
+      if (ageMs <= (days + 1) * DAY_MS) return ledger.check(false);
+      // The server must have had an occasion to look since its clock last jumped, with the message in its store.
+      const jumpedAt = failures.all.findLast(({ kind, at }) => kind === 'clock' && at === siteOf(account))?.from;
+      if (jumpedAt === undefined || begunAt <= jumpedAt || !failures.rests.some((rest) => rest > begunAt)) return;
+      const acceptedAt = world.messages.get(forwarded?.getChild('message')?.attrs.id ?? '')?.acceptedAt;
+      if (acceptedAt === undefined || failures.settledAfter(world.accounts, acceptedAt) > jumpedAt) return;
+      ledger.check(`${name} finds a message of ${Math.floor(ageMs / DAY_MS)} days in its archive`, () =>
+        citing('store-refused', failures.find(['store'], [account], jumpedAt)),
+      );
     },
   }),
 };

@@ -80,7 +80,8 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'needs-full-jid':
       return to === account && (type === 'groupchat' || type === 'error');
     case 'not-storable':
-      return reason.kind === 'headline' ? type === 'headline' : !contents[content].isStored;
+      if (reason.kind === 'headline') return type === 'headline';
+      return !contents[content].isStored && (reason.kind === 'no-store') === (content === 'no-store');
     case 'blocked-by-recipient':
       return reason.item.account === account && blocks.mayBlock(account, from.account, sentAt);
     case 'blocked-by-sender':
@@ -124,6 +125,10 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
     reportsOf(world, message).flatMap((each) =>
       'event' in each && each.event.code === code ? each.event.session : [],
     );
+  const isExpired = world.failures.find(['clock'], [message.to], message.sentAt) !== undefined;
+  const renamed = live.find(({ archiveId }) => archiveId !== undefined && archiveId !== fate.archived);
+  if (renamed !== undefined && message.target === 'account' && message.type !== 'error' && !isExpired)
+    return `its identifier in the archive is not ${fate.archived}`;
   if (fate.reason?.code === 'deferred') return undefined;
   if (fate.fate === 'delivered') {
     // What a socket gives back goes to another client. So does a copy from the store that its client never confirms.

@@ -12,14 +12,14 @@ import { DISTURBING } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
-import { describe } from './messages.ts';
+import { describe, isDurable } from './messages.ts';
 import { excuseOfEnd, hasCause } from './sessions.ts';
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
 
 /** Whether a person would want to be woken for a message. */
-const isWorthwhile = ({ type, content, target, from, to }: Message): boolean =>
+export const isWorthwhile = ({ type, content, target, from, to }: Message): boolean =>
   contents[content].wakes
   && (target === 'room' || ((type === 'chat' || type === 'normal') && from.account !== bareOf(to)));
 
@@ -185,6 +185,58 @@ export const lasting: Theorem = {
           session !== resuming && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`,
           () => excuseOfEnd(world, resuming),
         );
+      },
+    };
+  },
+};
+
+/** Since when the one session of an account that acknowledges has been without a connection, at a time.
+ *  @returns undefined where another may have had a message too, or where the session's time may have begun anew */
+function absenceOf(world: World, account: string, at: number): number | undefined {
+  const { conditions, devices } = world;
+  const sessions = world.sessions.filter((each) => each.account === account && each.begunAt <= at);
+  const logins = world.logins.filter((each) => each.account === account && each.begunAt <= at);
+  const [sleeper, second] = sessions.filter(({ counts }) => counts !== undefined);
+  const isKnown = logins.every(({ stream }) => sessions.some(({ streams }) => streams.includes(stream)));
+  if (sleeper === undefined || second !== undefined || !isKnown) return undefined;
+  const ends = logins.map(({ stream }) => {
+    const isInvolved = stream.wasDeaf || stream.wasSlow || sleeper.streams.includes(stream);
+    return isInvolved ? (stream.releasedAt ?? Infinity) : 0;
+  });
+  const since = Math.max(...ends);
+  const registration = devices.find((device) => device.sessions.includes(sleeper))?.registration;
+  const isSame = !conditions.withPush.has(account) || (registration?.state === 'on' && registration.changedAt <= since);
+  return isSame && !conditions.happened(['removal', 'password'], account, 0) ? since : undefined;
+}
+
+export const notHidden: Theorem = {
+  number: 'T16',
+  name: 'push does not prolong the wait of a message',
+  statement:
+    'A session without a connection keeps text, an invitation or a call from the other clients and from the store '
+    + 'for at most `resumption.seconds`, though it has push.',
+  unless: 'another session of the account acknowledges; it races with a failure or a block; limits are lowered',
+  excuses: [],
+  spec: ['XEP-0198 §5', 'XEP-0357 §7'],
+  judge: (world, ledger) => {
+    const { blocks, conditions, failures, loop, reports } = world;
+    const open = new Set<Message>();
+    return {
+      sent: (message) => void (isDurable(message) && isWorthwhile(message) && open.add(message)),
+      rested() {
+        for (const message of conditions.isWithinLimits ? open : []) {
+          const { id, from, to, sentAt, acceptedAt = Infinity } = message;
+          const until = reports.endedAt.get(id) ?? loop.now;
+          const isDisturbed = failures.find([...DISTURBING, 'clock'], [from.jid, to], 0, until) !== undefined;
+          if (reports.endedAt.has(id) || isDisturbed) open.delete(message);
+          const arrivedAt = failures.rests.find((rest) => rest > acceptedAt) ?? Infinity;
+          const since = isDisturbed || until <= arrivedAt ? undefined : absenceOf(world, bareOf(to), until);
+          if (since === undefined || since > until || blocks.mayPart(bareOf(to), from.account, sentAt)) continue;
+          const waitedMs = until - Math.max(since, arrivedAt);
+          const isLate = waitedMs > world.resumptionMs + bounds.livenessSlackMs.value;
+          if (isLate || !open.has(message))
+            ledger.check(isLate && `${describe(message)} waits ${waitedMs} ms for a session without a connection`);
+        }
       },
     };
   },

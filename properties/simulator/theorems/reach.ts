@@ -77,13 +77,16 @@ function judgeCopies(world: World, ledger: Obligations, message: Message): void 
   const { from, to, type, content, id } = message;
   const readings = world.readings.get(id) ?? [];
   const isSelf = from.account === bareOf(to);
-  if (type !== 'chat' || isSelf || world.bounces.has(id) || !world.conditions.isSteady(from.account)) return;
+  // What is neither chat nor text is copied if it belongs to a conversation (§6.1).
+  const isCopied = contents[content].isCopied && (type === 'chat' || (type === 'normal' && content !== 'event'));
+  if (type !== 'chat' && (type === 'error' || readersOf(world, message).length === 0)) return;
+  if (isSelf || world.bounces.has(id) || !world.conditions.isSteady(from.account)) return;
   for (const session of world.connected) {
     const isConcerned = session !== from && (session.account === from.account || session.account === bareOf(to));
     const isSure = !world.blocks.hasActiveList(session.account, world.conditions.restedAt);
     if (!isConcerned || !isSure || (!contents[content].isStored && readersOf(world, message).length === 0)) continue;
     const own = readings.filter((reading) => reading.session === session);
-    const isDue = session.hasCarbons && contents[content].isCopied && !own.some(({ how }) => how === 'live');
+    const isDue = session.hasCarbons && isCopied && !own.some(({ how }) => how === 'live');
     const copies = own.filter(({ how }) => how === 'sent' || how === 'received').length;
     ledger.check(
       copies !== Number(isDue)
@@ -97,7 +100,8 @@ export const copies: Theorem = {
   number: 'T13',
   name: 'each device that wants copies has one',
   statement:
-    'A client that has enabled carbons, and neither sends nor gets a chat message of its user, reads one copy.',
+    'A client that has enabled carbons, and neither sends nor gets a chat or normal message of its user, reads one copy. '
+    + 'Nobody reads one of a headline, or of a notification of a node.',
   unless: 'as for T1.a',
   excuses: [],
   spec: ['XEP-0280 §6'],
