@@ -78,3 +78,17 @@ test('a stop that closes the store under an abandoned login logs no error', asyn
   );
   expect(fault).toBeUndefined();
 });
+
+test('the end of a session does not overtake its presence that was held back (THEOREMS T6)', async () => {
+  const fault = await faultOf(
+    { seed: 315437385, config: { 'resumption.queueBytes': 10000 }, bufferBytes: 4096 },
+    { [JULIET]: { management: 'acks', presence: 0 }, [JULIET_DESK]: { presence: 0 } },
+    [
+      { do: 'read', by: JULIET_DESK, speed: 'full', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 48, then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'slow', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

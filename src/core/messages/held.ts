@@ -26,6 +26,18 @@ export const SLICE = 100;
  *  has closed.
  *  @param done told whether it was received; a stanza is not sent to a route that drains by then */
 export function put(kernel: Kernel, resource: Resource, xml: string, done?: Receipt): void {
+  // Deciding about a message can end a session, whose last presence must not overtake its earlier one.
+  const rest = resource.account.backlog?.releasing;
+  const mayWait = rest !== undefined && !resource.isDraining && xml.startsWith('<presence');
+  if (mayWait && rest.some((held) => isPresenceFor(resource, held)))
+    rest.unshift({ resource, length: xml.length, xml, done });
+  else putInTurn(kernel, resource, xml, done);
+}
+
+const isPresenceFor = (resource: Resource, held: HeldMessage | HeldStanza): held is HeldStanza =>
+  'resource' in held && held.resource === resource && held.xml.startsWith('<presence');
+
+function putInTurn(kernel: Kernel, resource: Resource, xml: string, done?: Receipt): void {
   // What is owed to a route that drains, such as a room's last word, waits for nothing.
   if (resource.isHeldBack && !(resource.isDraining && done === undefined)) return hold(kernel, resource.account, { resource, length: xml.length, xml, done });
   write(kernel, resource, xml, done);
@@ -207,14 +219,16 @@ export function noteArrival(kernel: Kernel, account: Account): void {
 
 function resumeOnce(kernel: Kernel, account: Account, backlog: Backlog): void {
   const { arrived } = account;
-  for (const held of takeAll(kernel, backlog)) {
+  const rest = (backlog.releasing = takeAll(kernel, backlog).toReversed());
+  for (let held = rest.pop(); held !== undefined; held = rest.pop()) {
     const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.isHeldBack;
     if (mustWait || ('senders' in held && !fitsSlice(kernel, account, backlog))) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
     else if (held.done !== undefined && held.resource.isDraining) held.done(false);
     else if (hasComeFromStore(kernel, held)) held.done?.(true);
-    else put(kernel, held.resource, held.xml, held.done);
+    else putInTurn(kernel, held.resource, held.xml, held.done);
   }
+  backlog.releasing = undefined;
 }
 
 /** Whether a held stanza is a message that was set aside before, and that the store has brought in the meantime. */
@@ -227,7 +241,7 @@ export function releasePresence(kernel: Kernel, resource: Resource): void {
   wake(kernel, resource);
   const { backlog } = resource.account;
   if (backlog === undefined) return;
-  const isPresence = (held: HeldMessage | HeldStanza): held is HeldStanza => 'resource' in held && held.resource === resource && held.xml.startsWith('<presence');
+  const isPresence = (held: HeldMessage | HeldStanza): held is HeldStanza => isPresenceFor(resource, held);
   const released = backlog.entries.filter(isPresence);
   backlog.entries = backlog.entries.filter((held) => !isPresence(held));
   for (const { xml } of released) {

@@ -40,6 +40,8 @@ export interface BacklogOf<R> {
   isResuming: boolean;
   /** Something has changed since it was last gone through. */
   isStale: boolean;
+  /** While it is gone through: the entries whose turn has not come, the next one last. */
+  releasing?: (HeldMessage | HeldStanzaOf<R>)[] | undefined;
   /** Present while its messages are released in slices. */
   pace?: Pace;
 }
