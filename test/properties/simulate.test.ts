@@ -22,7 +22,7 @@ const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
   [/refused request/, (act) => act.do === 'request' && act.what === 'no such domain'],
   [/password/, (act) => act.do === 'password'],
   [/wake|frozen|sleep/, (act) => act.do === 'doze'],
-  [/certificate/, (act) => act.do === 'peer' && /by certificate/.test(act.stage) && /somebody else/.test(act.ending)],
+  [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],
   [/without a deadline/, (act) => act.do === 'link' && act.how !== 'reset' && act.forMs > 500],
   [/program/, (act) => act.do === 'announce'],
 ];
