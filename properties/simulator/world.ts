@@ -115,7 +115,7 @@ export class World implements DeviceHost {
     });
     this.sites = domains.map((domain) => {
       const components = ['gateway', 'push'].map((name) => ({ domain: `${name}.${domain}`, secret: COMPONENT_SECRET }));
-      const pushText = this.accounts.filter((account) => account.endsWith(domain));
+      const pushText = this.accounts.filter((account) => account.endsWith(domain) && settings.isPushDiscreet !== true);
       const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': PUSH_SECONDS };
       const entropy = random.fork();
       const disk = new Disk(loop, random.fork(), settings, wrapStore);
@@ -145,6 +145,8 @@ export class World implements DeviceHost {
     this.devices = owners.map(([account, name], index) => {
       return new Device(this, account, name, settings.profiles[index] ?? plainProfile);
     });
+    for (const { registration } of settings.isPushDiscreet === true ? this.devices : [])
+      registration.secret = `for ${registration.node}`;
     for (const { account, profile } of this.devices) if (profile.push) this.conditions.withPush.add(account);
   }
 

@@ -20,6 +20,8 @@ const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, in
 const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
   [/expires an archive/, (act) => act.do === 'clock' && act.aheadMs > 3_600_000],
   [/refused request/, (act) => act.do === 'request' && act.what === 'no such domain'],
+  [/private/, (act) => act.do === 'moderate' && act.what === 'private'],
+  [/session keep/, (act) => act.do === 'message' && act.then === 700],
   [/password/, (act) => act.do === 'password'],
   [/wake|frozen|sleep/, (act) => act.do === 'doze'],
   [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],

@@ -263,6 +263,16 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     withDelay(/^push /, (ms) => (ms > 15_000 ? 2 * ms : ms)),
     'push does not prolong the wait of a message',
   ],
+  [
+    'wakes without publish options',
+    rewritten(/<publish-options>.*<\/publish-options>/, () => ''),
+    'a push service learns what it needs, and no more',
+  ],
+  [
+    'gives each copy of a private message its own identifier',
+    rewritten(/^(<message[^>]* to="[^"]*\/desk.*<stanza-id [^>]*\bid=")/, (all) => `${all}x`),
+    'a private message in a room is archived once',
+  ],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
   ['wakes twice', twice(/<notification/), notWoken],

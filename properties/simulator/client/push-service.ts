@@ -13,6 +13,9 @@ export interface Notification {
   readonly node: string;
   readonly sender: string;
   readonly text: string;
+  /** The names of the fields of its summary, and the secret of its publish options. */
+  readonly fields: readonly string[];
+  readonly secret: string;
   readonly at: number;
 }
 
@@ -57,7 +60,10 @@ export class PushService {
     const form = publish?.getChild('item')?.getChild('notification', NS.push)?.getChild('x');
     if (form === undefined) return;
     const [sender, text] = [valueOf(form, 'last-message-sender'), valueOf(form, 'last-message-body')];
-    this.#notified({ node: publish?.attrs.node ?? '', sender, text, at: stream.line.loop.now });
+    const fields = form.getChildren('field').map(({ attrs }) => attrs['var'] ?? '');
+    const options = heard.getChild('pubsub', NS.pubsub)?.getChild('publish-options')?.getChild('x');
+    const secret = options === undefined ? '' : valueOf(options, 'secret');
+    this.#notified({ node: publish?.attrs.node ?? '', sender, text, fields, secret, at: stream.line.loop.now });
   }
 }
 
@@ -71,6 +77,8 @@ export class Registration {
   /** `unsure` while a request is under way, and after one has failed or raced with something. */
   state: 'on' | 'off' | 'unsure' = 'off';
   changedAt = -1;
+  /** What the service wants with each notification; empty for nothing. */
+  secret = '';
   readonly #service: string;
   #changes = 0;
   #unanswered = 0;
@@ -85,7 +93,10 @@ export class Registration {
     const isAlone = (this.#unanswered += 1) === 1;
     const { loop } = session.stream.line;
     const settle = this.doubt(loop.now);
-    const payload = `<${isOn ? 'enable' : 'disable'} xmlns="${NS.push}" jid="${this.#service}" node="${this.node}"/>`;
+    const start = `<${isOn ? 'enable' : 'disable'} xmlns="${NS.push}" jid="${this.#service}" node="${this.node}"`;
+    const field = `<field var="secret"><value>${this.secret}</value></field>`;
+    const form = `<x xmlns="${NS.dataForms}" type="submit">${field}</x>`;
+    const payload = isOn && this.secret !== '' ? `${start}>${form}</enable>` : `${start}/>`;
     session.request(['set', payload], ({ attrs: { type } }) => {
       this.#unanswered -= 1;
       if (isAlone && type === 'result') settle(isOn ? 'on' : 'off', loop.now);

@@ -22,6 +22,13 @@ export const contents = {
   call: { ...lasting, wakes: true, xml: '<propose xmlns="urn:xmpp:jingle-message:0" id="x"/>' },
   invitation: { ...lasting, wakes: true, xml: '<x xmlns="jabber:x:conference" jid="hall@rooms.padua.test"/>' },
   correction: { ...lasting, xml: `${body}<replace xmlns="urn:xmpp:message-correct:0" id="x"/>` },
+  'call retracted': { ...lasting, xml: '<retract xmlns="urn:xmpp:jingle-message:0" id="x"/>' },
+  reaction: { ...lasting, xml: `${body}<reactions xmlns="urn:xmpp:reactions:0" id="x"/>` },
+  // Its body is for older clients, and a notification doesn't show it.
+  encrypted: { ...lasting, wakes: true, xml: '<encrypted xmlns="urn:xmpp:omemo:2"/><body xml:lang="en">sealed</body>' },
+  'no-copy': { ...lasting, wakes: true, xml: body + hint('no-copy'), isCopied: false },
+  subject: { ...lasting, xml: '<subject>x</subject>' },
+  'threaded chat state': { ...passing, xml: `<thread>t</thread>${composing}` },
   long: { ...lasting, wakes: true, xml: `<body>${'x'.repeat(6_000)}</body>` },
 };
 
@@ -62,6 +69,7 @@ export const requests = {
   ping: ({ domain }) => ['get', ping, domain],
   'ping a client': ({ full }) => ['get', ping, full],
   'ask a client': ({ full }) => ['get', `<query xmlns="${NS.version}"/>`, full],
+  'ask a client that is not there': ({ bare }) => ['get', `<query xmlns="${NS.version}"/>`, `${bare}/none`],
   'ask an account': ({ bare }) => ['get', `<query xmlns="${NS.discoInfo}"/>`, bare],
   'last activity': ({ bare }) => ['get', `<query xmlns="${NS.last}"/>`, bare],
   'list resources': ({ bare }) => ['get', `<query xmlns="${NS.discoItems}"/>`, bare],

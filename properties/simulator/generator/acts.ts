@@ -19,8 +19,8 @@ const room = oneOf(0, 0, 1, 1, 1, 3);
 const server = oneOf(0, 0, 1);
 
 const content = fc.oneof(
-  { weight: 2, arbitrary: fc.constant<Content>('text') },
-  { weight: 1, arbitrary: keysOf(contents) },
+  { weight: 3, arbitrary: fc.constant<Content>('text') },
+  { weight: 2, arbitrary: keysOf(contents) },
 );
 const type = oneOf('chat', 'chat', 'chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'groupchat', 'error');
 

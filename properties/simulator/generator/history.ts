@@ -131,6 +131,7 @@ export function histories(length = 40): fc.Arbitrary<History> {
       });
     })
     .map(withTelephones)
+    .map(withDiscreetPush)
     .map(withSavedSessions);
 }
 
@@ -141,6 +142,11 @@ function withTelephones({ settings: drawn, acts }: History): History {
     return dozes(device) ? { ...profile, management: 'resumption' } : profile;
   });
   return { settings: { ...drawn, profiles }, acts };
+}
+
+/** Only in one history of five, since a notification without a text doesn't name its cause. */
+function withDiscreetPush({ settings: drawn, acts }: History): History {
+  return { settings: drawn.seed % 5 === 0 ? { ...drawn, isPushDiscreet: true } : drawn, acts };
 }
 
 /** Half of the histories with a restart save their sessions: a key that is drawn by itself would seldom meet one. */

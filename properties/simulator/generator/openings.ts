@@ -41,6 +41,20 @@ export const openings: Readonly<Record<string, Opening>> = {
       { do: 'visit', by: ROMEO, room: LOCAL_ROOM, then },
     ],
   },
+  'a phone that sleeps through a message': {
+    acts: [
+      { do: 'doze', by: PHONE, room: LOCAL_ROOM, how: 'reset', then },
+      { do: 'message', by: ROMEO, to: PHONE, isFull: true, type: 'chat', content: 'text', then: 700 },
+    ],
+  },
+  'a private message for two clients with one nickname': {
+    settings: { servers: 2 },
+    acts: [
+      join(NURSE, REMOTE_ROOM),
+      ...[PHONE, DESK].map((by): Act => ({ do: 'join', by, room: REMOTE_ROOM, nick: 'shared', then })),
+      { do: 'moderate', by: NURSE, room: REMOTE_ROOM, to: PHONE, what: 'private', then },
+    ],
+  },
   'a frozen phone in a remote room, and a desk': {
     settings: { servers: 2 },
     acts: [

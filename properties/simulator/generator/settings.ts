@@ -38,6 +38,8 @@ export interface Settings extends LineOptions, DiskOptions {
   readonly timerLatenessMs: number;
   /** How servers know each other: by certificates, by dialback, or differently each time. */
   readonly links: 'certified' | 'dialback' | 'mixed';
+  /** Push is as most have it: the service learns neither sender nor text, and wants a secret with each request. */
+  readonly isPushDiscreet?: boolean;
   readonly profiles: readonly Profile[];
 }
 

@@ -8,7 +8,7 @@ import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { integrity } from './integrity.ts';
 import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
-import { lasting, notHidden, notWoken, woken } from './push.ts';
+import { discreet, lasting, notHidden, notWoken, woken } from './push.ts';
 import { choice, copies, reach } from './reach.ts';
 import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
@@ -52,6 +52,7 @@ export const theorems: readonly Theorem[] = [
   integrity,
   woken,
   notWoken,
+  discreet,
   lasting,
   notHidden,
   survival,

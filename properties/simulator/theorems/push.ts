@@ -86,6 +86,7 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
 
 /** Whether a notification is about a message. Calls and invitations have no text to be known by. */
 function isAbout({ text, sender }: Notification, { id, content, from }: Message): boolean {
+  if (sender === '') return text === (content === 'call' ? 'Incoming call' : 'New message');
   if (contents[content].xml.includes('<body>')) return text.startsWith(`${id} `);
   return bareOf(sender) === from.account && text === (content === 'call' ? 'Incoming call' : 'New message');
 }
@@ -319,4 +320,23 @@ export const notWoken: Theorem = {
       },
     };
   },
+};
+
+export const discreet: Theorem = {
+  number: 'T16',
+  name: 'a push service learns what it needs, and no more',
+  statement:
+    'Each notification has the publish options of its registration. It names a sender or shows a text only for the '
+    + 'accounts of `pushText`, and never the body of an encrypted message.',
+  excuses: [],
+  spec: ['XEP-0357 §5', 'XEP-0357 §7', 'XEP-0357 §9'],
+  judge: (world, ledger) => ({
+    notified({ node, text, fields, secret }) {
+      const own = world.devices.find(({ registration }) => registration.node === node)?.registration;
+      ledger.check(secret !== own?.secret && `the notification for ${node} lacks its publish options`);
+      const isTelling = fields.includes('last-message-sender') || !['New message', 'Incoming call'].includes(text);
+      const isLeaked = world.settings.isPushDiscreet === true ? isTelling : text === 'sealed';
+      ledger.check(isLeaked && `the notification for ${node} tells who has written, or what`);
+    },
+  }),
 };
