@@ -1,30 +1,21 @@
 /** Reduced histories in which the server once lost, repeated or misreported a message. They are written out, since a
  *  seed makes another history whenever the generator changes. @module */
 import { expect, test } from 'vitest';
-import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
-import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
-import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
+import { faultOf, JULIET, JULIET_DESK, NURSE, ROMEO } from './written-history.ts';
 
-const [JULIET, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
 const chat = { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
-
-/** @param devices how the devices differ from plain ones, by their numbers */
-async function faultOf(acts: Act[], devices: Record<number, Partial<Profile>>, changes: Partial<Settings> = {}) {
-  const profiles = Array.from({ length: DEVICES }, (_, device) => ({ ...plainProfile, ...devices[device] }));
-  return (await check({ settings: { ...plainSettings, seed: 1, profiles, ...changes }, acts }))?.fault;
-}
 
 test('a second client without presence reads a flood once and in order (THEOREMS T4)', async () => {
   const acts: Act[] = [
     { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'rest' },
-    { do: 'login', by: DESK, then: 'rest' },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
     { do: 'login', by: JULIET, then: 'rest' },
     { ...chat, isFull: true, then: 'rest' },
     { do: 'flood', by: ROMEO, to: JULIET, isFull: false, content: 'text', then: 'rest' },
   ];
   const settings = { storeLatencyMs: 2, latencyMs: 30, bufferBytes: 65_536 };
-  expect(await faultOf(acts, { [DESK]: { management: 'acks' } }, settings)).toBeUndefined();
+  expect(await faultOf({ seed: 1, ...settings }, { [JULIET_DESK]: { management: 'acks' } }, acts)).toBeUndefined();
 }, 60_000);
 
 test('a message is not kept aside once its reader was available, however briefly (DESIGN D10)', async () => {
@@ -43,7 +34,7 @@ test('a message is not kept aside once its reader was available, however briefly
   ];
   const phone = { transport: 'websocket', login: 'scram', presence: 0 } as const;
   // The peers only shift the timing: the message comes between the phone's binding and its presence.
-  expect(await faultOf(acts, { [JULIET]: phone }, { seed: 864_114_975, latencyMs: 30 })).toBeUndefined();
+  expect(await faultOf({ seed: 864_114_975, latencyMs: 30 }, { [JULIET]: phone }, acts)).toBeUndefined();
 });
 
 test('a message from before a crash is delivered although the store fails during recovery (THEOREMS T15)', async () => {
@@ -54,24 +45,22 @@ test('a message from before a crash is delivered although the store fails during
     { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, then: 'none' },
     { do: 'disk', server: 0, how: 'fail', forMs: 8_000, then: 'rest' },
   ];
-  expect(await faultOf(acts, { [JULIET]: { management: 'resumption' } })).toBeUndefined();
+  expect(await faultOf({ seed: 1 }, { [JULIET]: { management: 'resumption' } }, acts)).toBeUndefined();
 });
 
 test('a stop saves its sessions although a last stanza opens a link again (THEOREMS T15)', async () => {
   const acts: Act[] = [
     { do: 'block', by: JULIET, to: NURSE, is: true, how: 'list', then: 'rest' },
-    { ...chat, by: NURSE, to: DESK, isFull: true, then: 'none' },
-    { do: 'unavailable', by: DESK, then: 'rest' },
+    { ...chat, by: NURSE, to: JULIET_DESK, isFull: true, then: 'none' },
+    { do: 'unavailable', by: JULIET_DESK, then: 'rest' },
     { do: 'block', by: JULIET, to: NURSE, is: false, how: 'list', then: 'none' },
     { do: 'subscription', by: JULIET, to: NURSE, isReversed: true, type: 'subscribe', then: 'none' },
     { do: 'close', by: NURSE, how: 'half-close', then: 'moment' },
-    { do: 'subscription', by: NURSE, to: DESK, isReversed: false, type: 'unsubscribe', then: 'moment' },
+    { do: 'subscription', by: NURSE, to: JULIET_DESK, isReversed: false, type: 'unsubscribe', then: 'moment' },
     { ...chat, by: JULIET, isFull: true, then: 'none' },
     { do: 'restart', server: 0, signal: 'SIGTERM', step: 12, then: 'rest' },
   ];
   const fault = await faultOf(
-    acts,
-    { [JULIET]: { management: 'resumption' }, [NURSE]: { login: 'token' } },
     {
       seed: 381_004_561,
       servers: 2,
@@ -80,6 +69,8 @@ test('a stop saves its sessions although a last stanza opens a link again (THEOR
       storeLatencyMs: 40,
       links: 'mixed',
     },
+    { [JULIET]: { management: 'resumption' }, [NURSE]: { login: 'token' } },
+    acts,
   );
   expect(fault).toBeUndefined();
 });
@@ -93,15 +84,15 @@ test('a message that expires in the archive before it is acknowledged is stored,
     { do: 'login', by: NURSE, then: 'rest' },
     { do: 'cut', by: JULIET, how: 'reset', then: 'rest' },
   ];
-  expect(await faultOf(acts, { [JULIET]: { management: 'acks' } })).toBeUndefined();
+  expect(await faultOf({ seed: 1 }, { [JULIET]: { management: 'acks' } }, acts)).toBeUndefined();
 });
 
 test('a message that a dead socket gives back has no fate while it waits for another client (DESIGN D7)', async () => {
   const acts: Act[] = [
-    { do: 'login', by: DESK, then: 'rest' },
+    { do: 'login', by: JULIET_DESK, then: 'rest' },
     { do: 'login', by: JULIET, then: 'rest' },
     { ...chat, content: 'chat state', then: 'none' },
     { do: 'cut', by: JULIET, how: 'hang-up', then: 'rest' },
   ];
-  expect(await faultOf(acts, { [DESK]: { inactive: true } })).toBeUndefined();
+  expect(await faultOf({ seed: 1 }, { [JULIET_DESK]: { inactive: true } }, acts)).toBeUndefined();
 });

@@ -1,24 +1,7 @@
 /** Reduced histories about streams, links and rooms on other servers, in which a theorem was once broken. They are
  *  written out, since a seed makes another history whenever the generator changes. @module */
 import { expect, test } from 'vitest';
-import { check } from '../../properties/simulator/check.ts';
-import type { Act } from '../../properties/simulator/generator/acts.ts';
-import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
-import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
-
-const [JULIET, JULIET_DESK, ROMEO, ROMEO_DESK, NURSE, NURSE_DESK] = [0, 1, 2, 3, 4, 5];
-
-/** What goes wrong in these acts.
- *  @param changes its `seed` decides the latencies, on which each of these races depends
- *  @param devices how their profiles differ from the plain one */
-async function faultOf(
-  changes: Partial<Settings> & Pick<Settings, 'seed'>,
-  devices: Readonly<Record<number, Partial<Profile>>>,
-  acts: Act[],
-): Promise<string | undefined> {
-  const profiles = Array.from({ length: DEVICES }, (_, device) => ({ ...plainProfile, ...devices[device] }));
-  return (await check({ settings: { ...plainSettings, profiles, ...changes }, acts }))?.fault;
-}
+import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 
 test('a room that is destroyed between two changes of nick, and entered again, says goodbye (THEOREMS T2)', async () => {
   const fault = await faultOf(

@@ -1,20 +1,18 @@
 /** Reduced histories in which the server once broke a theorem. They are written out, since a seed makes another
  *  history whenever the generator changes. @module */
 import { expect, test } from 'vitest';
-import { check } from '../../properties/simulator/check.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
-import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
+import { DEVICES } from '../../properties/simulator/generator/settings.ts';
 import type { Settings } from '../../properties/simulator/generator/settings.ts';
-
-const [JULIET, ROMEO, NURSE] = [0, 2, 4];
+import { faultOf, JULIET, NURSE, ROMEO } from './written-history.ts';
 
 /** What goes wrong in these acts with each kind of stream management. */
 async function faultsOf(acts: Act[], changes: Partial<Settings> = {}): Promise<string[]> {
   const faults: string[] = [];
   for (const [seed, management] of (['none', 'acks', 'resumption'] as const).entries()) {
-    const profiles = Array.from({ length: DEVICES }, () => ({ ...plainProfile, management }));
-    const found = await check({ settings: { ...plainSettings, seed, profiles, storeLatencyMs: 2, ...changes }, acts });
-    if (found !== undefined) faults.push(found.fault);
+    const profiles = Array.from({ length: DEVICES }, () => ({ management }));
+    const fault = await faultOf({ seed, storeLatencyMs: 2, ...changes }, profiles, acts);
+    if (fault !== undefined) faults.push(fault);
   }
   return faults;
 }

@@ -6,11 +6,13 @@ import type { Profile, Settings } from '../../properties/simulator/generator/set
 
 export const [JULIET, JULIET_DESK, ROMEO, ROMEO_DESK, NURSE, NURSE_DESK] = [0, 1, 2, 3, 4, 5];
 
+/** How settings differ from the plain ones. The `seed` decides the latencies, on which a race depends. */
+export type Changes = Partial<Settings> & Pick<Settings, 'seed'>;
+
 /** What goes wrong in these acts.
- *  @param changes its `seed` decides the latencies, on which a race depends
  *  @param devices how their profiles differ from the plain one */
 export async function faultOf(
-  changes: Partial<Settings> & Pick<Settings, 'seed'>,
+  changes: Changes,
   devices: Readonly<Record<number, Partial<Profile>>>,
   acts: Act[],
 ): Promise<string | undefined> {
