@@ -7,12 +7,25 @@ import { bounds } from '../bounds.ts';
 import type { Message, Session } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { partiesOf } from './messages.ts';
 
-/** Why a message that says since when it has waited comes after a later one: another session was to have it, or a
- *  server has had to recover it. */
+/** The refusal of the store during which a reader got the last of the messages that have overtaken a stored one. A
+ *  server that can't read its store goes on delivering. */
+function refusalAtOvertaking(world: World, message: Message, reader: Session): Failure | undefined {
+  const all = [...world.messages.values()];
+  for (const later of all.slice(all.indexOf(message) + 1).reverse()) {
+    const reading = world.readings.get(later.id)?.find(({ session, how }) => session === reader && how === 'live');
+    if (reading !== undefined && later.from === message.from && later.target === 'account')
+      return world.failures.find(['store'], [reader.jid], later.sentAt, reading.at + 1);
+  }
+  return undefined;
+}
+
+/** Why a message that says since when it has waited comes after a later one: another session was to have it, a server
+ *  has had to recover it, or the store could not be read. */
 function excuseOfDelay(world: World, message: Message, reader: Session): Excuse | undefined {
   const { failures, loop } = world;
   const { sentAt } = message;
@@ -23,7 +36,8 @@ function excuseOfDelay(world: World, message: Message, reader: Session): Excuse 
   const elsewhere =
     other
     && ({ kind: 'connection', at: other.name, from: sentAt, until: other.stream.releasedAt ?? loop.now } as const);
-  return citing('late', failures.during(['connection', 'crash', 'store'], partiesOf(message), sentAt) ?? elsewhere);
+  const onItsWay = failures.during(['connection', 'crash', 'store'], partiesOf(message), sentAt);
+  return citing('late', onItsWay ?? elsewhere ?? refusalAtOvertaking(world, message, reader));
 }
 
 export const order: Theorem = {
