@@ -28,7 +28,7 @@ import { noRooms } from '../rooms/survey.ts';
 import { ask } from '../store/task.ts';
 import { presence } from '../stanzas/stanza.ts';
 import { disown, receiveSubscription } from '../presence/subscriptions.ts';
-import { regroup } from '../presence/groups.ts';
+import { leaveGroups, regroup } from '../presence/groups.ts';
 import { admitMessage } from '../features/strangers.ts';
 import { audit } from '../kernel/audit.ts';
 import { befriend } from '../features/invitations/contacts.ts';
@@ -94,10 +94,16 @@ export const handlers: {
     lockOut(kernel, account, undefined, isDisabled);
     if (outcome !== undefined) kernel.onRemoval?.({ account, outcome });
   },
-  'contact.leave': (kernel, { from, to, kind: type }) =>
-    receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true }),
+  // An account that is being removed leaves its groups first: they keep the subscriptions beneath them from changing.
+  'contact.leave'(kernel, { from, to, kind: type }) {
+    leaveGroups(kernel, from);
+    return receiveSubscription(kernel, { type, from, to, stanza: presence({ from, to, type }), isFinal: true });
+  },
+  'contact.disown'(kernel, { to, from }) {
+    leaveGroups(kernel, from);
+    return disown(kernel, to, from);
+  },
   'contact.befriend': (kernel, { account, contact }) => befriend(kernel, account, contact),
-  'contact.disown': (kernel, { to, from }) => disown(kernel, to, from),
   'account.forget': (kernel, { account }) => forgetNeighbour(kernel, account),
   'account.gone': (kernel, { account }) => forgetRemovedNeighbour(kernel, account),
   'account.expel': (kernel, { account }) => kernel.expel(account),

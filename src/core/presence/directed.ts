@@ -41,9 +41,12 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
   })();
 }
 
+/** Those whom a resource has withdrawn from take no place, and stay withdrawn from. */
+const toldBy = ({ directed }: Resource): string[] => [...(directed ?? [])].flatMap(([address, { value }]) => (value === 'told' ? [address] : []));
+
 /** Users of other homes who have gone give up their places. */
 function* endWithGone(kernel: Kernel, home: Home, resource: Resource): Task {
-  const neighbours = [...(resource.directed?.keys() ?? [])].flatMap((address) => parseJid(address) ?? []).filter((jid) => home.isNeighbour(jid));
+  const neighbours = toldBy(resource).flatMap((address) => parseJid(address) ?? []).filter((jid) => home.isNeighbour(jid));
   const gone = yield* kernel.all([...home.byShard(neighbours)].map(([shard, addresses]) => home.ask(shard, { type: 'presence.gone', addresses })));
   for (const address of gone.flat()) endDirected(kernel, resource, address);
 }
@@ -53,7 +56,7 @@ function hasPlace(kernel: Kernel, resource: Resource, peer: string): boolean {
   const { directedLimit } = kernel.config;
   forgetParted(kernel, resource);
   if (isPlaceTaken(resource, peer) || placesTaken(resource) < directedLimit) return true;
-  for (const address of [...(resource.directed?.keys() ?? [])]) if (hasGone(kernel, address)) endDirected(kernel, resource, address);
+  for (const address of toldBy(resource)) if (hasGone(kernel, address)) endDirected(kernel, resource, address);
   return placesTaken(resource) < directedLimit;
 }
 
