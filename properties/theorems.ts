@@ -3,6 +3,7 @@ import { inOrder, inOrderArchived, oneFate, oneFateArchived, presenceDecidesNoth
 import { everyDevice } from './archive.property.ts';
 import { blocksCommute, blocksCommuteArchived, blocksCommutePublishing } from './blocking.property.ts';
 import { goodbyeFirst, noGhosts, noGhostsBehindLists, noLeak, nothingLeft } from './presence.property.ts';
+import { exactPresence } from './presence-model.property.ts';
 import { eachOnce, nothingHidden, strangersSeeNothing } from './publishing.property.ts';
 import type { Theorem } from './theorem.ts';
 
@@ -22,4 +23,4 @@ export const archiveTheorems: readonly Theorem[] = [everyDevice, oneFateArchived
  *  nodeTheorems[0]?.name; // 'nobody learns of an item who may not read it' */
 export const nodeTheorems: readonly Theorem[] = [nothingHidden, strangersSeeNothing, eachOnce, blocksCommutePublishing];
 
-export const allTheorems: readonly Theorem[] = [...theorems, ...archiveTheorems, ...nodeTheorems];
+export const allTheorems: readonly Theorem[] = [...theorems, ...archiveTheorems, ...nodeTheorems, exactPresence];

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { wordsAtNodes } from './deeds-at-nodes.ts';
 import type { DeedAtNodes } from './deeds-at-nodes.ts';
+import type { DeedOfPresence } from './presence-histories.ts';
 
 /** Who acts: a user's resource. */
 export interface Actor {
@@ -150,7 +151,7 @@ function privacyDeeds(privacy: 'blocks' | 'all'): { weight: number; arbitrary: f
 }
 
 /** Whatever may be done. */
-export type AnyDeed = Deed | DeedWithArchive | DeedElsewhere | DeedAtNodes;
+export type AnyDeed = Deed | DeedWithArchive | DeedElsewhere | DeedAtNodes | DeedOfPresence;
 
 /** Makes histories of users who write to each other, each from two clients, which want copies, read their archives, come back or don't.
  *  @param options the number of steps at most, and what may be in them */
@@ -233,6 +234,7 @@ export function labelsOf(history: History): readonly string[] {
     }
     if (deed.do === 'enable') counting.add(who);
     if (deed.do === 'close' || deed.do === 'cut') connected.delete(who);
+    if (deed.do === 'renew') for (const each of connected) if (each.startsWith(`${by.name}/`)) connected.delete(each);
     if (deed.do === 'cut' && counting.has(who)) away.add(who);
     return `${who}: ${wordsOf(deed)}`;
   });
@@ -256,6 +258,11 @@ function wordsOf(deed: AnyDeed): string {
     case 'acknowledge': return 'acknowledges what it has heard';
     case 'enter': return `enters the room ${deed.room}@${ELSEWHERE}`;
     case 'leave': return `leaves the room ${deed.room}@${ELSEWHERE}`;
+    case 'probe': return `probes ${deed.to}`;
+    case 'reject': return `presence error to ${deed.to}`;
+    case 'last': return `asks when ${deed.to} was there last`;
+    case 'share': return `the shared group is now [${deed.members.join(', ')}]`;
+    case 'renew': return 'its account is removed, and made anew';
     case 'close': return 'closes its stream';
     case 'cut': return 'is cut off';
     case 'unavailable': case 'roster': case 'hold': case 'answer': case 'wait': return deed.do;

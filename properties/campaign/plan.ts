@@ -1,4 +1,5 @@
 /** What `npm run properties` plays. The numbers are chosen so that it takes under two minutes on two cores. @module */
+import { exactPresence } from '../presence-model.property.ts';
 import type { Theorem } from '../theorem.ts';
 import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
 import type { CoreJob, Job, ReportJob, ServerJob } from './jobs.ts';
@@ -10,6 +11,7 @@ export const HISTORIES_PER_JOB = 10;
 
 /** How many histories a theorem of the core gets: fewer where each is played several times, or with more features. */
 export function coreHistoriesOf(theorem: Theorem): number {
+  if (theorem === exactPresence) return 400;
   if (!theorems.includes(theorem)) return archiveTheorems.includes(theorem) ? 250 : 60;
   return theorem.beside === undefined && !theorem.name.includes('blocked') ? 3_000 : 400;
 }
@@ -55,10 +57,13 @@ export function coreJobsOf(
 export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
   const { seed, scale, runs } = options;
   const cluster = runs === undefined ? CLUSTER_HISTORIES * scale : Math.ceil(runs / 10);
+  const others = allTheorems.filter((theorem) => theorem !== exactPresence);
   return [
     ...coreJobsOf(allTheorems, options),
     ...coreJobsOf(theorems, { ...options, runs: Math.ceil(cluster / 3) }, 'intercepted'),
-    ...coreJobsOf(allTheorems, { ...options, runs: Math.ceil(cluster / 4) }, 'cluster'),
+    ...coreJobsOf(others, { ...options, runs: Math.ceil(cluster / 4) }, 'cluster'),
+    // Much of presence is other code between homes than within one.
+    ...coreJobsOf([exactPresence], { ...options, runs: cluster * 3 }, 'cluster'),
     ...[...slicesOf(seed, cluster)].map((slice) => ({ kind: 'cluster' as const, ...slice })),
     ...serverJobsOf(options),
   ];

@@ -6,7 +6,7 @@ import type { NodeOrder } from '../../src/cluster/node/node.ts';
 import { defaultConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
-import type { Input, StreamId } from '../../src/core/input.ts';
+import type { AnyOrder, Input, StreamId } from '../../src/core/input.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Census } from '../../src/core/server.ts';
 import { shardOf } from '../../src/core/shards.ts';
@@ -18,7 +18,7 @@ import { DOMAIN, accountOf } from './plan.ts';
 import { operationOf } from './tap.ts';
 
 type Name = 'a' | 'b';
-type Addressed = readonly [Name, Input | NodeOrder];
+type Addressed = readonly [Name, Input | AnyOrder | NodeOrder];
 
 const names = ['a', 'b'] as const;
 const nameAt = (turn: number): Name => (turn % 2 === 0 ? 'a' : 'b');
@@ -53,9 +53,11 @@ class Pair {
       this.#waiting.push([nameAt(shard), { type: 'shard.taken', shard, epoch: 1 }]);
   }
 
-  step(input: Input, at: number): readonly Effect[] {
+  step(input: Input | AnyOrder, at: number): readonly Effect[] {
     const effects: Effect[] = [];
     this.#waiting.push(this.#addressed(input));
+    // Each node reads the configuration.
+    if (input.type === 'groups.changed') this.#waiting.push(['b', input]);
     for (const [name, told] of this.#waiting) {
       for (const effect of this.nodes[name].step(told, at)) effects.push(...this.#outside(name, effect));
       for (const { to, frame } of this.nodes[name].frames())
@@ -65,7 +67,7 @@ class Pair {
     return effects;
   }
 
-  #addressed(input: Input): Addressed {
+  #addressed(input: Input | AnyOrder): Addressed {
     if (input.type === 'stream.opened') this.#edges.set(input.stream, nameAt(this.#edges.size));
     if ('stream' in input) return [this.#edges.get(input.stream) ?? 'a', input];
     if (!('request' in input)) return ('timer' in input ? this.#timers.get(input.timer) : undefined) ?? ['a', input];
@@ -98,6 +100,7 @@ export const homesApart: CoreMaker = (wanted = {}) => {
   const { a, b } = pair.nodes;
   return {
     step: (input, at) => pair.step(input, at),
+    order: (order, at) => pair.step(order, at),
     observe(observer) {
       const stops = [a.observe(observer), b.observe(observer)];
       return () => stops.forEach((stop) => stop());

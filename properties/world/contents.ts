@@ -24,6 +24,8 @@ interface Kept {
 export interface Contents {
   /** Carries out a request, at once and wholly. */
   perform(request: ArchivingRequest): StoreReply;
+  /** Makes an account that has nothing yet. */
+  add(account: BareJid): void;
   roster(account: BareJid): readonly RosterRecord[];
   /** The messages that are kept, oldest first. */
   offline(account: BareJid): readonly OfflineMessage[];
@@ -38,13 +40,18 @@ export interface Contents {
 /** Makes the contents of a store with these accounts.
  *  @param setsAside whether it knows how to set messages aside; a store need not */
 export function contentsOf(accounts: readonly BareJid[], setsAside = true): Contents {
-  const all = new Map<BareJid, Kept>(accounts.map((account) => [account, { version: 0, roster: new Map(), sequence: 0, offline: [], documents: new Map(), privacy: null }]));
+  const all = new Map<BareJid, Kept>();
+  const add = (account: BareJid): void => void all.set(account, { version: 0, roster: new Map(), sequence: 0, offline: [], documents: new Map(), privacy: null });
+  accounts.forEach(add);
   const rooms = new Map<BareJid, Extract<StoreRequest, { op: 'room.write' }>>();
   const archives = new Archives();
   const nodes = new Nodes();
   const performPlain = (request: StoreRequest): StoreReply => ('account' in request ? perform(all.get(request.account), request) : performForRooms(rooms, request));
   return {
+    add,
     perform: (request) => {
+      if (request.op === 'account.remove') return all.delete(request.account);
+      if (request.op === 'account.list') return [...all].filter(([, { roster }]) => request.contact === undefined || roster.has(request.contact)).map(([account]) => account).sort();
       const ofNodes = nodeRequestIn(request);
       if (ofNodes?.op === 'node.write' && !all.has(ofNodes.owner)) throw new Refusal(`there is no account ${ofNodes.owner}`);
       if (ofNodes?.op === 'item.last' && ofNodes.reader !== undefined) return withStandings(nodes.perform(ofNodes) as readonly LastItem[], ofNodes.reader, all) as unknown as StoreReply;

@@ -21,6 +21,9 @@ export function stanzaOf(deed: AnyDeed, id: number, name = 'nobody'): readonly s
     case 'carbons': return ['<iq id="carbons" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq>'];
     case 'enter': return [`<presence to="${occupantOf(name, deed.room)}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`];
     case 'leave': return [`<presence to="${occupantOf(name, deed.room)}" type="unavailable"/>`];
+    case 'probe': return [`<presence to="${deed.to}" type="probe"/>`];
+    case 'reject': return [`<presence to="${deed.to}" type="error"><error type="cancel"><gone xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error></presence>`];
+    case 'last': return [`<iq id="last" to="${deed.to}" type="get"><query xmlns="jabber:iq:last"/></iq>`];
     case 'roster': return ['<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>'];
     default: return [];
   }

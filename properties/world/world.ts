@@ -6,7 +6,8 @@ import { defaultConfig } from '../../src/core/config.ts';
 import type { CoreConfig } from '../../src/core/config.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
-import type { Channel, Input, StreamId } from '../../src/core/input.ts';
+import { isOrder } from '../../src/core/input.ts';
+import type { AnyOrder, Channel, Input, StreamId } from '../../src/core/input.ts';
 import type { Fate, Transition } from '../../src/core/kernel/observer.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
@@ -26,10 +27,12 @@ const channel: Channel = { secure: true, startTls: false, tlsRequired: true, mec
 const header = { wellNamed: true, xmlns: 'jabber:client', to: 'localhost', version: '1.0' };
 
 /** What of its configuration a theorem wants to be other than usual. */
-export type Wanted = Pick<CoreConfig, 'archive' | 'pubsub'>;
+export type Wanted = Pick<CoreConfig, 'archive' | 'pubsub'> & Partial<Pick<CoreConfig, 'directedLimit'>>;
 
 /** Which core is looked at, or what stands in for it. */
 export type CoreMaker = (wanted?: Wanted) => Core;
+
+type Told = Input | AnyOrder;
 
 const ACCOUNTS = NAMES.map((name) => `${name}@localhost` as BareJid);
 
@@ -66,6 +69,7 @@ class World {
   #at = 0;
   /** The times for the return of clients. */
   readonly #timers = new Set<string>();
+  readonly #departures: string[] = [];
   /** What clients say to what they have heard, once the step is over. */
   readonly #answers: (() => void)[] = [];
   readonly #hasArchives: boolean;
@@ -153,6 +157,8 @@ class World {
         session.isAway = session.canReturn;
         if (!session.isAway) this.#live.delete(session.jid);
         return this.#feed({ type: 'stream.lost', stream: session.stream });
+      case 'share': return this.#feed({ type: 'groups.changed', groups: { household: deed.members } });
+      case 'renew': return this.#renew(session.jid.slice(0, session.jid.indexOf('/')) as BareJid);
       case 'enable': return this.#write(session, session.enable());
       case 'acknowledge': return this.#write(session, session.ack);
       case 'read': return this.#say(session, session.read());
@@ -160,6 +166,15 @@ class World {
         if (deed.do === 'message') this.#messages.push({ by: session.jid, to: deed.to, type: deed.type, ...(deed.isTyping === true && { isTyping: true }) });
         for (const stanza of this.#stanzasOf(session, deed)) this.#say(session, stanza);
     }
+  }
+
+  #renew(account: BareJid): void {
+    for (const jid of this.#live.keys()) if (jid.startsWith(`${account}/`)) this.#live.delete(jid);
+    this.#feed({ type: 'account.removing', account });
+    // For a while after a removal, a successor is not given the resources that it asks for.
+    for (const timer of this.#departures.splice(0)) this.#feed({ type: 'timer.fired', timer });
+    this.#contents.add(account);
+    this.#feed({ type: 'groups.changed' });
   }
 
   #stanzasOf(session: Client, deed: AnyDeed): readonly string[] {
@@ -254,25 +269,26 @@ class World {
     }
   }
 
-  #feed(input: Input): void {
+  #feed(input: Told): void {
     this.#step(input);
     while (!this.#isHeld && this.#answerOne());
   }
 
   /** One step, and then what clients say to that. */
-  #step(input: Input): void {
+  #step(input: Told): void {
     this.#stepOnce(input);
     for (let answer = this.#answers.shift(); answer !== undefined; answer = this.#answers.shift()) answer();
   }
 
-  #stepOnce(input: Input): void {
+  #stepOnce(input: Told): void {
     this.#at += 1;
-    const effects = this.#core.step(input, this.#at);
+    const effects = isOrder(input) ? this.#core.order?.(input, this.#at) ?? [] : this.#core.step(input, this.#at);
     this.#watch?.ask(effects.filter(({ type }) => type === 'store').length);
     for (const effect of effects) {
       if (effect.type === 'store') this.#requests.push(effect);
       else if (effect.type === 'report') throw effect.error;
       else if (effect.type === 'startTimer' && effect.timer.startsWith('session ')) this.#timers.add(effect.timer);
+      else if (effect.type === 'startTimer' && effect.timer.startsWith('departed ')) this.#departures.push(effect.timer);
       else if (effect.type === 'cancelTimer') this.#timers.delete(effect.timer);
       else if (effect.type === 'close') this.#hear(effect.stream, 'closed', '</stream:stream>');
       else if (effect.type === 'send') this.#hear(effect.stream, elementOf(effect.xml), effect.xml);

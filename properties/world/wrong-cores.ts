@@ -86,6 +86,10 @@ export const wrongCores: readonly WrongCore[] = [
     name: 'leak-at-the-end', about: 'tells the end of a session to those who were blocked during it', make: leaksAtTheEnd,
     refutes: ['a block is a filter between two users'], longest: 10,
   },
+  {
+    name: 'silent-requests', about: 'tells nobody of a request to subscribe', make: tampered((effects) => effects.filter((effect) => effect.type !== 'send' || attributeOf(effect.xml, 'type') !== 'subscribe')),
+    refutes: ['each client reads the presence that it is owed, and no other'], within: 40,
+  },
   ...wrongArchives,
   ...wrongPublishers,
 ];

@@ -1,0 +1,75 @@
+/** Histories that are about presence alone, and the deeds that only they have. Each history has some of the kinds of
+ *  deed, since rare ones meet only where few compete. @module */
+import fc from 'fast-check';
+import type { Act, Actor, AnyDeed, Deed, History } from './history.ts';
+
+export type DeedOfPresence =
+  /** Sends a probe, a presence error, or a request for the last activity (XEP-0012). */
+  | { readonly do: 'probe' | 'reject' | 'last'; readonly to: string }
+  /** The operator makes these accounts the members of the one shared group. */
+  | { readonly do: 'share'; readonly members: readonly string[] }
+  /** The operator removes the account, and makes a new one of that name. */
+  | { readonly do: 'renew' };
+
+/** The numbers of the privacy lists that these histories activate; `none` declines the active one. */
+export const PRESENCE_LISTS = { out: 0, in: 1, all: 4, none: 5 } as const;
+
+const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
+
+const [juliet, romeo, nurse] = ['juliet@localhost', 'romeo@localhost', 'nurse@localhost'];
+const actors: readonly Actor[] = [
+  { name: 'juliet', resource: 'a' },
+  { name: 'romeo', resource: 'a' },
+  { name: 'juliet', resource: 'b' },
+  { name: 'romeo', resource: 'b' },
+  { name: 'nurse', resource: 'a' },
+];
+const actor = oneOf(...actors, ...actors.slice(0, 2), ...actors.slice(0, 2));
+const contact = oneOf(juliet, juliet, juliet, romeo, romeo, romeo, nurse);
+const resource = actor.map(({ name, resource: own }) => `${name}@localhost/${own}`);
+const address = fc.oneof(contact, resource, resource);
+/** A client need not write an address in its normal form. */
+const written = fc.oneof({ weight: 9, arbitrary: address }, { weight: 1, arbitrary: oneOf('Romeo@localhost/a') });
+
+type Kind = readonly [weight: number, deed: fc.Arbitrary<AnyDeed>];
+
+const subscription = (...types: readonly Extract<Deed, { do: 'subscription' }>['type'][]): fc.Arbitrary<Deed> =>
+  fc.record({ do: oneOf('subscription'), to: contact, type: oneOf(...types) });
+
+const always: readonly Kind[] = [
+  [4, fc.record({ do: oneOf('available'), priority: oneOf(-1, 0, 1, 2, 3) })],
+  [3, oneOf({ do: 'unavailable' }, { do: 'unavailable' }, { do: 'unavailable' }, { do: 'close' }, { do: 'cut' })],
+  [1, oneOf({ do: 'roster' })],
+  [3, fc.record({ do: oneOf('probe'), to: address })],
+];
+
+const sometimes: readonly Kind[] = [
+  [9, fc.record({ do: oneOf('directed'), to: written, isAvailable: oneOf(true, true, true, false) })],
+  [5, fc.record({ do: oneOf('directed'), to: resource, isAvailable: oneOf(true) })],
+  [6, subscription('subscribe', 'subscribed')],
+  [7, subscription('subscribe', 'subscribed', 'unsubscribe', 'unsubscribed')],
+  [1, fc.record({ do: oneOf('remove'), to: contact })],
+  [4, fc.record({ do: oneOf('block', 'unblock'), jid: contact })],
+  [4, fc.record({ do: oneOf('list'), list: oneOf(...Object.values(PRESENCE_LISTS), PRESENCE_LISTS.none) })],
+  [3, oneOf({ do: 'invisible', probe: true }, { do: 'invisible', probe: false }, { do: 'visible' }, { do: 'visible' })],
+  [2, fc.record({ do: oneOf('last'), to: contact })],
+  [1, fc.record({ do: oneOf('reject'), to: address })],
+  [3, fc.record({ do: oneOf('share'), members: oneOf([], [juliet, romeo], [juliet, nurse], [juliet, romeo, nurse]) })],
+  [1, oneOf({ do: 'renew' })],
+];
+
+const connecting: History = actors.map((by) => ({ by, deed: { do: 'roster' } }));
+const befriending: History = (['subscribed', 'subscribe'] as const).flatMap((type) =>
+  actors.slice(0, 2).map((by, at): Act => ({ by, deed: { do: 'subscription', to: at ? juliet : romeo, type } })),
+);
+
+/** Up to 60 acts of five clients, two of whose users may be contacts from the beginning. */
+export const presenceHistories: fc.Arbitrary<History> = fc
+  .tuple(fc.boolean(), ...sometimes.map(() => fc.boolean()))
+  .chain(([areFriends, ...isChosen]) => {
+    const kinds = [...always, ...sometimes.filter((_, index) => isChosen[index])];
+    // `History` names the deeds of the first release only.
+    const deed = fc.oneof(...kinds.map(([weight, arbitrary]) => ({ weight, arbitrary }))) as fc.Arbitrary<Deed>;
+    const acts = fc.array(fc.record({ by: actor, deed }), { minLength: 30, maxLength: 60, size: 'max' });
+    return acts.map((rest) => [...connecting, ...(areFriends ? befriending : []), ...rest]);
+  });
