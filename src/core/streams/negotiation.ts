@@ -22,6 +22,7 @@ import { languageOf } from '../stanzas/language.ts';
 import { NS } from '../xml/namespaces.ts';
 import { StanzaError, bounceOf } from '../stanzas/error.ts';
 import { resultOf } from '../stanzas/stanza.ts';
+import { entropyAfterRestart } from './entropy.ts';
 import { streamErrorXml } from './error.ts';
 import { featuresXml } from './features.ts';
 import { extendLogin } from './login-time.ts';
@@ -176,7 +177,7 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       break;
     case 'proceedTls':
       kernel.send(stream, `<proceed xmlns="${NS.tls}"/>`);
-      stream.isOpen = false;
+      awaitHeader(stream);
       kernel.effects.push({ type: 'startTls', stream: stream.id });
       break;
     case 'refuseTls':
@@ -204,7 +205,7 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
       sendOutcome(kernel, stream);
       break;
     case 'restartStream':
-      stream.isOpen = false;
+      awaitHeader(stream);
       kernel.effects.push({ type: 'restart', stream: stream.id }, { type: 'trust', stream: stream.id });
       break;
     case 'bindResource':
@@ -265,6 +266,12 @@ function perform(kernel: Kernel, stream: Stream, effect: StreamEffect): void {
     case 'processStanza': // a stream that is bound hands its stanzas on itself (server.ts)
       break;
   }
+}
+
+/** The stream is replaced by a new one, which has an id of its own (RFC 6120 §4.3.3). */
+function awaitHeader(stream: Stream): void {
+  stream.isOpen = false;
+  stream.entropy = entropyAfterRestart(stream.entropy);
 }
 
 /** The server's header. Its `id` is unpredictable (RFC 6120 §4.7.3). */

@@ -74,6 +74,17 @@ describe('inbound: headers', () => {
     expect(heard?.version).toBe(answer);
   });
 
+  test.each(['TLS', 'SASL'])('an error right after %s comes under a new id (RFC 6120 §4.3.3)', (step) => {
+    const other = new Other(step === 'TLS' ? plain : mantua);
+    const [first] = headersIn(other.says(header()));
+    other.says(step === 'TLS' ? starttls : external());
+    if (step === 'TLS') other.secures(mantua);
+    const refused = other.says('<!-- no header -->');
+    expect(sentIn(refused)).toContain('<stream:error>');
+    expect(headersIn(refused)).toMatchObject([{ id: expect.stringMatching(/^[\w-]{24}$/) }]);
+    expect(headersIn(refused)[0]?.id).not.toBe(first?.id);
+  });
+
   test('what was said before TLS is forgotten, and TLS is offered no more after it (RFC 6120 §5.4.3.3)', () => {
     const other = new Other(plain);
     expect(sentIn(other.says(header('from="padua.test" to="verona.test" version="1.0"')))).toBe(features(`<starttls xmlns="${NS.tls}"><required/></starttls>`));

@@ -94,6 +94,17 @@ describe('negotiation: what a header is answered with', () => {
     expect(ids).toEqual(['of-header-......', 'of-connection-tw']);
   });
 
+  test.each(['TLS', 'SASL'])('an error right after %s comes under a new id (RFC 6120 §4.3.3)', async (step) => {
+    const stranger = new Stranger(step === 'TLS' ? clear : secure);
+    const [first] = headersIn(await stranger.says(header()));
+    await stranger.says(step === 'TLS' ? starttls : auth);
+    if (step === 'TLS') stranger.secures();
+    const refused = await stranger.says('<!-- no header -->');
+    expect(sentIn(refused)).toEqual([expect.stringContaining('<stream:error>')]);
+    expect(headersIn(refused)).toMatchObject([{ id: expect.stringMatching(/^[\w-]{16}$/) }]);
+    expect(headersIn(refused)[0]?.id).not.toBe(first?.id);
+  });
+
   test('what the client has called itself before TLS is forgotten (RFC 6120 §5.4.3.3)', async () => {
     const juliet = new Stranger(clear);
     expect(headersIn(await juliet.says(header(' version="1.0" from="juliet@localhost"')))).toMatchObject([{ to: 'juliet@localhost' }]);

@@ -7,6 +7,7 @@ import type { ServerHeader } from '../../effect.ts';
 import type { StreamHeader, StreamId } from '../../input.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { languageOf } from '../../stanzas/language.ts';
+import { entropyAfterRestart } from '../../streams/entropy.ts';
 import { answerTo, isServed, OUR_VERSION } from '../../streams/version.ts';
 import { NS } from '../../xml/namespaces.ts';
 
@@ -39,6 +40,11 @@ export class InboundHeader {
   /** What this server calls the stream (RFC 6120 §4.7.3). */
   get id(): string {
     return this.#entropy.slice(0, 24) || this.#stream;
+  }
+
+  /** The stream is replaced by a new one, which has an id of its own (RFC 6120 §4.3.3). */
+  restart(): void {
+    this.#entropy = entropyAfterRestart(this.#entropy);
   }
 
   /** Reads a header.

@@ -63,7 +63,7 @@ export class InboundStream {
   /** The stream begins anew under TLS. */
   secure(channel: Channel): PeerEvent {
     this.#channel = channel;
-    this.#isOpen = false;
+    this.#awaitHeader();
     return { type: 'tls.established' };
   }
 
@@ -113,7 +113,7 @@ export class InboundStream {
         return this.say(`<failure xmlns="${NS.sasl}"><${this.proofs.refusal ?? 'not-authorized'}/></failure>`);
       case 'restartStream':
         this.proofs.forget();
-        this.#isOpen = false;
+        this.#awaitHeader();
         effects.push({ type: 'restart', stream });
         return;
       case 'confirmKey':
@@ -133,6 +133,11 @@ export class InboundStream {
         effects.push({ type: 'disconnect', stream });
         return;
     }
+  }
+
+  #awaitHeader(): void {
+    this.#isOpen = false;
+    this.header.restart();
   }
 
   #open(): void {
