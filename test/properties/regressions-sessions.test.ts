@@ -92,3 +92,15 @@ test('the end of a session does not overtake its presence that was held back (TH
   );
   expect(fault).toBeUndefined();
 });
+
+test('a room’s goodbye to a replaced session does not overtake what was held back (THEOREMS T2)', async () => {
+  const fault = await faultOf({ seed: 2020818378 }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'none' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+    { do: 'join', by: JULIET, room: 0, nick: 'other', then: 'rest' },
+    { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

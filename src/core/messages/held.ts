@@ -219,8 +219,8 @@ export function noteArrival(kernel: Kernel, account: Account): void {
 
 function resumeOnce(kernel: Kernel, account: Account, backlog: Backlog): void {
   const { arrived } = account;
-  const rest = (backlog.releasing = takeAll(kernel, backlog).toReversed());
-  for (let held = rest.pop(); held !== undefined; held = rest.pop()) {
+  backlog.releasing = takeAll(kernel, backlog).toReversed();
+  for (let held = backlog.releasing.pop(); held !== undefined; held = backlog.releasing.pop()) {
     const mustWait = 'senders' in held ? (held.behind ?? 0) > arrived || isBehindSender(backlog, held) : held.resource.isHeldBack;
     if (mustWait || ('senders' in held && !fitsSlice(kernel, account, backlog))) append(kernel, backlog, held);
     else if ('senders' in held) held.decide();
@@ -244,10 +244,11 @@ export function releasePresence(kernel: Kernel, resource: Resource): void {
   const isPresence = (held: HeldMessage | HeldStanza): held is HeldStanza => isPresenceFor(resource, held);
   const released = backlog.entries.filter(isPresence);
   backlog.entries = backlog.entries.filter((held) => !isPresence(held));
-  for (const { xml } of released) {
-    grow(kernel, backlog, -1, -xml.length);
-    write(kernel, resource, xml);
-  }
+  for (const { length } of released) grow(kernel, backlog, -1, -length);
+  // Deciding about a held message can end the session, while the rest of the line awaits its turn.
+  const rest = backlog.releasing ?? [];
+  backlog.releasing &&= rest.filter((held) => !isPresence(held));
+  for (const { xml } of [...released, ...rest.filter(isPresence).reverse()]) write(kernel, resource, xml);
 }
 
 /** Privacy lists have changed: a stanza that is held back and denied now is not put, and whoever waits for it is told.

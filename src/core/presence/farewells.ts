@@ -13,6 +13,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { write } from '../kernel/write.ts';
+import { put, releasePresence } from '../messages/held.ts';
 import { Recent } from '../recent.ts';
 import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
@@ -146,6 +147,7 @@ export function speakForOtherHomes(kernel: Kernel, home: Home, resource: Resourc
     const { value, context: { visits, former } } = farewell.state;
     if (value !== 'present' || visits !== 1 || former > 0 || parseJid(room)?.domain !== kernel.config.rooms?.domain || home.owns(room)) continue;
     farewell.isSaid = true;
+    releasePresence(kernel, resource);
     write(kernel, resource, serialize(goodbye(room, farewell.nick, resource.jid)));
   }
 }
@@ -204,7 +206,8 @@ function giveUp(kernel: Kernel, full: FullJid, farewells: ReadonlyMap<BareJid, F
   const [room, farewell] = [...farewells].find(([, { state }]) => state.context.isLeaving) ?? [];
   if (room === undefined || farewell === undefined) return;
   const resource = resourceOf(kernel, full);
-  if (resource !== undefined && farewell.state.context.visits > 0) write(kernel, resource, serialize(goodbye(room, farewell.nick, full)));
+  if (resource !== undefined && farewell.state.context.visits > 0)
+    put(kernel, resource, serialize(goodbye(room, farewell.nick, full)));
   while (farewells.get(room) === farewell) advance(kernel, full, room, farewell, { type: farewell.state.value === 'present' ? 'room.left' : 'room.refused' });
 }
 

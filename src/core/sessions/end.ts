@@ -92,8 +92,10 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
     releasePresence(kernel, resource);
     if (resource.outbox !== undefined) resource.outbox.isClosed = true;
   }
-  // The same for a session that is replaced: its route closes without draining, and its client may still read.
-  const isReplaced = event.type === 'route.abandoned' && resource.isReachable && !resource.isDetached;
+  // The same for a session that is replaced: its route closes without draining, and its client may still read. Once
+  // the route is retired a room's last word waits for nothing, so what the room has said before goes out first.
+  const isEnding = event.type === 'route.retired' || event.type === 'route.abandoned';
+  const isReplaced = isEnding && resource.isReachable && !resource.isDetached;
   if (isReplaced && resource.isHeldBack) releasePresence(kernel, resource);
   const { state, effects } = kernel.transit('route', resource.jid, stepRoute, resource.route, event);
   resource.route = state;
