@@ -22,6 +22,7 @@ const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
   [/refused request/, (act) => act.do === 'request' && act.what === 'no such domain'],
   [/private/, (act) => act.do === 'moderate' && act.what === 'private'],
   [/session keep/, (act) => act.do === 'message' && act.then === 700],
+  [/behind a stall/, (act) => act.do === 'disk' && act.how === 'stall' && act.then === 'none'],
   [/password/, (act) => act.do === 'password'],
   [/wake|frozen|sleep/, (act) => act.do === 'doze'],
   [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],

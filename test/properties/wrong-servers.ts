@@ -273,6 +273,11 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     rewritten(/^(<message[^>]* to="[^"]*\/desk.*<stanza-id [^>]*\bid=")/, (all) => `${all}x`),
     'a private message in a room is archived once',
   ],
+  [
+    'passes by a client whose presence waits behind a stall',
+    without(/^<message.*<no-permanent-store/),
+    'a first presence counts from when it is read',
+  ],
   ['wakes nobody for a room', without(/<notification.*@rooms\./), woken],
   ['waits for a frozen app without end', deafTo(/^push /), woken],
   ['wakes twice', twice(/<notification/), notWoken],

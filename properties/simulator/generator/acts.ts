@@ -56,6 +56,8 @@ const parameters = {
   message: { by: sender, to: device, isFull, type, content },
   /** Messages of 6 kB, more than a socket takes. */
   burst: { by: sender, to: device, isFull, count: oneOf(8, 8, 20, 20, 32, 48) },
+  /** One short message of each content. */
+  assortment: { by: sender, to: device, isFull, type: oneOf('chat', 'normal') },
   /** More than the default limits take: over 4 MiB, or over 1,000 messages. */
   flood: { by: sender, to: device, isFull, content: oneOf('long', 'long', 'text') },
   misaddress: { by: device, to: oneOf('no such account', 'the domain', 'no such domain', 'malformed'), type },

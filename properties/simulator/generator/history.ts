@@ -36,7 +36,7 @@ const subjects: readonly Weights[] = [
   { invisible: 12, presence: 10, unavailable: 4, directed: 2 },
   { subscription: 30, roster: 6, presence: 4 },
   { block: 7, presence: 3, directed: 2, subscription: 2, close: 4 },
-  { clientState: 4, carbons: 4, presence: 3, login: 3 },
+  { clientState: 4, carbons: 4, assortment: 3, presence: 3, login: 3 },
   { request: 12, misaddress: 2, announce: 1, call: 1 },
   { announce: 5, call: 8, cut: 2, login: 2 },
   { link: 5, join: 6, close: 3 },
@@ -45,7 +45,7 @@ const subjects: readonly Weights[] = [
   { restart: 6, cut: 4, close: 2, link: 2, login: 3, misaddress: 1 },
   { password: 2, remove: 2, groups: 1, reload: 1 },
   { peer: 24 },
-  { doze: 6, visit: 5, message: 6, read: 2, cut: 3, push: 2, password: 1 },
+  { doze: 6, visit: 5, message: 6, assortment: 1, read: 2, cut: 3, push: 2, password: 1 },
   { doze: 10, visit: 8, chatter: 2, login: 4 },
 ];
 

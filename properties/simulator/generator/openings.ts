@@ -55,6 +55,24 @@ export const openings: Readonly<Record<string, Opening>> = {
       { do: 'moderate', by: NURSE, room: REMOTE_ROOM, to: PHONE, what: 'private', then },
     ],
   },
+  'copies in a full socket that dies': {
+    acts: [
+      { do: 'carbons', by: DESK, is: true, then },
+      { do: 'read', by: DESK, speed: 'stopped', then },
+      burst(PHONE, ROMEO, 8),
+      { do: 'cut', by: DESK, how: 'reset', then },
+    ],
+  },
+  'a first presence that waits for the store': {
+    acts: [
+      available(DESK),
+      { do: 'unavailable', by: PHONE, then },
+      { do: 'login', by: ROMEO, then },
+      { do: 'disk', server: 0, how: 'stall', forMs: 3_000, then: 'none' },
+      { do: 'presence', by: PHONE, priority: 0, then: 'moment' },
+      { do: 'message', by: ROMEO, to: PHONE, isFull: false, type: 'chat', content: 'no-permanent-store', then },
+    ],
+  },
   'a frozen phone in a remote room, and a desk': {
     settings: { servers: 2 },
     acts: [

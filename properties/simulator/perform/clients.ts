@@ -75,6 +75,13 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
     );
   },
   burst: (world, act, id) => burst(world, { ...act, content: 'long' }, id),
+  assortment: (world, act, id) => {
+    const to = otherOf(world, act)[act.isFull ? 'jid' : 'account'];
+    const short = (Object.keys(contents) as Content[]).filter((content) => content !== 'long');
+    deviceOf(world, act.by).online((from) =>
+      from.write(short.map((content, index) => messageOf(world, `${id}.${index + 1}`, from, to, act.type, content))),
+    );
+  },
   flood: (world, act, id) => {
     if (world.conditions.isFlooded) return;
     world.conditions.isFlooded = true;

@@ -9,7 +9,7 @@ import { integrity } from './integrity.ts';
 import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
 import { discreet, lasting, notHidden, notWoken, woken } from './push.ts';
-import { choice, copies, reach } from './reach.ts';
+import { choice, coming, copies, reach } from './reach.ts';
 import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { survival } from './restarts.ts';
@@ -20,6 +20,7 @@ import { occupants, roomMessages, rosters } from './views.ts';
 export const theorems: readonly Theorem[] = [
   reach,
   choice,
+  coming,
   goodbye,
   echo,
   boundedDrain,

@@ -4,6 +4,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { dueTo, reachFault } from '../../../src/judges/reach.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
+import { DISTURBING } from '../failures.ts';
 import type { Judge } from '../judge.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
@@ -71,6 +72,69 @@ export const choice: Theorem = {
       const [chosen, readers] = [namesOf(chosenFor(message, world.connected)), namesOf(readersOf(world, message))];
       ledger.check(chosen !== readers && `${describe(message)} is for ${chosen}, and is read by ${readers}`);
     }),
+};
+
+/** More bytes than one presence has: a server may stop reading behind other stanzas. */
+const PRESENCE_BYTES = 200;
+
+/** Whether nothing but the presence of one session has changed for the recipient of a message since the last rest. */
+function isOnlyChange(world: World, comer: Session, { from, sentAt }: Message): boolean {
+  const { blocks, conditions, connected, failures } = world;
+  const { restedAt } = conditions;
+  const { account, stream, presenceAt = Infinity } = comer;
+  const isRival = (other: Session): boolean =>
+    other !== comer
+    && other.account === account
+    && ((other.presenceAt ?? 0) >= restedAt
+      || ((other.priority ?? 0) > 0 && (world.readUntil.get(other) ?? 0) >= restedAt));
+  if (presenceAt > sentAt || comer.hasOptedOutEver || comer.wasInvisible || world.sessions.some(isRival)) return false;
+  if (!connected.includes(comer) || stream.wasDeaf || stream.wasSlow || !conditions.isWithinLimits) return false;
+  return (
+    conditions.isResponsive(account, restedAt)
+    && world.logins.every((login) => login.account !== account || login.begunAt < restedAt)
+    && !conditions.happened(['removal', 'password'], account, restedAt)
+    && !failures.find(DISTURBING, [from.jid, account], restedAt)
+    && !blocks.mayPart(account, from.account, restedAt)
+  );
+}
+
+export const coming: Theorem = {
+  number: 'T1',
+  name: 'a first presence counts from when it is read',
+  statement:
+    'A chat message to a bare JID is read by a client whose first available presence the server had read before, '
+    + 'also while that presence waits for the store.',
+  unless: 'another resource has a priority above 0; it races with another change or a failure; it is a chat state',
+  excuses: [],
+  spec: ['RFC 6121 §4.2.2', 'RFC 6121 §8.5.2.1.1'],
+  judge: (world, ledger) => {
+    /** The sessions that were not available at the last rest, and how many bytes they had sent. */
+    let unavailable = new Map<Session, number>();
+    const due: (readonly [Session, Message, number | undefined])[] = [];
+    return {
+      sent(message) {
+        const { to, type, content, from } = message;
+        if (type !== 'chat' || content.endsWith('chat state') || from.account === to) return;
+        for (const [session, before] of unavailable) {
+          const { written, taken } = session.stream.line.initiator.output;
+          const isRead = taken === written && written - before < PRESENCE_BYTES;
+          if (session.account === to && session.priority !== undefined && isRead)
+            due.push([session, message, session.presenceAt]);
+        }
+      },
+      rested() {
+        for (const [session, message, presenceAt] of due.splice(0)) {
+          const isSame = session.presenceAt === presenceAt && session.priority !== undefined;
+          if (!isSame || message.acceptedAt === undefined || world.bounces.has(message.id)) continue;
+          if (!isOnlyChange(world, session, message)) continue;
+          const isRead = readersOf(world, message).includes(session);
+          ledger.check(!isRead && `${describe(message)} passes by ${session.name}, whose presence had come`);
+        }
+        const sessions = world.connected.filter(({ priority }) => priority === undefined);
+        unavailable = new Map(sessions.map((each) => [each, each.stream.line.initiator.output.written]));
+      },
+    };
+  },
 };
 
 function judgeCopies(world: World, ledger: Obligations, message: Message): void {
