@@ -142,9 +142,9 @@ function judgeCopies(world: World, ledger: Obligations, message: Message): void 
   const readings = world.readings.get(id) ?? [];
   const isSelf = from.account === bareOf(to);
   // What is neither chat nor text is copied if it belongs to a conversation (§6.1).
-  const isCopied =
-    contents[content].isCopied
-    && (type === 'chat' || (type === 'normal' && content !== 'event' && content !== 'subject'));
+  const isCopied = contents[content].isCopied && (type === 'chat' || (type === 'normal' && content !== 'event'));
+  // For a subject alone, §6.1 leaves the choice to the server.
+  if (type === 'normal' && content === 'subject') return;
   if (type !== 'chat' && (type === 'error' || readersOf(world, message).length === 0)) return;
   if (isSelf || world.bounces.has(id) || !world.conditions.isSteady(from.account)) return;
   for (const session of world.connected) {
