@@ -64,11 +64,13 @@ export const openings: Readonly<Record<string, Opening>> = {
     ],
   },
   'a first presence that waits for the store': {
+    settings: { latencyMs: 0 },
     acts: [
       available(DESK),
       { do: 'unavailable', by: PHONE, then },
       { do: 'login', by: ROMEO, then },
       { do: 'disk', server: 0, how: 'stall', forMs: 3_000, then: 'none' },
+      { do: 'request', by: PHONE, to: PHONE, what: 'write a note', then: 'none' },
       { do: 'presence', by: PHONE, priority: 0, then: 'moment' },
       { do: 'message', by: ROMEO, to: PHONE, isFull: false, type: 'chat', content: 'no-permanent-store', then },
     ],

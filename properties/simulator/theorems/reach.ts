@@ -74,8 +74,8 @@ export const choice: Theorem = {
     }),
 };
 
-/** More bytes than one presence has: a server may stop reading behind other stanzas. */
-const PRESENCE_BYTES = 200;
+/** Bytes of a request and a presence, and a little more: a server may stop reading behind many stanzas. */
+const FEW_BYTES = 400;
 
 /** Whether nothing but the presence of one session has changed for the recipient of a message since the last rest. */
 function isOnlyChange(world: World, comer: Session, { from, sentAt }: Message): boolean {
@@ -117,7 +117,7 @@ export const coming: Theorem = {
         if (type !== 'chat' || content.endsWith('chat state') || from.account === to) return;
         for (const [session, before] of unavailable) {
           const { written, taken } = session.stream.line.initiator.output;
-          const isRead = taken === written && written - before < PRESENCE_BYTES;
+          const isRead = taken === written && written - before < FEW_BYTES;
           if (session.account === to && session.priority !== undefined && isRead)
             due.push([session, message, session.presenceAt]);
         }
