@@ -9,7 +9,7 @@ import type { Judge } from '../judge.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { describe, isSteady, readersOf } from './messages.ts';
+import { describe, isSteady, readersOf, readingsOf } from './messages.ts';
 
 /** Judges each steady message at the rest that follows it. */
 function eachSteady(world: World, judge: (message: Message) => void): Judge {
@@ -92,8 +92,9 @@ function isOnlyChange(world: World, comer: Session, { from, sentAt }: Message): 
   return (
     conditions.isResponsive(account, restedAt)
     && world.logins.every((login) => login.account !== account || login.begunAt < restedAt)
-    && !conditions.happened(['removal', 'password'], account, restedAt)
-    && !failures.find(DISTURBING, [from.jid, account], restedAt)
+    && connected.every((session) => session.account !== account || !world.refusalOf(session))
+    && [account, from.account].every((each) => !conditions.happened(['removal', 'password'], each, restedAt))
+    && !failures.find([...DISTURBING, 'clock'], [from.jid, account], restedAt)
     && !blocks.mayPart(account, from.account, restedAt)
   );
 }
@@ -127,7 +128,8 @@ export const coming: Theorem = {
           const isSame = session.presenceAt === presenceAt && session.priority !== undefined;
           if (!isSame || message.acceptedAt === undefined || world.bounces.has(message.id)) continue;
           if (!isOnlyChange(world, session, message)) continue;
-          const isRead = readersOf(world, message).includes(session);
+          // What a client has fetched from its archive is not sent to it again.
+          const isRead = readingsOf(world, message).some((each) => each.session === session && each.how !== 'received');
           ledger.check(!isRead && `${describe(message)} passes by ${session.name}, whose presence had come`);
         }
         const sessions = world.connected.filter(({ priority }) => priority === undefined);
