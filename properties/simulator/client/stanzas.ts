@@ -41,7 +41,8 @@ export const presences = {
   busy: (number) => `<show>dnd</show><status xml:lang="it">${number} &lt;è&gt; &amp; 🌹</status>`,
   long: (number) => `<status>${number} ${'x'.repeat(1_000)}</status>`,
   capabilities: (number) =>
-    `<status>${number}</status><c xmlns="${NS.caps}" hash="sha-1" node="urn:example:c" ver="${btoa(`v${number % 3}`)}"/>`,
+    `<status>${number}</status>`
+    + `<c xmlns="${NS.caps}" hash="sha-1" node="urn:example:c" ver="${btoa(`v${number % 3}`)}"/>`,
   picture: (number) => `<status>${number}</status><x xmlns="vcard-temp:x:update"><photo/></x>`,
   idle: (number) =>
     `<show>xa</show><status>${number}</status><idle xmlns="urn:xmpp:idle:1" since="2026-01-01T00:00:00Z"/>`,

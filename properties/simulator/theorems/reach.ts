@@ -168,7 +168,7 @@ export const copies: Theorem = {
   number: 'T13',
   name: 'each device that wants copies has one',
   statement:
-    'A client that has enabled carbons, and neither sends nor gets a chat or normal message of its user, reads one copy. '
+    'A client with carbons that neither sends nor gets a chat or normal message of its user reads one copy. '
     + 'Nobody reads one of a headline, or of a notification of a node.',
   unless: 'as for T1.a',
   excuses: [],
