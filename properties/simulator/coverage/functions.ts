@@ -20,7 +20,14 @@ export interface AreaCoverage {
 }
 
 /** The functions of the areas that one thread has seen, by file and offset. */
-export type FunctionRuns = Map<string, { url: string; offset: number; name: string; hasRun: boolean }>;
+export type FunctionRuns = Map<string, FunctionRun>;
+
+interface FunctionRun {
+  readonly url: string;
+  readonly offset: number;
+  readonly name: string;
+  readonly hasRun: boolean;
+}
 
 export class FunctionCoverage {
   readonly #session = new Session();
@@ -57,13 +64,23 @@ export function areasOf(threads: readonly FunctionRuns[]): AreaCoverage[] {
   return Object.entries(areas).map(([area, pattern]) => {
     const all = functions.filter(({ url }) => pattern.test(url));
     const missed = all
-      .filter(({ hasRun }) => !hasRun)
+      .filter((each) => !each.hasRun && !isConstructed(each, all))
       .map(({ url, offset, name }) => `${placeOf(url, offset)} ${name}`);
     return { area, total: all.length, missed };
   });
 }
 
+/** Whether a function initializes the fields of a class whose constructor has run. V8 lists it as a function, and never
+ *  reports that it has run once it has reported that it hasn't. */
+function isConstructed({ url, offset, name }: FunctionRun, all: readonly FunctionRun[]): boolean {
+  if (name !== '<instance_members_initializer>') return false;
+  const className = [...sourceBefore(url, offset).matchAll(/^(?:export )?(?:abstract )?class (\w+)/gm)].at(-1)?.[1];
+  return all.some((each) => each.url === url && each.name === className && each.hasRun);
+}
+
+const sourceBefore = (url: string, offset: number): string => readFileSync(fileURLToPath(url), 'utf8').slice(0, offset);
+
 function placeOf(url: string, offset: number): string {
-  const line = readFileSync(fileURLToPath(url), 'utf8').slice(0, offset).split('\n').length;
+  const line = sourceBefore(url, offset).split('\n').length;
   return `${url.slice(url.lastIndexOf('/src/') + 1)}:${line}`;
 }
