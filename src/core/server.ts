@@ -184,7 +184,11 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     census: () => ({
       streams: kernel.streams.size,
       accounts: kernel.accounts.size,
-      resources: [...kernel.accounts.values()].reduce((sum, { resources }) => sum + resources.size, 0),
+      // Wherever a resource is listed, it takes memory.
+      resources: new Set([
+        ...[...kernel.accounts.values()].flatMap(({ resources }) => [...resources.values()]),
+        ...kernel.resumable.values(), ...kernel.detached, ...kernel.draining,
+      ]).size,
       timers: kernel.timers,
       requests: kernel.requests,
       peers: kernel.peers.size,
