@@ -89,8 +89,14 @@ export class World implements DeviceHost {
   readonly reports = new Reports();
   /** The stored rosters at the last rest, by owner and contact. */
   readonly rosters = new Map<string, ReadonlyMap<string, RosterRecord>>();
-  /** What the servers have logged, what their monitors have found, and what clients could not make sense of. */
-  readonly errors: Readonly<Record<'log' | 'monitor' | 'count', string[]>> = { log: [], monitor: [], count: [] };
+  /** What the servers have logged, what their monitors have found, what clients could not make sense of, and what
+   *  scripted peers were wrongly granted. */
+  readonly errors: Readonly<Record<'log' | 'monitor' | 'count' | 'granted', string[]>> = {
+    log: [],
+    monitor: [],
+    count: [],
+    granted: [],
+  };
   /** The last rest at which each session was connected and reading. */
   readonly readUntil = new Map<Session, number>();
   /** What is done when nothing is under way any more, before the judges are asked. */

@@ -28,6 +28,7 @@ const needs: readonly (readonly [about: RegExp, (act: Act) => boolean])[] = [
   [/certificate/, (act) => act.do === 'peer' && /dialback/.test(act.stage) && /somebody else/.test(act.ending)],
   [/without a deadline/, (act) => act.do === 'link' && act.how !== 'reset' && act.forMs > 500],
   [/program/, (act) => act.do === 'announce'],
+  [/forges an address/, (act) => act.do === 'foreign'],
 ];
 
 async function refute(about: string, wrong: CheckOptions, name: string) {

@@ -216,6 +216,16 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
     rewritten(/^(<iq id="server-.*) name="[^"]*"/, (_, before) => before!),
     'every client has the roster that is stored',
   ],
+  [
+    'sends no stream error to a server that forges an address',
+    without(/<(invalid-from|host-unknown|improper-addressing) /),
+    'a request to a server of another make arrives, or is refused',
+  ],
+  [
+    'announces its resumption time in milliseconds',
+    rewritten(/^(<enabled .*max="\d+)/, (_, before) => `${before}000`),
+    'a client that comes back goes on where it was',
+  ],
   ['answers twice', twice(/^<iq type="result" id="q/), 'every request is answered once'],
   ['does not answer', without(/^<iq type="error" id="q/), 'every request is answered once'],
   [

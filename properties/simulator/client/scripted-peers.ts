@@ -20,6 +20,9 @@ export interface Target {
   readonly otherDomain: string;
 }
 
+/** The server has granted what it must refuse; the message says what. */
+export class Granted extends Error {}
+
 type Step = (stream: ClientStream, target: Target) => unknown;
 
 /** Sends an element, and waits for one. */
@@ -69,7 +72,8 @@ export const endings = {
   },
   'guesses passwords': async (stream) => {
     for (const mechanism of ['NONE', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN', 'PLAIN']) {
-      await ask(stream, auth(mechanism, '\0juliet\0wrong'));
+      const { name } = await ask(stream, auth(mechanism, '\0juliet\0wrong'));
+      if (name === 'success') throw new Granted('a login with a wrong password');
     }
   },
   'resumes an unknown session': (stream) =>
@@ -80,7 +84,11 @@ export const endings = {
     stream.send(`<iq type="set" id="r"><query xmlns="${NS.register}">${fields}</query></iq>`);
   },
   'binds badly, again and again': async (stream) => {
-    for (let times = 0; times < 8; times += 1) await ask(stream, `<iq type="set"><bind xmlns="${NS.bind}"/></iq>`);
+    for (let times = 0; times < 8; times += 1) {
+      const [id, more] = times % 2 === 0 ? ['', ''] : [' id="b"', `<ping xmlns="${NS.ping}"/>`];
+      const answer = await ask(stream, `<iq type="set"${id}><bind xmlns="${NS.bind}"/>${more}</iq>`);
+      if (answer.attrs.type === 'result') throw new Granted('a request to bind that has no `id`, or two children');
+    }
   },
   'begins SASL, again and again': (stream) => stream.send(auth('SCRAM-SHA-256', 'n,,n=juliet,r=nonce').repeat(8)),
   'logs in without binding': (stream, { account }) => {

@@ -59,7 +59,7 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
   },
   {
     kind: 'elsewhere',
-    reason: 'needs another server than Waystate: one that refuses TLS, proves more domains later, or closes first',
+    reason: 'needs another server than Waystate: one that proves more domains later',
     names: [
       'peer: negotiating.offered / key.rejected',
       'peer: negotiating.offered / key.rejected → closing',
@@ -67,11 +67,6 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
       'peer: established / key.rejected → closing',
       'peer: established / key.accepted',
       'peer: established / key.received',
-      'link: opening / stream.ended → leaving',
-      'link: opening.requesting / tls.refused → closing',
-      'link: opening.authenticating / sasl.failed → closing',
-      'link: opening.authenticating / sasl.failed → opening.proving',
-      'link: up / stream.ended → leaving',
     ],
   },
   { kind: 'unreached', reason: 'the machine’s golden table and mutants cover it', names: recorded.unreached },

@@ -1,7 +1,10 @@
 /** The network between the servers: it finds them, shows their certificates, and fails. Spec: RFC 6120 §3.2.
  *  It stands in for src/runtime/outgoing.ts, which needs the DNS and real sockets. @module */
-import type { ConnectFailure } from '../../../src/core/input.ts';
+import type { ConnectFailure, StreamId } from '../../../src/core/input.ts';
 import type { Connect } from '../../../src/runtime/driver/performer.ts';
+import { isDirect } from '../client/foreign-server.ts';
+import type { ForeignServer } from '../client/foreign-server.ts';
+import type { Session } from '../client/session.ts';
 import type { Failures } from '../failures.ts';
 import type { Settings } from '../generator/settings.ts';
 import type { Random } from '../../world/random.ts';
@@ -17,6 +20,8 @@ const LINK_BUFFER_BYTES = 65_536;
 const SETUP_MS = 2_000;
 
 export class Network {
+  /** By domain, the servers of another make, and who has written to each. No failure hits their connections. */
+  readonly foreign = new Map<string, { readonly server: ForeignServer; readonly asker: Session }>();
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #settings: Settings;
@@ -79,7 +84,17 @@ export class Network {
     this.#failures.add({ kind, at: '', from: this.#loop.now, until: this.#loop.now + forMs });
   }
 
+  #dialForeign(from: Server, to: ForeignServer, asked: StreamId): undefined {
+    const { latencyMs } = this.#settings;
+    const line = new Line(this.#loop, this.#random, { latencyMs, bufferBytes: LINK_BUFFER_BYTES }, false);
+    const transport = isDirect(to.manner) ? 'tls' : 'starttls';
+    to.accept(line.acceptor);
+    from.accept(line.initiator, { kind: 'server', transport, certified: [to.domain], asked });
+  }
+
   #dial(from: Server, request: Parameters<Connect>[0]): ConnectFailure | undefined {
+    const foreign = this.foreign.get(request.domain);
+    if (foreign !== undefined) return this.#dialForeign(from, foreign.server, request.stream);
     const to = this.#siteOf(request.domain);
     if (to === undefined || !to.config.s2s.enabled) return 'remote-server-not-found';
     const isParted = this.#loop.now < this.#partitionedUntil;

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { contents, presences, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content, Request } from '../client/stanzas.ts';
+import { manners } from '../client/foreign-server.ts';
 import { endings, stages } from '../client/scripted-peers.ts';
 import { DEVICES, oneOf } from './settings.ts';
 
@@ -125,6 +126,8 @@ const parameters = {
     what: oneOf('message', 'message', 'message', 'sessions', 'online', 'roster', 'subscribe', 'subscribed'),
   },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
+  /** Two requests to a server of another make, to which there has been no link. */
+  foreign: { by: device, manner: keysOf(manners) },
 };
 
 export type Kind = keyof typeof parameters;

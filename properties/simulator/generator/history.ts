@@ -46,6 +46,7 @@ const subjects: readonly Weights[] = [
   { password: 2, remove: 2, groups: 1, reload: 1 },
   { peer: 24 },
   { doze: 6, visit: 5, message: 6, assortment: 1, read: 2, cut: 3, push: 2, password: 1 },
+  { foreign: 20, peer: 8 },
   { doze: 10, visit: 8, chatter: 2, login: 4 },
 ];
 
@@ -126,13 +127,20 @@ export function histories(length = 40): fc.Arbitrary<History> {
         { minLength: Math.ceil(maxLength / 2), maxLength, size: 'max' },
       );
       return fc.record({
-        settings: settings.map((each) => ({ ...each, ...first.settings })),
+        settings: settings.map((each) => settingsFor(first, each)),
         acts: acts.map((some) => [...first.acts, ...some]),
       });
     })
     .map(withTelephones)
     .map(withDiscreetPush)
     .map(withSavedSessions);
+}
+
+function settingsFor({ settings: own, isResumable }: Opening, drawn: Settings): Settings {
+  const profiles = drawn.profiles.map((profile, device): Profile => {
+    return isResumable && device === 0 ? { ...profile, management: 'resumption' } : profile;
+  });
+  return { ...drawn, profiles, ...own };
 }
 
 /** A device that dozes is a telephone, and those can resume their sessions. */

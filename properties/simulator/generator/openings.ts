@@ -6,6 +6,8 @@ import type { Settings } from './settings.ts';
 export interface Opening {
   readonly acts: readonly Act[];
   readonly settings?: Partial<Settings>;
+  /** The first device can resume its sessions. */
+  readonly isResumable?: true;
 }
 
 const [PHONE, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
@@ -14,6 +16,10 @@ const then = 'rest';
 
 const available = (by: number): Act => ({ do: 'presence', by, priority: 0, then });
 const join = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'own', then });
+const joinShared = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'shared', then });
+const whisper = (room: 0 | 1): Act => ({ do: 'moderate', by: ROMEO, room, to: PHONE, what: 'private', then });
+const failingDisk: Act = { do: 'disk', server: 0, how: 'fail', forMs: 100, then: 'none' };
+const registration: Act = { do: 'peer', to: PHONE, stage: 'a client with TLS', ending: 'registers', then };
 const burst = (by: number, to: number, count: 8 | 20 | 48): Act => ({
   do: 'burst',
   by,
@@ -100,6 +106,71 @@ export const openings: Readonly<Record<string, Opening>> = {
       chat(PHONE, NURSE),
       { do: 'link', how: 'partition', forMs: 8_000, then: 'none' },
       burst(PHONE, NURSE, 8),
+    ],
+  },
+  'a stop before a phone has acknowledged': {
+    isResumable: true,
+    acts: [
+      available(PHONE),
+      available(ROMEO),
+      { ...chat(ROMEO, PHONE), then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, then },
+    ],
+  },
+  'a stop while a phone reads what is stored': {
+    isResumable: true,
+    acts: [
+      burst(ROMEO, PHONE, 48),
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 24, then: 'none' },
+      available(PHONE),
+      available(PHONE),
+    ],
+  },
+  'two devices under one nick in a room': {
+    acts: [join(ROMEO, LOCAL_ROOM), joinShared(PHONE, LOCAL_ROOM), joinShared(DESK, LOCAL_ROOM), whisper(LOCAL_ROOM)],
+  },
+  'two devices under one nick in a remote room': {
+    settings: { servers: 2 },
+    acts: [
+      join(NURSE, REMOTE_ROOM),
+      joinShared(PHONE, REMOTE_ROOM),
+      joinShared(DESK, REMOTE_ROOM),
+      whisper(REMOTE_ROOM),
+    ],
+  },
+  'a newcomer who registers, and clients that bind badly': {
+    settings: { config: { registration: true } },
+    acts: [
+      { ...registration, then: 'none' },
+      failingDisk,
+      { do: 'peer', to: PHONE, stage: 'an authenticated client', ending: 'binds badly, again and again', then },
+      registration,
+      { do: 'peer', to: PHONE, stage: 'an authenticated client', ending: 'resumes an unknown session', then: 'none' },
+      { ...failingDisk, step: 2, isAtStore: true, then },
+      { do: 'peer', to: PHONE, stage: 'an authenticated client', ending: 'binds badly, again and again', then },
+    ],
+  },
+  'requests and messages that meet a failing store': {
+    settings: { servers: 2 },
+    acts: [
+      chat(NURSE, ROMEO),
+      available(ROMEO),
+      { ...failingDisk, forMs: 3_000 },
+      { do: 'message', by: NURSE, to: PHONE, isFull: false, type: 'headline', content: 'text', then: 'none' },
+      { do: 'request', by: NURSE, to: PHONE, what: 'last activity', then: 'none' },
+      { do: 'subscription', by: NURSE, to: PHONE, isReversed: false, type: 'subscribe', then: 'none' },
+      chat(NURSE, PHONE),
+    ],
+  },
+  'a stop while messages are held behind stored ones': {
+    isResumable: true,
+    settings: { config: { 'resumption.acrossRestarts': true } },
+    acts: [
+      burst(ROMEO, PHONE, 48),
+      { do: 'keepalive', by: ROMEO, then: 'none' },
+      { do: 'read', by: PHONE, speed: 'stopped', then },
+      chat(ROMEO, PHONE),
+      { do: 'restart', server: 0, signal: 'SIGTERM', then },
     ],
   },
   'messages that are set aside': {

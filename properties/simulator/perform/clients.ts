@@ -2,9 +2,10 @@
  *  Not here: their connections' failures (injected.ts), changes of their accounts (operator.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../client/device.ts';
-import { OWN_DOMAIN, endings, stages } from '../client/scripted-peers.ts';
+import { FOREIGN_DOMAIN, ForeignServer, manners } from '../client/foreign-server.ts';
+import { Granted, OWN_DOMAIN, endings, stages } from '../client/scripted-peers.ts';
 import type { Message, Session } from '../client/session.ts';
-import { contents, requests, roomCommands } from '../client/stanzas.ts';
+import { contents, ping, requests, roomCommands } from '../client/stanzas.ts';
 import type { Content } from '../client/stanzas.ts';
 import { StreamEnded } from '../client/stream.ts';
 import type { ActOf, Kind } from '../generator/acts.ts';
@@ -210,6 +211,13 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
       if (speed === 'stopped') world.noteUnresponsive(account);
       stream.readAt(speeds[speed]);
     }),
+  foreign: (world, { by, manner }, id) =>
+    deviceOf(world, by).online((asker) => {
+      const server = new ForeignServer(`${id}.${FOREIGN_DOMAIN}`, manners[manner]);
+      world.network.foreign.set(server.domain, { server, asker });
+      server.asked.push(`${id}.1`, `${id}.2`);
+      for (const each of server.asked) asker.send(`<iq type="get" id="${each}" to="${server.domain}">${ping}</iq>`);
+    }),
   peer: (world, { to, stage, ending }) => {
     const { account, domain } = deviceOf(world, to);
     const [kind, begin] = stages[stage];
@@ -219,7 +227,10 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
     const target = { account, domain, otherDomain: DOMAINS.find((other) => other !== domain) as string };
     Promise.resolve(begin(stream, target))
       .then(() => endings[ending](stream, target))
-      .catch((error: unknown) => (error instanceof StreamEnded ? undefined : Promise.reject(error)));
+      .catch((error: unknown) => {
+        if (error instanceof Granted) world.errors.granted.push(error.message);
+        else if (!(error instanceof StreamEnded)) throw error;
+      });
   },
 };
 

@@ -4,6 +4,7 @@ import { archives, privateCopies, retention } from './archives.ts';
 import { conservation, programs, promptness, setAside } from './conservation.ts';
 import { explanations } from './explanations.ts';
 import { followUps, refusals } from './follow-ups.ts';
+import { foreignServers } from './foreign.ts';
 import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { integrity } from './integrity.ts';
 import { order } from './order.ts';
@@ -31,6 +32,7 @@ export const theorems: readonly Theorem[] = [
   programs,
   nothingStranded,
   answers,
+  foreignServers,
   order,
   roomMessages,
   strangers,

@@ -51,10 +51,23 @@ export function returnBesideCopyOf(world: World, message: Message): Failure | un
 const confirmedAt = ({ failures }: World, { at }: Reading): number =>
   failures.rests.find((rest) => rest > at) ?? Infinity;
 
+/** Whether a stop has waited for the acknowledgement of a reading, as it does for a session that could be resumed. */
+function isAwaited({ conditions, config, failures }: World, { session, at }: Reading): boolean {
+  const { stream, streams, counts, jid, unaccepted } = session;
+  const isSuspended = counts?.id !== undefined && stream.closedAt === undefined && stream.error === undefined;
+  const isPrompt = conditions.isWithinLimits && conditions.diskStalledUntil < stream.openedAt && !unaccepted.length;
+  // A session that is saved keeps what it has not acknowledged.
+  if (!isSuspended || !isPrompt || config.resumption?.acrossRestarts === true) return false;
+  if (streams.some(({ wasDeaf, wasSlow }) => wasDeaf || wasSlow)) return false;
+  return failures.find(['stop'], [jid], at, (stream.releasedAt ?? -Infinity) + 1) !== undefined;
+}
+
 /** Whether a second reading is a repetition. Several clients may get one message; but one that logs in later doesn't,
  *  once an available one has confirmed it. */
 function isRepetition(world: World, { target }: Message, first: Reading, again: Reading): boolean {
   if (first.session === again.session) return true;
+  const isLater = again.session.stream.server !== first.session.stream.server;
+  if (target === 'account' && first.wasAvailable && isLater && isAwaited(world, first)) return true;
   const restedAt = confirmedAt(world, first);
   const isConfirmed = first.wasAvailable && (world.readUntil.get(first.session) ?? 0) >= restedAt;
   return target === 'account' && isConfirmed && again.session.begunAt >= restedAt;
@@ -110,7 +123,8 @@ export const once: Theorem = {
   name: 'no message is read twice, or read and bounced',
   statement:
     'No session reads a message or its error twice, also across a resumption. A message that an available client has '
-    + 'confirmed does not come to a later session. A message that is bounced is not read.',
+    + 'confirmed does not come to a later session. A message that is bounced is not read. A stop waits for the '
+    + 'confirmation of a client that could resume its session.',
   excuses: ['repeated', 'repeated-behind-a-sleeping-session'],
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, ledger) => ({

@@ -29,7 +29,7 @@ export const resumption: Theorem = {
   name: 'a client that comes back goes on where it was',
   statement:
     'A client that asks for its session in time gets it, with `resumption.acrossRestarts` also after a stop, and the '
-    + 'server’s counts of stanzas are right.',
+    + 'server’s counts of stanzas are right. The server announces the time for which it keeps the session.',
   unless: 'a new password, a removal or a closing tag has ended it; a login was cut off; limits are lowered or flooded',
   excuses: ['in-memory', 'store-refused'],
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
@@ -45,6 +45,12 @@ export const resumption: Theorem = {
         excuseOfEnd(world, resuming),
       );
     },
+    heard({ name }, heard) {
+      if (typeof heard === 'string' || heard.name !== 'enabled' || heard.attrs.id === undefined) return;
+      const { max } = heard.attrs;
+      const isKept = [world.resumptionMs, world.pushResumptionMs].includes(Number(max) * 1_000);
+      ledger.check(!isKept && `${name} is told that its session is kept for ${max} s`);
+    },
     rested: () => world.errors.count.splice(0).forEach((sentence) => ledger.check(sentence)),
   }),
 };
@@ -54,7 +60,8 @@ export const continuity: Theorem = {
   name: 'a session ends when it must, and at no other time',
   statement:
     'A login succeeds, and a client that reads and answers stays connected. A second login with the same resource, a '
-    + 'new password from the operator and a removal end the sessions that they concern.',
+    + 'new password from the operator and a removal end the sessions that they concern. A wrong password and a '
+    + 'malformed request to bind begin no session.',
   unless: 'limits are lowered or flooded',
   excuses: ['in-memory', 'store-refused'],
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
@@ -74,7 +81,8 @@ export const continuity: Theorem = {
       ledger.check(!isCaused && `the server ends the stream of ${name} without a cause: ${stream.error ?? 'no error'}`);
     },
     rested() {
-      const { conditions, connected } = world;
+      const { conditions, connected, errors } = world;
+      for (const what of errors.granted.splice(0)) ledger.check(`the server grants ${what}`);
       for (const session of connected) {
         const { jid, name, begunAt } = session;
         const isReplaced = connected.findLast((other) => other.jid === jid) !== session;
