@@ -90,7 +90,7 @@ function scheduleRows({ theorems, scopes, seen = {} }: GroupSheet): string[] {
 
 function clusterRows(): string[] {
   return [
-    'T11 has nine parts. `npm run simulate -- --cluster` and `npm run explore -- --only cluster` check C1 to C8, `npm run properties -- --core cluster` checks C9.', '',
+    'T11 has ten parts. `npm run simulate -- --cluster` and `npm run explore -- --only cluster` check C1 to C8, the first also C10, and `npm run properties -- --core cluster` checks C9.', '',
     table(['Theorem', 'In words', 'Exempt'], [
       ...clusterTheorems.map(({ name, title, statement, exempt = '' }) => [`${name} ${title}`, statement, exempt]),
       ['C9 The other theorems hold with homes apart', 'Every theorem over random histories holds on two nodes, with a home for each account.', 'failures, and frames that take time'],

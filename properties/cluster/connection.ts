@@ -20,6 +20,7 @@ const header = { wellNamed: true, xmlns: 'jabber:client', to: DOMAIN, version: '
 
 interface Caller {
   readonly account: BareJid;
+  readonly checkMs?: number;
   hear(element: Element): void;
   close(): void;
   lose(): void;
@@ -44,6 +45,7 @@ export class Connection {
     const carry = (task: () => void): void => this.incoming.carry('socket', () => this.#isBroken || task());
     machine.sockets.set(stream, {
       account: caller.account,
+      checkMs: caller.checkMs,
       write: (xml) => carry(() => machine.isDead || caller.hear(parse(xml))),
       close: () => carry(() => caller.close()),
       disconnect: () => carry(() => caller.lose()),

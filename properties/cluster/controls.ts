@@ -53,6 +53,12 @@ const rulesLeftOut: readonly Control[] = [
     ),
   },
   {
+    name: 'tells no home of a new password',
+    refutedBy: 'C10',
+    parts: { between: wrong.keepsOldSessions },
+    plan: { ...planOf(both, []), change: { does: 'changes a password', at: 'a', clientsAt: 'b' } },
+  },
+  {
     name: 'has no fence',
     refutedBy: 'C1',
     parts: { Database: wrong.WithoutFence },

@@ -21,6 +21,8 @@ const deadlines = { drain: 8_000, close: 3_000, parting: 1_000 };
 /** The client's end of a connection. */
 export interface Socket {
   readonly account: BareJid;
+  /** How long the check of its password takes, in milliseconds. */
+  readonly checkMs?: number | undefined;
   write(xml: string): void;
   /** The closing tag. */
   close(): void;
@@ -229,10 +231,9 @@ export class Machine {
         this.sockets.get(effect.stream)?.disconnect();
         return simulation.after(0, () => this.feed({ type: 'stream.lost', stream: effect.stream }));
       case 'authenticate': {
-        const account = this.sockets.get(effect.stream)?.account;
-        return (
-          account && simulation.after(1, () => this.feed({ type: 'sasl.succeeded', stream: effect.stream, account }))
-        );
+        const { stream } = effect;
+        const { account, checkMs = 1 } = this.sockets.get(stream) ?? {};
+        return account && simulation.after(checkMs, () => this.feed({ type: 'sasl.succeeded', stream, account }));
       }
     }
   }

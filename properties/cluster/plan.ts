@@ -58,6 +58,14 @@ export interface NetworkConditions {
   readonly loss: number;
 }
 
+/** What the operator does to an account that is nobody's contact, once all faults are over. */
+export interface AccountChange {
+  readonly does: 'removes an account' | 'removes an unknown account' | 'changes a password';
+  /** The machine at which the operator does it, and the one to which the account's clients connect. */
+  readonly at: string;
+  readonly clientsAt: string;
+}
+
 export interface Plan {
   /** By how many milliseconds the clock of each machine is wrong. Shards go to the machines in turn. */
   readonly clocks: Readonly<Record<string, number>>;
@@ -67,6 +75,7 @@ export interface Plan {
    *  already. */
   readonly areStrangers?: boolean;
   readonly script: Script;
+  readonly change?: AccountChange;
   /** The network's conditions; without them everything takes one millisecond. */
   readonly conditions?: NetworkConditions;
 }

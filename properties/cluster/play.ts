@@ -58,6 +58,7 @@ export function play(
     for (const [machine, { isDead }] of world.machines) if (isDead) world.happen({ machine, does: 'starts' });
     for (const [who, { isReady }] of world.clients) if (!isReady) world.happen({ who, does: 'logs in' });
   });
+  if (plan.change !== undefined) world.operator.schedule(plan.change, healedAt + restMs / 2);
   simulation.after(healedAt + restMs, () => {
     for (const watcher of watchers) watcher.atRest?.();
     if (failure === undefined) for (const who of world.clients.keys()) world.happen({ who, does: 'logs out' });

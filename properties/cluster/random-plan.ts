@@ -48,6 +48,11 @@ export function randomPlan(seed: number): Plan {
       loss: random.pick([0, 0.01, 0.1]),
     },
     areStrangers: random.chance(0.3),
+    change: {
+      does: random.pick(['removes an account', 'removes an unknown account', 'changes a password'] as const),
+      at: random.pick(machines),
+      clientsAt: random.pick(machines),
+    },
   };
 }
 

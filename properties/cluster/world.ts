@@ -8,6 +8,7 @@ import { standardFeatures } from '../../src/core/features/all.ts';
 import { createCore } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { HomeConfig } from '../../src/core/shards.ts';
+import { BYSTANDER, Operator } from './operator.ts';
 import { Network } from './network.ts';
 import { Client } from './client.ts';
 import { Database } from './database.ts';
@@ -40,15 +41,17 @@ export class World {
   readonly tap: Tap;
   readonly machines = new Map<string, Machine>();
   readonly clients = new Map<string, Client>();
+  readonly operator = new Operator(this);
   readonly plan: Plan;
   readonly #parts: Parts;
 
   constructor(plan: Plan, parts: Parts) {
     [this.plan, this.#parts] = [plan, parts];
     const accounts = plan.people.map(({ name }) => accountOf(name));
+    const stored = plan.change === undefined ? accounts : [...accounts, BYSTANDER];
     const names = Object.keys(plan.clocks);
     this.simulation = new Simulation(plan.conditions);
-    this.database = new (parts.Database ?? Database)(this.simulation, accounts, plan.shards);
+    this.database = new (parts.Database ?? Database)(this.simulation, stored, plan.shards);
     this.network = new Network(this.simulation);
     this.tap = new Tap(this.simulation);
     this.#populate(accounts);

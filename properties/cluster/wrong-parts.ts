@@ -27,6 +27,9 @@ export const getsNothingAgain = (): Between => (told, step) => (isSentAgain(told
 
 export const dropsForStaleRoutes = (): Between => (told, step) => (isSentAgain(told) ? [answerTo(told)] : step(told));
 
+export const keepsOldSessions = (): Between => (told, step) =>
+  isShardRequest(told, 'account.bar') ? [answerTo(told)] : step(told);
+
 export function servesBeforeItSettles(): Between {
   let opening: Arrival | undefined;
   return (told, step) => {

@@ -16,10 +16,10 @@ import { allTheorems } from '../../properties/theorems.ts';
 const names = clusterTheorems.map(({ name }) => name);
 
 describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
-  test.each([1, 2, 3, 4])('C1 to C8 are put to the test and hold with seed %i', (seed) => {
+  test.each([1, 2, 3, 4])('C1 to C8 and C10 are put to the test and hold with seed %i', (seed) => {
     const { failure, premises } = play(randomPlan(seed));
     expect(failure?.fault).toBeUndefined();
-    expect(Object.keys(premises).sort()).toEqual(names);
+    expect(Object.keys(premises).sort()).toEqual(names.toSorted());
   });
 
   test('a seed has one story', () => {

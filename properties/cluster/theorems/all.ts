@@ -1,4 +1,5 @@
 /** T11, as far as it is about failures. Not here: C9, the other theorems with homes apart (../apart.ts). @module */
+import { accountChanges } from './accounts.ts';
 import { inEpochAndOrder, nothingForgotten, oneWriter } from './homes.ts';
 import { durableFirst, oneFate, storedBeforeLive } from './messages.ts';
 import { oneGoodbye, ownGeneration } from './sessions.ts';
@@ -13,4 +14,5 @@ export const clusterTheorems: readonly ClusterTheorem[] = [
   storedBeforeLive,
   ownGeneration,
   oneGoodbye,
+  accountChanges,
 ];
