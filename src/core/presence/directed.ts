@@ -10,7 +10,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Resource } from '../state/resources.ts';
 import { deliverDirected, forwardPresence, unavailableFrom } from './deliver.ts';
-import { forget, isPlaceTaken, note, placesTaken } from './told.ts';
+import { forget, isPlaceTaken, isWithdrawn, note, placesTaken } from './told.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -88,9 +88,11 @@ export function endDirected(kernel: Kernel, resource: Resource, peer: string): v
 
 /** A contact has been told by way of its subscription: what it was told directly counts no more. */
 export function supersedeDirected(kernel: Kernel, resource: Resource, peer: BareJid, isAvailable: boolean): void {
+  // A contact that the resource has withdrawn from is not told again, so what its resources were told since still holds.
+  const isSilent = !isAvailable && isWithdrawn(resource, peer);
   for (const told of [...(resource.directed?.keys() ?? [])]) {
     const jid = parseJid(told);
-    if (jid?.bare !== peer) continue;
+    if (jid?.bare !== peer || (isSilent && jid.full !== undefined)) continue;
     if (jid.full !== undefined && !isAvailable && kernel.home?.isNeighbour(jid) === true) kernel.run(forgetIfHeard(kernel, kernel.home, resource, peer, told));
     if (jid.full !== undefined && kernel.accounts.get(peer)?.resources.get(jid.resource ?? '')?.hearsPresence !== true) continue;
     const event: DirectedPresenceEvent = isAvailable ? { type: 'resource.available' } : { type: 'resource.unavailable', broadcast: true };
