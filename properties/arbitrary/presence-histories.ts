@@ -24,9 +24,11 @@ const actors: readonly Actor[] = [
   { name: 'romeo', resource: 'b' },
   { name: 'nurse', resource: 'a' },
 ];
-const actor = oneOf(...actors, ...actors.slice(0, 2), ...actors.slice(0, 2));
-const contact = oneOf(juliet, juliet, juliet, romeo, romeo, romeo, nurse);
-const resource = actor.map(({ name, resource: own }) => `${name}@localhost/${own}`);
+const casts = [actors, [...actors, ...actors.slice(0, 2), ...actors.slice(0, 2)], actors.slice(0, 2)];
+
+// Deeds are drawn as Juliet would do them, mostly to Romeo; see `actOf`.
+const contact = oneOf(romeo, romeo, romeo, romeo, romeo, juliet, nurse);
+const resource = fc.tuple(contact, oneOf('a', 'a', 'a', 'b')).map((parts) => parts.join('/'));
 const address = fc.oneof(contact, resource, resource);
 /** A client need not write an address in its normal form. */
 const written = fc.oneof({ weight: 9, arbitrary: address }, { weight: 1, arbitrary: oneOf('Romeo@localhost/a') });
@@ -43,20 +45,57 @@ const always: readonly Kind[] = [
   [3, fc.record({ do: oneOf('probe'), to: address })],
 ];
 
+const naming: Kind = [5, fc.record({ do: oneOf('directed'), to: resource, isAvailable: oneOf(true) })];
+const directing: Kind = [9, fc.record({ do: oneOf('directed'), to: written, isAvailable: oneOf(true, true, false) })];
+const subscribing: Kind = [7, subscription('subscribe', 'subscribed', 'unsubscribe', 'unsubscribed')];
+const listing: Kind = [
+  4,
+  fc.record({
+    do: oneOf('list'),
+    list: oneOf(...Object.values(PRESENCE_LISTS), PRESENCE_LISTS.in, PRESENCE_LISTS.none),
+  }),
+];
+const asking: Kind = [3, fc.record({ do: oneOf('last'), to: contact })];
+const grouping: Kind = [
+  3,
+  fc.record({ do: oneOf('share'), members: oneOf([], [], [juliet, romeo], [juliet, nurse], [juliet, romeo, nurse]) }),
+];
+
 const sometimes: readonly Kind[] = [
-  [9, fc.record({ do: oneOf('directed'), to: written, isAvailable: oneOf(true, true, true, false) })],
-  [5, fc.record({ do: oneOf('directed'), to: resource, isAvailable: oneOf(true) })],
+  naming,
+  directing,
+  subscribing,
+  listing,
+  asking,
+  grouping,
   [6, subscription('subscribe', 'subscribed')],
-  [7, subscription('subscribe', 'subscribed', 'unsubscribe', 'unsubscribed')],
   [1, fc.record({ do: oneOf('remove'), to: contact })],
   [4, fc.record({ do: oneOf('block', 'unblock'), jid: contact })],
-  [4, fc.record({ do: oneOf('list'), list: oneOf(...Object.values(PRESENCE_LISTS), PRESENCE_LISTS.none) })],
   [3, oneOf({ do: 'invisible', probe: true }, { do: 'invisible', probe: false }, { do: 'visible' }, { do: 'visible' })],
-  [2, fc.record({ do: oneOf('last'), to: contact })],
   [1, fc.record({ do: oneOf('reject'), to: address })],
-  [3, fc.record({ do: oneOf('share'), members: oneOf([], [juliet, romeo], [juliet, nurse], [juliet, romeo, nurse]) })],
   [1, oneOf({ do: 'renew' })],
 ];
+
+/** Half of the histories have kinds that bear on each other, and the others have any. */
+const chosen: fc.Arbitrary<readonly Kind[]> = fc.oneof(
+  oneOf([naming, listing], [naming, directing, listing], [naming, subscribing], [naming, grouping], [asking, naming]),
+  fc.tuple(...sometimes.map(() => fc.boolean())).map((isChosen) => sometimes.filter((_, index) => isChosen[index])),
+);
+
+/** Romeo does to Juliet what she would do to him. */
+function actOf(by: Actor, deed: AnyDeed): Act {
+  const swapped = (address: string): string =>
+    by.name === 'romeo'
+      ? address.replace(/^(romeo|juliet)/, (name) => (name === 'romeo' ? 'juliet' : 'romeo'))
+      : address;
+  const own = {
+    ...deed,
+    ...('to' in deed && { to: swapped(deed.to) }),
+    ...('jid' in deed && { jid: swapped(deed.jid) }),
+  };
+  // `Act` names the deeds of the first release only.
+  return { by, deed: own as Deed };
+}
 
 const connecting: History = actors.map((by) => ({ by, deed: { do: 'roster' } }));
 const befriending: History = (['subscribed', 'subscribe'] as const).flatMap((type) =>
@@ -65,11 +104,10 @@ const befriending: History = (['subscribed', 'subscribe'] as const).flatMap((typ
 
 /** Up to 60 acts of five clients, two of whose users may be contacts from the beginning. */
 export const presenceHistories: fc.Arbitrary<History> = fc
-  .tuple(fc.boolean(), ...sometimes.map(() => fc.boolean()))
-  .chain(([areFriends, ...isChosen]) => {
-    const kinds = [...always, ...sometimes.filter((_, index) => isChosen[index])];
-    // `History` names the deeds of the first release only.
-    const deed = fc.oneof(...kinds.map(([weight, arbitrary]) => ({ weight, arbitrary }))) as fc.Arbitrary<Deed>;
-    const acts = fc.array(fc.record({ by: actor, deed }), { minLength: 30, maxLength: 60, size: 'max' });
+  .tuple(oneOf(true, true, false), chosen, oneOf(...casts))
+  .chain(([areFriends, kinds, cast]) => {
+    const deed = fc.oneof(...[...always, ...kinds].map(([weight, arbitrary]) => ({ weight, arbitrary })));
+    const act = fc.tuple(oneOf(...cast), deed).map((drawn) => actOf(...drawn));
+    const acts = fc.array(act, { minLength: 30, maxLength: 60, size: 'max' });
     return acts.map((rest) => [...connecting, ...(areFriends ? befriending : []), ...rest]);
   });

@@ -5,12 +5,13 @@ import { wordsOf } from './people.ts';
 import type { People, Session } from './people.ts';
 
 /** How many addresses a session may tell of itself; so few that histories get there. */
-export const DIRECTED_LIMIT = 3;
+export const DIRECTED_LIMIT = 2;
 
 export function becomeAvailable(people: People, session: Session, priority: number): void {
   const { user, jid } = session;
   const isFirst = session.priority === undefined;
   session.priority = priority;
+  if (isFirst) session.offered.clear();
   for (const contact of isFirst ? people.users.keys() : [])
     if (user.item(contact).pendingIn) session.offer(contact, 'subscribe');
   if (session.isInvisible) return;
@@ -89,9 +90,14 @@ export const hasManyParted = ({ told, parted }: Session): boolean =>
   [...told].filter((to) => parted.has(to)).length > DIRECTED_LIMIT;
 
 /** Whether the model can't say if a session has a place for one more address. */
-export const isPlaceInDoubt = (people: People, { told }: Session): boolean =>
-  told.size >= DIRECTED_LIMIT
-  && [...told].some((to) => to === bareOf(to) && people.userAt(to).hasLeft === undefined && !people.readersAt(to)[0]);
+export function isPlaceInDoubt(people: People, { user, told, isPartingInDoubt }: Session): boolean {
+  if (told.size < DIRECTED_LIMIT) return false;
+  const absent = [...told].filter((to) => people.readersAt(to).length === 0);
+  // A server may stop looking for those who have gone once it has found one.
+  const areSeveral = absent.length > 1 && absent.some((to) => bareOf(to) === user.jid);
+  const isUnknown = absent.some((to) => to === bareOf(to) && people.userAt(to).hasLeft === undefined);
+  return isPartingInDoubt || areSeveral || isUnknown;
+}
 
 export function endDirected(people: People, session: Session, to: string): void {
   if (session.told.delete(to)) people.deliver(to, session.jid, 'unavailable');
@@ -100,7 +106,8 @@ export function endDirected(people: People, session: Session, to: string): void 
 /** Shows a session to a subscriber, or hides it. That takes the place of what those who read it were told directly. */
 export function showTo(people: People, session: Session, contact: string, isShown: boolean): void {
   if (isShown) people.deliver(contact, session.jid, 'available', session.priority);
-  else if (!session.withdrawn.has(contact)) people.deliver(contact, session.jid, 'unavailable');
+  else if (session.withdrawn.delete(contact)) return;
+  else people.deliver(contact, session.jid, 'unavailable');
   for (const to of [contact, ...people.readersAt(contact).map(({ jid }) => jid)]) {
     session.withdrawn.delete(to);
     if (!isShown) session.told.delete(to);

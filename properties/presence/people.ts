@@ -70,6 +70,10 @@ export class Session {
   readonly withdrawn = new Set<string>();
   /** Those of the told who were said to be unavailable since; they take no place. */
   readonly parted = new Set<string>();
+  /** It is not known whether some of those have parted. */
+  isPartingInDoubt = false;
+  /** The resources whose last word to it since it became available was `available`, whether read or not. */
+  readonly offered = new Set<string>();
   /** The presence that it must read in this act, as {@link wordsOf} has it. */
   owed: string[] = [];
   /** What it may read beside. */
@@ -106,6 +110,8 @@ export class Session {
 
   /** Owes it presence, unless its list keeps that out. */
   offer(from: string, type: string, priority?: number): void {
+    if (type === 'available') this.offered.add(from);
+    else if (type === 'unavailable') this.offered.delete(from);
     if (this.allows(type === 'available' || type === 'unavailable' ? 'in' : 'other', from))
       this.owed.push(wordsOf(from, type, priority));
   }

@@ -25,14 +25,17 @@ export function changePrivacy(people: People, user: User, change: () => void): v
     for (const to of session.told) if (!session.allows('other', to)) endDirected(people, session, to);
     for (const [other, wasHeard] of heard) {
       if (session.allows('in', other.jid) === wasHeard) continue;
+      // A server need not remember what an earlier session, or one that is not available, was sent.
+      const isKnown = session.isShown && session.offered.has(other.jid);
       if (wasHeard) {
+        session.isPartingInDoubt ||= !isKnown && (session.told.has(other.jid) || session.told.has(other.user.jid));
         session.owed.push(wordsOf(other.jid, 'unavailable'));
         session.parted.add(other.jid).add(other.user.jid);
         continue;
       }
       const words = wordsOf(other.jid, 'available', other.isShownTo(user.jid) ? other.priority : undefined);
       // Only what the session's probes would have brought is owed.
-      const isOwed = session.isShown && user.item(other.user.jid).to && other.isShownTo(user.jid);
+      const isOwed = isKnown && user.item(other.user.jid).to && other.isShownTo(user.jid);
       session[isOwed ? 'owed' : 'allowed'].push(words);
     }
   }

@@ -24,7 +24,7 @@ describe.each([
     judge(exactPresence, [juliet(connect), romeo(connect), ...acts], makeCore).fault;
 
   test('the limit of directed presence does not show a resource to a subscriber that it has withdrawn from', () => {
-    const told = ['juliet@localhost/a', 'romeo@localhost/a', 'nurse@localhost', 'nurse@localhost/a'];
+    const told = ['juliet@localhost/a', 'romeo@localhost/a', 'nurse@localhost'];
     const fault = faultOf(
       approval,
       request,
@@ -34,6 +34,20 @@ describe.each([
       juliet({ do: 'directed', to: ROMEO, isAvailable: false }),
       ...told.map((to) => juliet({ do: 'directed', to, isAvailable: true })),
       romeo(available),
+    );
+    expect(fault).toBeUndefined();
+  });
+
+  test('who was told after a withdrawal reads the end, also once the subscription is over', () => {
+    const fault = faultOf(
+      approval,
+      request,
+      juliet(available),
+      romeo(available),
+      juliet({ do: 'directed', to: ROMEO, isAvailable: false }),
+      juliet({ do: 'directed', to: `${ROMEO}/a`, isAvailable: true }),
+      juliet({ do: 'subscription', to: ROMEO, type: 'unsubscribed' }),
+      juliet({ do: 'close' }),
     );
     expect(fault).toBeUndefined();
   });
