@@ -37,12 +37,14 @@ export function* keep(kernel: Kernel, account: BareJid, message: Element): Task<
   // Whoever decides about a message for an account that is at hand has asked its lists.
   const screened = kernel.accounts.get(account)?.exists !== undefined;
   const limit = archived === undefined ? kernel.config.offlineLimit : NO_LIMIT;
-  const entry = { account, at: sinceOf(kernel, message), limit, ...(screened && { screened }) };
-  if (archived === undefined) return yield* append(kernel, { ...entry, xml: stamped(kernel, message) });
-  const outcome = yield* append(kernel, { ...entry, xml: '', archived });
+  const at = sinceOf(kernel, message);
+  // A replay compares requests as text, so recorded traces depend on the order of these fields.
+  const entryOf = (xml: string) => ({ account, at, xml, limit, ...(screened && { screened }) });
+  if (archived === undefined) return yield* append(kernel, entryOf(stamped(kernel, message)));
+  const outcome = yield* append(kernel, { ...entryOf(''), archived });
   // A session can hold a message for longer than the archive does, and the store refuses a reference to that.
   if (outcome !== 'failed' || !(yield* hasExpired(account, archived))) return outcome;
-  const again = yield* append(kernel, { ...entry, xml: stamped(kernel, message) });
+  const again = yield* append(kernel, entryOf(stamped(kernel, message)));
   offerStored(kernel, account);
   return again;
 }
