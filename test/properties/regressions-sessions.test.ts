@@ -104,3 +104,24 @@ test('a room’s goodbye to a replaced session does not overtake what was held b
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('the closing tag of a link may cross the other server’s restart of the stream', async () => {
+  const fault = await faultOf(
+    { seed: 111331238, latencyMs: 2 },
+    {
+      [JULIET]: { presence: -1 },
+      [JULIET_DESK]: { push: true },
+      [ROMEO_DESK]: { login: 'scram', presence: 0 },
+      [NURSE]: { management: 'resumption' },
+    },
+    [
+      { do: 'misaddress', by: ROMEO_DESK, to: 'the domain', type: 'groupchat', then: 'rest' },
+      { do: 'foreign', by: JULIET, manner: 'leaves out its address', then: 'rest' },
+      { do: 'foreign', by: NURSE, manner: 'distrusts the certificate', then: 'rest' },
+      { do: 'message', by: JULIET_DESK, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 6, isAtStore: false, then: 'none' },
+      { do: 'foreign', by: JULIET, manner: 'refuses to acknowledge', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

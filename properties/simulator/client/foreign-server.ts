@@ -92,6 +92,8 @@ class ForeignStream {
   #isBidirectional = false;
   /** The count of stanzas; undefined without stream management. */
   #handled: number | undefined;
+  /** What has come between a restart and the new header. */
+  #sinceRestart: string | undefined;
 
   constructor(server: ForeignServer, end: End) {
     this.#server = server;
@@ -100,13 +102,17 @@ class ForeignStream {
   }
 
   take(bytes: Buffer): void {
+    if (this.#sinceRestart !== undefined) this.#sinceRestart += bytes.toString();
+    // A link that is given up may send its closing tag before it has read that the stream restarts.
+    const hasCrossed = this.#sinceRestart !== undefined && '</stream:stream>'.includes(this.#sinceRestart);
     for (const event of this.#reader.push(bytes)) {
       if (event.type === 'header') this.#greet();
       else if (event.type === 'element') this.#hear(event.element);
       else if (event.type === 'end') {
         this.#say('</stream:stream>');
         close(this.#end);
-      } else this.#server.faults.push('what is no stream');
+      } else if (hasCrossed) close(this.#end);
+      else this.#server.faults.push('what is no stream');
     }
   }
 
@@ -116,6 +122,7 @@ class ForeignStream {
   }
 
   #greet(): void {
+    this.#sinceRestart = undefined;
     const { domain, manner } = this.#server;
     const header = { from: domain, id: 'foreign', version: '1.0', xmlns: NS.server, ...manner.header };
     const attributes = Object.entries(header).flatMap(([name, value]) => (value ? `${name}="${value}"` : []));
@@ -179,6 +186,7 @@ class ForeignStream {
   #restart(xml: string, stage: 'secure' | 'authenticated'): void {
     this.#say(xml);
     this.#stage = stage;
+    this.#sinceRestart = '';
     this.#reader.restart();
   }
 
