@@ -10,6 +10,8 @@ import { Random } from './world/random.ts';
 /** The steps of one core, from its start. */
 export interface CoreRun {
   readonly domain: string;
+  /** How often its server has started anew. */
+  readonly restarts: number;
   readonly steps: TraceStep[];
 }
 
@@ -23,8 +25,8 @@ export function coresOf({ header, steps }: Trace): CoreRun[] {
   const all: CoreRun[] = [];
   for (const step of steps) {
     const domain = header.replay['servers'] === 2 ? step.label.slice(0, step.label.indexOf(': ')) : '';
-    const run = current.get(domain) ?? { domain, steps: [] };
-    if (step.input === undefined) current.delete(domain);
+    const run = current.get(domain) ?? { domain, restarts: 0, steps: [] };
+    if (step.input === undefined) current.set(domain, { domain, restarts: run.restarts + 1, steps: [] });
     else if (run.steps.push(step) === 1) all.push(current.set(domain, run).get(domain) as CoreRun);
   }
   return all;
@@ -38,9 +40,9 @@ export function* replaySimulation(trace: Trace): Generator<TraceStep, void> {
   const replayOf = new Map<TraceStep, readonly [domain: string, Iterator<TraceStep>]>();
   const epoch = 'history' in header.replay ? 0 : RELEASED_EPOCH;
   if (steps.length === 0) throw new TraceError('a simulation is replayed from its steps, and this trace has none');
-  for (const { domain, steps: own } of coresOf(trace)) {
+  for (const { domain, restarts, steps: own } of coresOf(trace)) {
     const timed = own.map((step) => ({ ...step, at: epoch + (step.at ?? 0) }));
-    const replay = replaySession({ header: coreHeaderOf(header, domain), steps: timed });
+    const replay = replaySession({ header: coreHeaderOf(header, domain, restarts), steps: timed });
     for (const step of own) replayOf.set(step, [domain, replay]);
   }
   let isSame = true;
@@ -50,15 +52,25 @@ export function* replaySimulation(trace: Trace): Generator<TraceStep, void> {
     const fresh = replay?.next().value as TraceStep | undefined;
     const label = fresh && labelOf(header.replay['servers'], domain, fresh.label);
     isSame &&= fresh === undefined || JSON.stringify(fresh.shown) === JSON.stringify(recorded.shown);
-    const step = fresh && label ? { ...fresh, label, step: recorded.step, at: recorded.at ?? 0 } : unjudged;
+    const given = { step: recorded.step, at: recorded.at ?? 0, input: recorded.input };
+    const step = fresh && label ? { ...fresh, label, ...given } : unjudged;
     yield isSame && broken !== undefined ? { ...step, broken } : step;
   }
 }
 
-function coreHeaderOf(header: TraceHeader, domain: string): TraceHeader {
-  const { cores, seed } = header.replay as { cores?: Record<string, TraceHeader['replay']>; seed?: unknown };
+/** What the header says about the cores, by domain. */
+interface Makings {
+  readonly cores?: Record<string, TraceHeader['replay']>;
+  /** The core of each restart. Without it, a server starts anew as it first did. */
+  readonly restarts?: Record<string, readonly TraceHeader['replay'][]>;
+  readonly seed?: unknown;
+}
+
+function coreHeaderOf(header: TraceHeader, domain: string, restart: number): TraceHeader {
+  const { cores, restarts, seed } = header.replay as Makings;
   if (cores === undefined && typeof seed === 'number') return releasedHeaderOf(seed, domain);
-  const replay = domain === '' ? Object.values(cores ?? {})[0] : cores?.[domain];
+  const name = domain || (Object.keys(cores ?? {})[0] ?? '');
+  const replay = restarts?.[name]?.[restart - 1] ?? cores?.[name];
   if (replay === undefined) throw new TraceError('line 1: the replay of a simulation must have cores');
   return { ...header, replay };
 }

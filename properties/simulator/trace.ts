@@ -1,10 +1,17 @@
-/** Records a history as a trace, which the inspector opens. Not here: the format and its replay
- *  (../simulation-trace.ts). @module */
+/** Records a history as a trace, which the inspector opens. A simulated server has no real secrets, so its inputs and
+ *  configuration are not redacted, and a replay is exact. Not here: the format and its replay (../simulation-trace.ts).
+ *  @module */
+import { Element } from 'ltx';
 import { featuresOf, registrationOf } from '../../src/cli/serve/start-core.ts';
-import { recorded } from '../../src/core/traces/recording.ts';
+import type { Effect } from '../../src/core/effect.ts';
+import type { AnyOrder, Input } from '../../src/core/input.ts';
+import type { Core } from '../../src/core/server.ts';
+import { recorded, tell } from '../../src/core/traces/recording.ts';
+import type { StepListener } from '../../src/core/traces/recording.ts';
 import { sessionHeader } from '../../src/core/traces/session-trace.ts';
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.ts';
+import { serialize } from '../../src/core/xml/writer.ts';
 import { labelOf } from '../simulation-trace.ts';
 import type { CoreWrapper } from './environment/server.ts';
 import type { History } from './generator/history.ts';
@@ -25,16 +32,19 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
   const { servers } = history.settings;
   const steps: TraceStep[] = [];
   const cores: Record<string, TraceHeader['replay']> = {};
+  const restarts: Record<string, TraceHeader['replay'][]> = {};
   const wrapCore: CoreWrapper = (core, config, settings) => {
     const { domain } = config;
     const add = (step: Omit<TraceStep, 'step'>): boolean =>
       steps.push({ ...step, step: steps.length + 1, label: labelOf(servers, domain, step.label) }) > 0;
     const registration = registrationOf(settings);
     const making = { config, features: featuresOf(settings), keepBodies: true, ...(registration && { registration }) };
-    if (domain in cores)
+    const replay = { ...sessionHeader(making).replay, config };
+    if (domain in cores) {
       add({ at: config.startedAt ?? 0, label: 'the server starts anew', transitions: [], shown: [] });
-    cores[domain] ??= sessionHeader(making).replay;
-    return recorded(inner(core, config, settings), add, { keepBodies: true });
+      (restarts[domain] ??= []).push(replay);
+    } else cores[domain] = replay;
+    return recordedWithInputs(inner(core, config, settings), add);
   };
   await play(history, { ...options, wrapCore, theorems: theorems.filter((theorem) => theorem === failure?.theorem) });
   const header: TraceHeader = {
@@ -42,7 +52,7 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
     version: TRACE_VERSION,
     kind: 'simulation',
     title: 'A history of the whole server',
-    replay: { servers, history, cores },
+    replay: { servers, history, cores, restarts },
     ...(again !== undefined && { again }),
   };
   const last = steps.at(-1);
@@ -57,4 +67,23 @@ export async function traceOf(history: History, options: TraceOptions = {}): Pro
     },
     steps: steps.with(-1, { ...last, broken: [name] }),
   };
+}
+
+/** A recorded core whose steps have their inputs unredacted. */
+function recordedWithInputs(core: Core, listen: StepListener): Core {
+  let input: unknown;
+  const recording = recorded(core, (step) => listen({ ...step, input }), { keepBodies: true });
+  const take = (told: Input | AnyOrder, at: number): readonly Effect[] => {
+    // Before the step, since the core changes the elements that it is given.
+    input = JSON.parse(JSON.stringify(told, asText));
+    return tell(recording, told, at);
+  };
+  return { ...recording, step: take, order: take };
+}
+
+/** Writes elements and errors as text. It reads the field itself, since `value` has passed `toJSON`. */
+function asText(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  const field = this[name];
+  if (field instanceof Element) return serialize(field);
+  return field instanceof Error ? String(field) : value;
 }

@@ -69,14 +69,26 @@ describe('the whole server', () => {
     for (const seed of seeds(isFull ? 10 : 2)) expect(await textOf(seed)).toBe(await textOf(seed));
   });
 
-  test('leaves a trace that is replayed without it, also of two servers and a restart', async () => {
-    // A trace leaves saved sessions out, since they hold secrets.
+  test.each([
+    [1, false],
+    [1, true],
+    [2, false],
+    [2, true],
+  ])('leaves a trace that is replayed without it, with a restart (%i servers, saving: %s)', async (servers, saves) => {
     const isWanted = ({ settings, acts }: History) =>
-      settings.servers === 2 && !settings.config['resumption.acrossRestarts'] && acts.some((act) => act.do === 'restart');
-    const trace = decodeTrace(encodeTrace(await traceOf(seeds(200).map((seed) => historyOf(seed)).find(isWanted)!)));
-    expect(trace.steps.map(({ label }) => label)).toContainEqual(expect.stringMatching(/\.test: the server starts anew$/));
-    const replayed = decodeTrace(encodeTrace({ ...trace, steps: [...replayers.simulation!(trace)] }));
-    expect(replayed.steps.map(({ label, shown }) => [label, shown])).toEqual(trace.steps.map(({ label, shown }) => [label, shown]));
+      settings.servers === servers
+      && (settings.config['resumption.acrossRestarts'] === true) === saves
+      && acts.some((act) => act.do === 'restart');
+    const histories = seeds(400).map((seed) => historyOf(seed)).filter(isWanted).slice(0, isFull ? 5 : 2);
+    const labels: string[] = [];
+    for (const history of histories) {
+      const trace = decodeTrace(encodeTrace(await traceOf(history)));
+      const replayed = decodeTrace(encodeTrace({ ...trace, steps: [...replayers.simulation!(trace)] }));
+      expect(replayed.steps).toEqual(trace.steps);
+      labels.push(...trace.steps.map(({ label }) => label));
+    }
+    const restart = servers === 2 ? /\.test: the server starts anew$/ : /^the server starts anew$/;
+    expect(labels).toContainEqual(expect.stringMatching(restart));
   });
 });
 
