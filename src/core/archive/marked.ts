@@ -81,11 +81,14 @@ export function numberIn(kernel: Kernel, message: Element, by: BareJid): number 
   return id === undefined ? undefined : idsOf(kernel, by).numberOf(id);
 }
 
+/** The namespace within a tag: a user's text may have it too. */
+const DELAY_TAG = /<[^<>]*urn:xmpp:delay/;
+
 /** The text in which an offline message is sent. An archived one gets its `<stanza-id/>` and `<delay/>` here
  *  (XEP-0203 §4). */
 export function textOf(kernel: Kernel, owner: BareJid, { xml, at, archived, formerId }: OfflineMessage): string {
   // The text that a store keeps when the archive lets go of a message has no delay yet (XEP-0160 §3).
-  if (archived === undefined && (xml.includes(NS.delay) || !xml.endsWith('</message>'))) return xml;
+  if (archived === undefined && (DELAY_TAG.test(xml) || !xml.endsWith('</message>'))) return xml;
   const delay = serialize(
     new Element('delay', { xmlns: NS.delay, from: kernel.config.domain, stamp: stampOf(at) }).t('Offline Storage'),
   );
