@@ -105,3 +105,14 @@ test('a message has one explanation when its reader has stopped and its queue is
   );
   expect(fault).toBeUndefined();
 });
+
+test('without an archive, a crash may lose what a dead socket has just given back', async () => {
+  const fault = await faultOf({ seed: 1536000116, config: { 'archive.accounts': false } }, {}, [
+    { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 20, then: 'moment' },
+    { do: 'cut', by: JULIET, how: 'reset', step: 36, isAtStore: true, then: 'none' },
+    { do: 'cut', by: JULIET, how: 'silence', then: 'moment' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 6, isAtStore: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

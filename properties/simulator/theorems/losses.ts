@@ -69,9 +69,14 @@ function excuseOnTheWay(world: World, message: Message): Excuse | undefined {
     if (restart && !contents[content].isArchived) return citing('in-memory', restart);
   }
   // A message for an account without a session is stored before it is acknowledged.
-  const crash = failures.all.find(({ kind, at, from: crashedAt, concerns }) => {
+  const hadSession = ({ from: crashedAt, concerns }: Failure): boolean =>
+    concerns?.has(bareOf(to)) === true
+    || world.logins.some(({ account, begunAt, stream: { releasedAt = Infinity } }) => {
+      return account === bareOf(to) && begunAt <= crashedAt && releasedAt >= sentAt;
+    });
+  const crash = failures.all.find((each) => {
     return (
-      kind === 'crash' && at === siteOf(to) && crashedAt >= sentAt && crashedAt < until && concerns?.has(bareOf(to))
+      each.kind === 'crash' && each.at === siteOf(to) && each.from >= sentAt && each.from < until && hadSession(each)
     );
   });
   if (crash && !isArchived(world, message)) return citing('in-memory', crash);
