@@ -125,3 +125,19 @@ test('the closing tag of a link may cross the other server’s restart of the st
   );
   expect(fault).toBeUndefined();
 });
+
+test('a session that a stop has saved may outlast a crash during that stop', async () => {
+  const fault = await faultOf(
+    { seed: 1672954079, config: { 'resumption.acrossRestarts': true } },
+    { [NURSE_DESK]: { management: 'resumption', presence: 0 } },
+    [
+      { do: 'unavailable', by: JULIET_DESK, then: 'rest' },
+      { do: 'message', by: NURSE_DESK, to: JULIET, isFull: false, type: 'chat', content: 'correction', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 0, content: 'away', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 1, isAtStore: false, then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 22, isAtStore: false, then: 'none' },
+      { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'chat', content: 'receipt', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
