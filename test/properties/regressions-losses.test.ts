@@ -242,3 +242,14 @@ test('a stored message keeps its delay once the archive has let go of it (XEP-01
   );
   expect(children).toEqual(['body', 'delay']);
 });
+
+test('stored messages stay in the store if they overflow the queue of a session (XEP-0198 §4)', async () => {
+  const acts: Act[] = [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 24, then: 'none' },
+    { do: 'invisible', by: JULIET, is: true, probe: false, then: 'rest' },
+  ];
+  const config = { 'resumption.acrossRestarts': true, 'resumption.waitingBytes': 10_004 };
+  const phone = { login: 'scram', management: 'resumption', presence: 0, inactive: true } as const;
+  expect(await faultOf({ seed: 1779275379, config }, { [JULIET]: phone }, acts)).toBeUndefined();
+});

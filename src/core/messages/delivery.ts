@@ -127,6 +127,8 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
       if (message.aside !== undefined) noteHad(kernel, resource, message.archived);
       followUp(kernel, texts[at] ?? '', account.jid, { code: 'sent-from-store', session: resource.jid });
       write(kernel, resource, texts[at] ?? '');
+      // A write that overflows the queue ends the session, and the emptied queue would pass for a receipt.
+      if (!canFlush(resource)) return endReading(kernel, resource);
     } else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
   }
   // Nothing new: what was set aside when this resource had it is still there, and may be its own by now.

@@ -447,6 +447,22 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     desk.send('<presence/>');
     expect(await heardBy(desk)).toHaveLength(13);
   });
+
+  test('stored messages that overflow the queue of a lost session go to the next one', async () => {
+    await world.dispose();
+    await start({ resumption: { waiting: 1_000 } });
+    for (let id = 0; id < 11; id += 1) say(String(id), 'juliet@localhost');
+    await world.settle();
+    const phone = await connect('phone');
+    phone.drop();
+    await world.settle();
+    say('11', phone.jid);
+    await world.settle();
+    expect(world.core.census()).toMatchObject({ resources: 1 });
+    const back = await world.connect('juliet', 'phone');
+    back.send('<presence/>');
+    expect(await heardBy(back)).toHaveLength(13);
+  });
 });
 
 describe('resumption: the server stops (XEP-0198 §5)', () => {
