@@ -256,8 +256,10 @@ export class World implements DeviceHost {
   }
 
   /** The refusal of a store for which the server may not have the last presence of a session. */
-  refusalOf({ jid, presenceAt }: Session): Failure | undefined {
-    return presenceAt === undefined ? undefined : this.failures.during(['store'], [jid], presenceAt);
+  refusalOf({ jid, presenceAt, priority, priorityAt }: Session): Failure | undefined {
+    const refusalAt = (at?: number): Failure | undefined =>
+      at === undefined ? undefined : this.failures.during(['store'], [jid], at);
+    return refusalAt(presenceAt) ?? (priority === undefined ? undefined : refusalAt(priorityAt));
   }
 
   /** How long a session may be resumed. */

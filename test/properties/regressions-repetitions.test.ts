@@ -95,3 +95,16 @@ test('what a dead socket gives back is set aside in its order (THEOREMS T4)', as
     await faultOf(settings, { [JULIET]: { presence: 0 }, [JULIET_DESK]: { carbons: true } }, acts),
   ).toBeUndefined();
 });
+
+test('a client whose presence the store has refused is not available once it is invisible (DESIGN D10)', async () => {
+  const acts: Act[] = [
+    { do: 'disk', server: 1, how: 'flaky', forMs: 8000, step: 5, isAtStore: true, then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 5, then: 'none' },
+    { do: 'say', by: JULIET, room: 0, then: 'moment' },
+    { do: 'disk', server: 0, how: 'fail', forMs: 100, step: 11, isAtStore: false, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'unavailable first', then: 130 },
+    { do: 'invisible', by: JULIET_DESK, is: true, probe: false, then: 'rest' },
+    { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'normal', content: 'receipt', then: 'rest' },
+  ];
+  expect(await faultOf({ seed: 116285871 }, {}, acts)).toBeUndefined();
+});

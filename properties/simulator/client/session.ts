@@ -62,6 +62,8 @@ export class Session {
   /** What the last broadcast presence said, as `statusOf` reads it, and when presence or visibility last changed. */
   status = '';
   presenceAt: number | undefined;
+  /** When it sent the presence that has its priority. A change of visibility does not send that again. */
+  priorityAt: number | undefined;
   wasEverAvailable = false;
   hasOptedOutEver = false;
   isInvisible = false;
@@ -176,7 +178,7 @@ export class Session {
   broadcast(priority: number | undefined, content: PresenceContent = 'plain'): void {
     const children = presences[content](content === 'plain' ? 0 : this.#listener.nextNumber());
     this.priority = priority;
-    this.presenceAt = this.stream.line.loop.now;
+    this.presenceAt = this.priorityAt = this.stream.line.loop.now;
     this.wasEverAvailable ||= priority !== undefined;
     this.hasOptedOutEver ||= this.hasOptedOut;
     if (priority === undefined) this.endDirected();
