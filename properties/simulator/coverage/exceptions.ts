@@ -61,7 +61,6 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
     kind: 'elsewhere',
     reason: 'needs another server than Waystate: one that proves more domains later',
     names: [
-      'peer: negotiating.offered / key.rejected',
       'peer: negotiating.offered / key.rejected → closing',
       'peer: established / key.rejected',
       'peer: established / key.rejected → closing',
