@@ -141,3 +141,16 @@ test('a session that a stop has saved may outlast a crash during that stop', asy
   );
   expect(fault).toBeUndefined();
 });
+
+test('a login that is refused its overflowed session binds the same full JID after that has gone', async () => {
+  const fault = await faultOf(
+    { seed: 820049616, config: { 'archive.accounts': false } },
+    { [JULIET]: { login: 'sasl2', management: 'resumption' } },
+    [
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'doze', by: JULIET_DESK, room: 1, how: 'reset', then: 700 },
+      { do: 'chatter', by: ROMEO, room: 1, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

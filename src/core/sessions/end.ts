@@ -21,7 +21,7 @@ import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import type { Resource } from '../state/resources.ts';
 import { remember } from './ended.ts';
-import { conclude, limitAway, resumptionTimeOf } from './resumption.ts';
+import { conclude, limitAway, refuseClaim, resumptionTimeOf } from './resumption.ts';
 
 /** Advances a session by one event and carries out what follows. */
 export function advanceSession(kernel: Kernel, resource: Resource, event: SessionEvent): void {
@@ -182,4 +182,5 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
   forgetLater(kernel, resource.jid);
   letGo(kernel, account);
   kernel.carry(wires.route.closeRoute, resource);
+  refuseClaim(kernel, resource);
 }

@@ -94,7 +94,10 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
  *  their count. */
 export function proceed(kernel: Kernel, resource: Resource): void {
   const { outbox, claim, stream: old } = resource;
-  if (outbox?.isOwed === true) return conclude(kernel, resource);
+  if (outbox?.isOwed === true) {
+    conclude(kernel, resource);
+    return refuseClaim(kernel, resource);
+  }
   if (outbox === undefined || claim === undefined || old.tasks > 0) return;
   const { stream, h } = claim;
   resource.claim = undefined;
@@ -143,14 +146,19 @@ export function limitAway(kernel: Kernel, { resources }: Account): void {
 }
 
 /** Concludes a session that ended without its client's knowledge. Once its stream's stanzas are all handled, their
- *  count is stored, and reported to a stream that has asked to resume meanwhile. */
+ *  count is stored. */
 export function conclude(kernel: Kernel, resource: Resource): void {
-  const { outbox, claim, stream: old } = resource;
+  const { outbox, stream: old } = resource;
   if (outbox === undefined) return;
   outbox.isOwed = old.tasks > 0;
-  if (outbox.isOwed) return;
-  remember(kernel, resource);
-  if (claim === undefined) return;
+  if (!outbox.isOwed) remember(kernel, resource);
+}
+
+/** Reports that count to a stream that has asked to resume meanwhile. The route must have closed, since the stream may
+ *  bind the same full JID at once (XEP-0198 §9.2). */
+export function refuseClaim(kernel: Kernel, resource: Resource): void {
+  const { outbox, claim, route } = resource;
+  if (outbox === undefined || outbox.isOwed || claim === undefined || route.value !== 'closed') return;
   resource.claim = undefined;
   claim.stream.claims = undefined;
   claim.stream.handledBefore = outbox.handled;

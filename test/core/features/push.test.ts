@@ -401,7 +401,10 @@ describe('a phone that sleeps in a room', () => {
     for (let n = 0; n < 100; n += 1) await chat('x'.repeat(50_000));
     await say('<body>for Juliet</body>');
     expect(told).toHaveLength(101);
-    expect((await resume())[0]).toMatch(/^<failed[^>]* h="2"/);
+    expect(await resume()).toEqual([
+      expect.stringMatching(/^<presence[^>]* type="unavailable" to="romeo@/),
+      expect.stringMatching(/^<failed[^>]* h="2"/),
+    ]);
     phone = await world.connect('juliet', 'phone');
     phone.send('<presence/>');
     await world.settle();
