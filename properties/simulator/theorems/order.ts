@@ -45,8 +45,8 @@ export const order: Theorem = {
   name: 'what one sends to another arrives in order',
   statement:
     'A session first reads the messages of another session in the order in which they were sent, stored or not, and '
-    + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in groups that keep their '
-    + 'order.',
+    + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in groups that keep '
+    + 'their order.',
   unless: 'the reader has opted out, and reads stored messages when it opts in',
   excuses: ['late'],
   spec: ['RFC 6120 §10.1', 'DESIGN D8'],
