@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { wordsAtNodes } from './deeds-at-nodes.ts';
 import type { DeedAtNodes } from './deeds-at-nodes.ts';
-import type { DeedOfPresence } from './presence-histories.ts';
+import type { DeedOfPresence } from './deeds-of-presence.ts';
 
 /** Who acts: a user's resource. */
 export interface Actor {

@@ -1,15 +1,7 @@
-/** Histories that are about presence alone, and the deeds that only they have. Each history has some of the kinds of
- *  deed, since rare ones meet only where few compete. @module */
+/** Histories that are about presence alone. Each history has some of the kinds of deed,
+ *  since rare ones meet only where few compete. @module */
 import fc from 'fast-check';
 import type { Act, Actor, AnyDeed, Deed, History } from './history.ts';
-
-export type DeedOfPresence =
-  /** Sends a probe, a presence error, or a request for the last activity (XEP-0012). */
-  | { readonly do: 'probe' | 'reject' | 'last'; readonly to: string }
-  /** The operator makes these accounts the members of the one shared group. */
-  | { readonly do: 'share'; readonly members: readonly string[] }
-  /** The operator removes the account, and makes a new one of that name. */
-  | { readonly do: 'renew' };
 
 /** The numbers of the privacy lists that these histories activate; `none` declines the active one. */
 export const PRESENCE_LISTS = { out: 0, in: 1, all: 4, none: 5 } as const;

@@ -60,7 +60,8 @@ export class Campaign {
     const groups = [...this.findings].toSorted(([, a], [, b]) => b.length - a.length);
     const entries = groups.map(([cause, group]) => {
       const names = group.slice(0, MAX_NAMED).map(({ name }) => name);
-      return `${String(group.length).padStart(6)}  ${cause}\n        ${names.join(' ')}${group.length > MAX_NAMED ? ' …' : ''}`;
+      const more = group.length > MAX_NAMED ? ' …' : '';
+      return `${String(group.length).padStart(6)}  ${cause}\n        ${names.join(' ')}${more}`;
     });
     return entries.join('\n');
   }

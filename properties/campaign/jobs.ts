@@ -158,8 +158,8 @@ function playCore(job: CoreJob, counts: Counts): Finding[] {
   mkdirSync(traces, { recursive: true });
   writeFileSync(file, encodeTrace(traceOf(theorem, failure, { again, ...(core !== undefined && { core }) })));
   const text =
-    `FAILED  ${name}${core === undefined ? '' : `, with the core "${core}"`}\n  ${statement}\n`
-    + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}\n\n`
+    `FAILED  ${name}\n  ${statement}\n`
+    + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}${core ? `; the core is "${core}"` : ''}\n\n`
     + `  ${failure.fault}\n${failure.dialogue}\n  trace: ${file}\n  again: ${again}`;
   return [{ name: `${seed}`, cause: name, text }];
 }

@@ -52,8 +52,8 @@ export function causeOf({ theorem, fault }: Violation): string {
   return `${theorem.number}: ${general.trim()}`;
 }
 
-/** The simplest history that is found to break the same theorem in the same way. fast-check's own shrinking is not used: it would try
- *  to simplify each of forty acts before it has dropped the thirty-five that don't matter. */
+/** The simplest history that is found to break the same theorem in the same way. fast-check's own shrinking is not
+ *  used: it would try to simplify each of forty acts before it has dropped the thirty-five that don't matter. */
 export async function shrink(found: Counterexample, options: CheckOptions = {}): Promise<Counterexample> {
   const { wrapCore, wrapStore } = options;
   const narrow = { ...(wrapCore && { wrapCore }), ...(wrapStore && { wrapStore }), only: [found.theorem] };

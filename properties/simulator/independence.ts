@@ -39,8 +39,8 @@ export function withOtherPresence({ settings, acts }: History): History {
   return { settings: { ...settings, profiles }, acts: acts.map(other) };
 }
 
-/** Whether a campaign plays a history twice. One in three is enough for T1.b, and a new history finds more than the twin
- *  of the last. */
+/** Whether a campaign plays a history twice. One in three is enough for T1.b, and a new history finds more than the
+ *  twin of the last. */
 export const isCompared = ({ settings }: History): boolean => settings.seed % 3 === 0;
 
 /** What became of each steady message, by the act that sent it. */

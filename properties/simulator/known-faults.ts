@@ -5,11 +5,11 @@
 /** By name: what goes wrong. */
 export const knownFaults = {
   'kept-by-a-sleeping-session':
-    'A message waits in the session of a client that does not read, and a client that logs in meanwhile does not get it.',
+    'A message waits in the session of a client that does not read, and one that logs in meanwhile does not get it.',
   'repeated-behind-a-sleeping-session':
     'A message that one client has confirmed comes again, after a crash or when a session that did not read it ends.',
   'stale-presence':
-    'After a restart or a failed link, a client goes on believing what is no longer true of a contact on another server.',
+    'After a restart or a failed link, a client believes what is no longer true of a contact on another server.',
   'stale-room': 'After a restart or a failed link, a client and a room on another server disagree about who is in it.',
 } as const;
 

@@ -11,6 +11,7 @@ test.each([
   ['the namespace in its text', '<body>urn:xmpp:delay</body>'],
   ['a stamp', '<body>x</body><delay xmlns="urn:xmpp:delay" stamp="2026-01-01T00:00:00Z"/>'],
 ])('a stored message with %s is sent with one delay stamp (XEP-0160 §3)', (_, children) => {
-  const text = textOf(kernel, 'juliet@verona.test' as BareJid, { id: 1, at: 0, xml: `<message>${children}</message>` });
+  const stored = { sequence: 1, at: 0, xml: `<message>${children}</message>` };
+  const text = textOf(kernel, 'juliet@verona.test' as BareJid, stored);
   expect(text.match(/<delay /g)).toHaveLength(1);
 });
