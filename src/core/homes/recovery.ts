@@ -82,8 +82,13 @@ function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: numbe
       left.delete(note);
     }
   }
-  const owed = [...left].filter((note) => !isHandoff(note) && !isOutbound(note));
-  yield* kernel.all([...Map.groupBy(owed, ({ owner }) => owner)].map(settleOwner));
+  const byOwner = new Map<BareJid, Note[]>();
+  for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each))) {
+    const owed = byOwner.get(note.owner);
+    if (owed === undefined) byOwner.set(note.owner, [note]);
+    else owed.push(note);
+  }
+  yield* kernel.all([...byOwner].map(settleOwner));
 }
 
 function sendOutbound(kernel: Kernel, notes: Notes, left: Set<Note>): void {
