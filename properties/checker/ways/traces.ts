@@ -1,7 +1,9 @@
 /** Traces as runs of cores, each of which is followed on its own, and what came of it in words. Not here: how one is
  *  followed (ways.ts). @module */
+import { HANDOFF_KEY } from '../../../src/core/shards.ts';
+import type { Note } from '../../../src/core/shards.ts';
 import { TraceError } from '../../../src/core/traces/trace.ts';
-import type { Trace } from '../../../src/core/traces/trace.ts';
+import type { Trace, TraceStep } from '../../../src/core/traces/trace.ts';
 import { coresOf } from '../../simulation-trace.ts';
 import { accept } from './ways.ts';
 import type { Accepted } from './ways.ts';
@@ -17,7 +19,16 @@ export function acceptTrace(trace: Trace): readonly Accepted[] {
     throw new TraceError(
       `a trace of kind ${kind} can't be followed in the composed system; one of kind session or simulation can`,
     );
-  return coresOf(trace).map(({ steps }) => accept(steps));
+  return coresOf(trace).map(({ steps }) => {
+    if (!steps.some(readsSavedSessions)) return accept(steps);
+    return { ...accept([]), outside: new Map([['cores that begin with saved sessions', 1]]) };
+  });
+}
+
+/** The composed system begins without sessions, and has no step that restores one. */
+function readsSavedSessions({ input }: TraceStep): boolean {
+  const { reply } = (input ?? {}) as { readonly reply?: unknown };
+  return Array.isArray(reply) && reply.some((note: Partial<Note> | null) => note?.key === HANDOFF_KEY);
 }
 
 /** What came of several runs together; the first refusal counts.
