@@ -9,9 +9,8 @@ import type { World } from '../world.ts';
 export const VISIT_LOSSES = ['store-refused', 'link-down', 'stale-room'] as const;
 
 /** The failure that has touched the last visit of a session to a room, from its request to enter. A room knows
- *  only the full JID, so a session that has made no request has the visit of the last one that has.
- *  @param until the end of the visit, if it has one */
-export function excuseOfVisit(world: World, session: Session, room: string, until?: number): Excuse | undefined {
+ *  only the full JID, so a session that has made no request has the visit of the last one that has. */
+export function excuseOfVisit(world: World, session: Session, room: string): Excuse | undefined {
   const { failures, sessions } = world;
   const parties = [session.jid, room];
   const visitor = sessions.findLast(
@@ -20,8 +19,8 @@ export function excuseOfVisit(world: World, session: Session, room: string, unti
   const since = visitor?.enteredAt.get(room) ?? session.begunAt;
   const isRemote = siteOf(room) !== siteOf(session.jid);
   return (
-    citing('link-down', failures.find(['limits'], parties, since, until))
-    ?? citing('stale-room', isRemote ? failures.find(['link', ...RESTARTS], parties, since, until) : undefined)
-    ?? citing('store-refused', failures.find(['store'], parties, since, until))
+    citing('link-down', failures.find(['limits'], parties, since))
+    ?? citing('stale-room', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
+    ?? citing('store-refused', failures.find(['store'], parties, since))
   );
 }
