@@ -110,7 +110,7 @@ export class Failures {
     const concerns = new Set(
       JSON.stringify(request)
         .replace(/\\(u....|.)/g, ' ')
-        .match(/\w+@[\w.]+\.test/g),
+        .match(/(?<!\w)\w+@[\w.]+\.test/g),
     );
     const last = this.all.at(-1);
     const isSame =
