@@ -4,10 +4,11 @@
 import { writeFileSync } from 'node:fs';
 import { Campaign } from './campaign/campaign.ts';
 import type { CoreJob, Job, ReportJob } from './campaign/jobs.ts';
-import { coreJobsOf, jobsOf, serverJobsOf } from './campaign/plan.ts';
+import { coreJobsOf, jobsOf, modelJobsOf, serverJobsOf } from './campaign/plan.ts';
 import { Pool } from './campaign/pool.ts';
-import { obligationsOf } from './campaign/tables.ts';
+import { modelsOf, obligationsOf } from './campaign/tables.ts';
 import { readCommandLine, refuse } from './command-line.ts';
+import { models } from './models/all.ts';
 import { statements } from './simulator/check.ts';
 import { areasOf } from './simulator/coverage/functions.ts';
 import { gapsOf, recordRare, tableOf } from './simulator/coverage/report.ts';
@@ -36,6 +37,7 @@ const { values } = readCommandLine({
     'update-rare': { type: 'boolean', about: 'records the transitions that under 1 % of the histories take' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failure is saved' },
     unreduced: { type: 'boolean', about: 'reports a failure as it was found' },
+    full: { type: 'boolean', about: 'prints the whole dialogue of a failure' },
     json: { type: 'string', value: 'FILE', about: "keeps a summary of the core's theorems" },
   },
 });
@@ -48,7 +50,8 @@ const isWhole = !isOfCoreOnly && only === undefined && judge === undefined;
 const isChosen = ({ name }: { readonly name: string }): boolean => name === (only ?? name);
 const ofServer = isOfCoreOnly ? [] : judge === undefined ? statements.filter(isChosen) : [monitors];
 const ofCore = judge === undefined ? allTheorems.filter(isChosen) : [];
-if (ofServer.length + ofCore.length === 0) refuse(`There is no theorem "${only}".`);
+const chosenModels = isOfCoreOnly || judge !== undefined ? [] : models.filter(isChosen);
+if (ofServer.length + ofCore.length + chosenModels.length === 0) refuse(`There is no theorem "${only}".`);
 
 function chosenJobs(): Exclude<Job, ReportJob>[] {
   const plan = { seed, runs, traces, scale: isThorough ? 10 : 1 };
@@ -56,11 +59,12 @@ function chosenJobs(): Exclude<Job, ReportJob>[] {
   const names = ofServer.map(({ name }) => name);
   return [
     ...ofCore.flatMap((theorem) => coreJobsOf([theorem], { ...plan, runs: runs ?? 3_000 }, core)).map((job) => ({ ...job, path })),
+    ...modelJobsOf(chosenModels, plan),
     ...(names.length > 0 ? serverJobsOf(plan, names) : []),
   ];
 }
 
-const jobs = chosenJobs();
+const jobs = chosenJobs().map((job) => (job.kind === 'model' ? { ...job, isFull: values.full } : job));
 const pool = new Pool({ countsFunctions: isWhole }, values.jobs);
 const campaign = new Campaign(pool);
 const { counts } = campaign;
@@ -86,6 +90,10 @@ async function printRun(): Promise<string[]> {
     console.log(`\nThe whole server, judged by what its clients read: the obligations in ${historiesOf('server')} histories`);
     console.log(`\n${obligationsOf(counts, ofServer)}`);
   }
+  if (chosenModels.length > 0) {
+    console.log(`\nThe whole server, compared with models of single subjects: ${historiesOf('model')} histories`);
+    console.log(`\n${modelsOf(counts, chosenModels)}`);
+  }
   const vacuous = printCore();
   if (!isWhole) return vacuous;
   console.log('\nThe same with an extension that intercepts stanzas, and with homes apart');
@@ -106,7 +114,7 @@ await campaign.play(
     for (const job of jobs) if (campaign.failed === 0) yield job;
   })(),
 );
-await campaign.report({ traces, isUnreduced: values.unreduced }, console.log, 1);
+await campaign.report({ traces, isUnreduced: values.unreduced, isFull: values.full }, console.log, 1);
 const gaps = campaign.failed === 0 ? await printRun() : [];
 await pool.close();
 // What one seed misses is bad luck, and no fault of the server.

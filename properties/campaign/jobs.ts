@@ -8,6 +8,9 @@ import type { History as CoreHistory } from '../arbitrary/history.ts';
 import { simulateCluster } from '../cluster/commands.ts';
 import { play as playNodes } from '../cluster/play.ts';
 import { randomPlan } from '../cluster/random-plan.ts';
+import { models } from '../models/all.ts';
+import { checkModel, reportOfModel } from '../models/check.ts';
+import type { Model } from '../models/model.ts';
 import { coreNamed, traceOf } from '../random-trace.ts';
 import { causeOf, check, statements } from '../simulator/check.ts';
 import type { Counterexample } from '../simulator/check.ts';
@@ -59,13 +62,23 @@ export interface ClusterJob extends Seeds {
   readonly isUnreduced?: boolean;
 }
 
+/** Histories of one model. */
+export interface ModelJob extends Seeds {
+  readonly kind: 'model';
+  readonly model: string;
+  /** A failure is only named, and not reduced. */
+  readonly isUnreduced?: boolean;
+  /** The dialogue of a failure is not shortened. */
+  readonly isFull?: boolean | undefined;
+}
+
 /** Reduces a failing history of the whole server, and tells it. */
 export interface ReportJob extends ReportOptions {
   readonly kind: 'report';
   readonly finding: Finding;
 }
 
-export type Job = ServerJob | CoreJob | ClusterJob | ReportJob;
+export type Job = ServerJob | CoreJob | ClusterJob | ModelJob | ReportJob;
 
 /** A history that fails. */
 export interface Finding {
@@ -94,6 +107,11 @@ export function findingOf(found: Counterexample, name: string): Finding {
   return { name, cause, found: { ...found, theorem: found.theorem.name } };
 }
 
+function thrownBy(subject: string, seed: number, { message, stack }: Error): Finding {
+  const text = `FAILED  ${subject} throws, in history ${seed}\n\n${stack}`;
+  return { name: `${seed}`, cause: `${subject} throws: ${message}`, text, isThrown: true };
+}
+
 async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
   const { wrapCore, onOutcome, onTransition } = counts;
   const options = { onOutcome, ...(job.isCounted === true && { wrapCore, onTransition }) };
@@ -107,17 +125,31 @@ async function playServer(job: ServerJob, counts: Counts): Promise<Finding[]> {
       const found = await check(history, { ...options, only });
       if (found !== undefined) findings.push(findingOf(found, `${seed}`));
     } catch (error) {
-      const text = `FAILED  the simulation throws, in history ${seed}\n\n${(error as Error).stack}`;
-      findings.push({
-        name: `${seed}`,
-        cause: `the simulation throws: ${(error as Error).message}`,
-        text,
-        isThrown: true,
-      });
+      findings.push(thrownBy('the simulation', seed, error as Error));
     }
     counts.endHistory();
   }
   return findings;
+}
+
+/** Ends at the first failure, which it reduces. */
+async function playModel(job: ModelJob, counts: Counts): Promise<Finding[]> {
+  const model = models.find(({ name }) => name === job.model) as Model;
+  const { wrapCore, onTransition } = counts;
+  const options = { wrapCore, onTransition, onJudged: () => counts.onOutcome(model, 'judged') };
+  for (let seed = job.seed; seed < job.seed + job.runs; seed += 1) {
+    try {
+      const found = await checkModel(model, seed, options);
+      if (found === undefined) continue;
+      const text = job.isUnreduced === true ? found.fault : await reportOfModel(model, seed, found, job.isFull);
+      return [{ name: `${seed}`, cause: `${model.number}: ${model.name}`, text }];
+    } catch (error) {
+      return [thrownBy(`the model "${model.name}"`, seed, error as Error)];
+    } finally {
+      counts.endHistory();
+    }
+  }
+  return [];
 }
 
 /** The histories that a job of the core plays. A `path` that is one number skips so many. */
@@ -189,6 +221,8 @@ function findingsOf(job: Job, counts: Counts): Finding[] | Promise<Finding[]> {
       return playCore(job, counts);
     case 'cluster':
       return playCluster(job, counts);
+    case 'model':
+      return playModel(job, counts);
     case 'report':
       return report(job);
   }

@@ -1,8 +1,10 @@
 /** What `npm run properties` plays. The numbers are chosen so that it takes under two minutes on two cores. @module */
+import { models } from '../models/all.ts';
+import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
 import type { Theorem } from '../theorem.ts';
 import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
-import type { CoreJob, Job, ReportJob, ServerJob } from './jobs.ts';
+import type { CoreJob, Job, ModelJob, ReportJob, ServerJob } from './jobs.ts';
 
 export const SERVER_HISTORIES = 800;
 export const CLUSTER_HISTORIES = 60;
@@ -36,6 +38,12 @@ export function serverJobsOf({ seed, scale, runs }: PlanOptions, only?: readonly
   return slices.map((slice) => ({ kind: 'server', ...slice, only, isCounted: true }));
 }
 
+export function modelJobsOf(chosen: readonly Model[], { seed, scale, runs }: PlanOptions): ModelJob[] {
+  return chosen.flatMap(({ name, histories }) =>
+    [...slicesOf(seed, runs ?? histories * scale)].map((slice) => ({ kind: 'model' as const, model: name, ...slice })),
+  );
+}
+
 /** One job for the theorems that have the same generator, and need nothing else. */
 export function coreJobsOf(
   chosen: readonly Theorem[],
@@ -65,6 +73,7 @@ export function jobsOf(options: PlanOptions): Exclude<Job, ReportJob>[] {
     // Much of presence is other code between homes than within one.
     ...coreJobsOf([exactPresence], { ...options, runs: cluster * 3 }, 'cluster'),
     ...[...slicesOf(seed, cluster)].map((slice) => ({ kind: 'cluster' as const, ...slice })),
+    ...modelJobsOf(models, options),
     ...serverJobsOf(options),
   ];
 }

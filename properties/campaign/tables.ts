@@ -1,5 +1,6 @@
 /** What a campaign has judged, as the commands print it. Not here: what it has covered (../simulator/coverage).
  *  @module */
+import type { Model } from '../models/model.ts';
 import type { Counts } from '../simulator/coverage/counts.ts';
 import { excuses } from '../simulator/excuses.ts';
 import type { ExcuseName } from '../simulator/excuses.ts';
@@ -31,4 +32,11 @@ export function obligationsOf(counts: Counts, theorems: readonly Statement[]): s
     '\n  Known faults of the server (properties/simulator/known-faults.ts)',
     ...list(faultNames),
   ].join('\n');
+}
+
+/** For each model: how often the server was compared with it. */
+export function modelsOf(counts: Counts, models: readonly Model[]): string {
+  const rowOf = (model: Model): string =>
+    `  ${model.number.padEnd(5)}${columns([counts.outcomesOf(model, 'judged')])}  ${model.name}`;
+  return [`       ${columns(['judged'])}`, ...models.map(rowOf)].join('\n');
 }

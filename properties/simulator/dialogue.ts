@@ -11,7 +11,7 @@ import type { Violation } from './play.ts';
 import { theorems } from './theorems/all.ts';
 import type { World, Wrappers } from './world.ts';
 
-const MAX_COLUMNS = 120;
+export const MAX_COLUMNS = 120;
 /** With the theorem before it and the commands behind it, a dialogue fits on a screen of 50 lines. */
 export const MAX_LINES = 32;
 
@@ -28,7 +28,7 @@ interface Line {
 
 const ranks = { other: 0, login: 1, ofClient: 2, ofMessage: 3, act: 4 };
 
-const shortName = (jid: string): string => jid.replaceAll('@verona.test', '');
+export const shortName = (jid: string): string => jid.replaceAll('@verona.test', '');
 
 /** The entries of an object that differ from those of a plain one. */
 function differences(of: object, plain: object): string[] {
@@ -54,7 +54,7 @@ function wordsOf({ devices }: World, { do: kind, then, ...parameters }: Act, num
 }
 
 /** An element without its namespaces and the tedious children. */
-function sketchOf(element: Element): string {
+export function sketchOf(element: Element): string {
   const xml = element
     .toString()
     .replace(/<(stanza-id|occupant-id|body)\b.*?(\/>|<\/\1>)| (xmlns|stamp|xml:lang)="[^"]*"/g, '');

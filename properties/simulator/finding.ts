@@ -21,7 +21,7 @@ export interface ReportOptions {
 export const quoted = (path: string): string => (/^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`);
 
 /** Breaks a text into indented lines of at most 120 columns. */
-const wrapped = (text: string): string => `  ${text.replaceAll(/(?=.{119})(.{1,118}) /g, '$1\n  ')}`;
+export const wrapped = (text: string): string => `  ${text.replaceAll(/(?=.{119})(.{1,118}) /g, '$1\n  ')}`;
 
 /** Reduces a history, and saves its trace.
  *  @param name names the history and its trace file

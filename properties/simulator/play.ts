@@ -54,7 +54,7 @@ export async function play(history: History, options: PlayOptions): Promise<Viol
       run.violation ??= { theorem: comesToRest, fault: 'something is under way without end' };
     else if (!(error instanceof Refuted)) throw error;
   } finally {
-    await run.end();
+    await run.world.end();
   }
   return run.violation;
 }
@@ -106,14 +106,6 @@ class Run {
     for (const session of last) readArchive(session);
     await this.#rest('archives');
     await this.#leave(last);
-  }
-
-  async end(): Promise<void> {
-    this.world.judges = [];
-    for (const { server, disk } of this.world.sites) {
-      server.kill();
-      await disk.direct.close();
-    }
   }
 
   async #pause(pause: Pause): Promise<void> {

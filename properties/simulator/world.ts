@@ -173,6 +173,15 @@ export class World implements DeviceHost {
     }
   }
 
+  /** Ends the servers, and closes their stores. */
+  async end(): Promise<void> {
+    this.judges = [];
+    for (const { server, disk } of this.sites) {
+      server.kill();
+      await disk.direct.close();
+    }
+  }
+
   async readRosters(): Promise<void> {
     for (const account of this.accounts) {
       const { disk } = this.siteOf(account) as Site;

@@ -22,7 +22,8 @@ function unitsIn(job: Unit['job']): Unit[] {
       return { name, job: { ...job, path: `${from}`, runs, isUnreduced: true } };
     }
     const seed = job.seed + from;
-    return { name: `${job.kind} ${seed}`, job: { ...job, seed, runs, isUnreduced: true } };
+    const name = job.kind === 'model' ? `model "${job.model}" ${seed}` : `${job.kind} ${seed}`;
+    return { name, job: { ...job, seed, runs, isUnreduced: true } };
   });
 }
 
@@ -30,7 +31,7 @@ function unitsIn(job: Unit['job']): Unit[] {
 export function unitsOf(judge: Judge, seed: number, runs?: number): Unit[] {
   const plan = { seed, runs, scale: 1, traces: '' };
   const jobs = judge === 'monitors' ? serverJobsOf(plan, [monitors.name]) : jobsOf(plan);
-  const kinds = Map.groupBy(jobs, (job) => (job.kind === 'core' ? job : job.kind));
+  const kinds = Map.groupBy(jobs, (job) => (job.kind === 'core' ? job : job.kind === 'model' ? job.model : job.kind));
   return [...kinds.values()]
     .flatMap((kind) => kind.flatMap(unitsIn).map((unit, index, all) => ({ unit, place: (index + 0.5) / all.length })))
     .sort((a, b) => a.place - b.place)

@@ -59,7 +59,7 @@ export class Counts {
   /** The steps of the present history. */
   readonly #present = new Set<string>();
 
-  readonly onOutcome = ({ name }: Statement, outcome: Outcome): void =>
+  readonly onOutcome = ({ name }: Pick<Statement, 'name'>, outcome: Outcome): void =>
     bump(this.tallies.outcomes, `${name}: ${outcome}`);
 
   readonly onPremises = (name: string, times: number): void => bump(this.tallies.premises, name, times);
@@ -89,7 +89,7 @@ export class Counts {
       for (const [key, count] of tally) bump(this.tallies[name], key, count);
   }
 
-  outcomesOf({ name }: Statement, outcome: Outcome): number {
+  outcomesOf({ name }: Pick<Statement, 'name'>, outcome: Outcome): number {
     return this.tallies.outcomes.get(`${name}: ${outcome}`) ?? 0;
   }
 

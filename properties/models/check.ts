@@ -1,0 +1,54 @@
+/** Plays a history of a model, and reduces and tells one that fails. @module */
+import { MAX_COLUMNS, MAX_LINES } from '../simulator/dialogue.ts';
+import { Livelock } from '../simulator/environment/event-loop.ts';
+import { quoted, wrapped } from '../simulator/finding.ts';
+import type { Model } from './model.ts';
+import { Mismatch, ModelRun } from './run.ts';
+import type { RunOptions } from './run.ts';
+
+export interface ModelFailure {
+  readonly fault: string;
+  /** The step in which it has failed. */
+  readonly step: number;
+}
+
+/** @returns undefined when the server does what the model says
+ *  @throws (rejects) what the model or the simulation throws */
+export async function checkModel(model: Model, seed: number, options?: RunOptions): Promise<ModelFailure | undefined> {
+  const run = new ModelRun(seed, options);
+  try {
+    await model.play(run);
+    return undefined;
+  } catch (error) {
+    if (error instanceof Livelock) return { fault: 'something is under way without end', step: run.stepCount };
+    if (error instanceof Mismatch) return { fault: error.message, step: run.stepCount };
+    throw error;
+  } finally {
+    await run.end();
+  }
+}
+
+/** Drops each step without which the history still fails, and tells the rest.
+ *  @param isFull nothing is left out or cut off */
+export async function reportOfModel(model: Model, seed: number, found: ModelFailure, isFull = false): Promise<string> {
+  const dropped = new Set<number>();
+  for (let step = found.step; step > 0; step -= 1)
+    if ((await checkModel(model, seed, { dropped: dropped.add(step) })) === undefined) dropped.delete(step);
+  const lines: string[] = [];
+  const { fault } = (await checkModel(model, seed, { dropped, onLine: (line) => lines.push(line) })) ?? found;
+  const { number, name, statement, spec } = model;
+  return [
+    `FAILED  ${number} ${name}, in history ${seed}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
+    (isFull ? lines : fitted(lines)).join('\n'),
+    wrapped(fault),
+    `  again: npm run properties -- --only ${quoted(name)} --seed ${seed} --runs 1 --full`,
+  ].join('\n\n');
+}
+
+/** Keeps the settings, which come first, and the end. */
+function fitted(lines: readonly string[]): string[] {
+  const surplus = lines.length - MAX_LINES + 1;
+  const kept =
+    surplus > 1 ? lines.toSpliced(1, surplus, `  (${surplus} lines are left out; --full shows them)`) : lines;
+  return kept.map((line) => line.slice(0, MAX_COLUMNS));
+}

@@ -1,0 +1,119 @@
+/** One history of a model: its chance, its world, its dialogue and its verdict. @module */
+import { isDeepStrictEqual } from 'node:util';
+import { bounds } from '../simulator/bounds.ts';
+import type { Session } from '../simulator/client/session.ts';
+import type { Heard } from '../simulator/client/stream.ts';
+import { shortName, sketchOf } from '../simulator/dialogue.ts';
+import { plainSettings } from '../simulator/generator/settings.ts';
+import type { Settings } from '../simulator/generator/settings.ts';
+import { World } from '../simulator/world.ts';
+import type { Wrappers } from '../simulator/world.ts';
+import { Random } from '../world/random.ts';
+
+/** Ends a history at the first difference from its model. */
+export class Mismatch extends Error {}
+
+export interface RunOptions extends Wrappers {
+  /** The numbers of the steps that are left out, to reduce a history. */
+  readonly dropped?: ReadonlySet<number>;
+  /** Told of each check that holds. */
+  readonly onJudged?: () => void;
+  /** Told each line of the dialogue. */
+  readonly onLine?: (line: string) => void;
+}
+
+export class ModelRun {
+  /** For what stays the same throughout the history. A step has a source of its own. */
+  readonly random: Random;
+  /** How many steps have begun, the dropped ones included. */
+  stepCount = 0;
+  readonly #options: RunOptions;
+  readonly #worlds: World[] = [];
+  readonly #unread = new Map<Session, Heard[]>();
+
+  constructor(seed: number, options: RunOptions = {}) {
+    this.random = new Random(seed);
+    this.#options = options;
+  }
+
+  /** Starts the servers, with their accounts and nobody logged in. Settings that are not given are the plain ones.
+   *  A model that compares two runs may start another world; the run then speaks of that one. */
+  async start(settings: Partial<Settings> = {}, wrappers: Wrappers = {}): Promise<World> {
+    const all = { ...plainSettings, profiles: [], seed: this.random.next(), ...settings };
+    const world = new World(all, combined(this.#options, wrappers));
+    this.#worlds.push(world);
+    world.judges = [{ heard: (session, heard) => this.#hear(session, heard) }];
+    const { profiles: _profiles, seed: _seed, ...shown } = settings;
+    this.say(JSON.stringify(shown).replaceAll('"', '').slice(1, -1) || 'one server with the defaults');
+    await world.populate();
+    await this.rest();
+    return world;
+  }
+
+  /** One source of chance for each step, so that a step does the same when others are dropped. */
+  *steps(count: number): Generator<Random> {
+    for (const random of Array.from({ length: count }, () => this.random.fork())) {
+      this.stepCount += 1;
+      if (this.#options.dropped?.has(this.stepCount) !== true) yield random;
+    }
+  }
+
+  /** Adds a line to the dialogue: what somebody does. */
+  say(words: string): void {
+    const seconds = (this.#worlds.at(-1)?.loop.now ?? 0) / 1_000;
+    this.#options.onLine?.(`${seconds.toFixed(3).padStart(9)}  ${shortName(words)}`);
+  }
+
+  /** Runs until nothing is under way. An error in a server's log or from its monitors is a mismatch.
+   *  @param afterMs time that passes first */
+  async rest(afterMs = 0): Promise<void> {
+    const { loop, sites, errors } = this.#worlds.at(-1) as World;
+    if (afterMs > 0) await loop.pass(afterMs);
+    do await loop.rest(bounds.restMs.value);
+    while (sites.some(({ server }) => server.state !== 'running'));
+    const [error] = Object.values(errors).flat();
+    if (error !== undefined) throw new Mismatch(error);
+  }
+
+  /** What a session has read since this was last asked. */
+  take(session: Session): Heard[] {
+    const heard = this.#unread.get(session) ?? [];
+    this.#unread.delete(session);
+    return heard;
+  }
+
+  /** @param fault what is wrong; false or undefined where nothing is
+   *  @throws Mismatch */
+  check(fault: string | false | undefined): void {
+    if (typeof fault === 'string') throw new Mismatch(fault);
+    this.#options.onJudged?.();
+  }
+
+  /** @throws Mismatch unless the two are deeply equal */
+  expect<T>(subject: string, actual: T, expected: T): void {
+    const isSame = isDeepStrictEqual(actual, expected);
+    this.check(!isSame && `${subject}: ${JSON.stringify(actual)}; the model has ${JSON.stringify(expected)}`);
+  }
+
+  async end(): Promise<void> {
+    for (const world of this.#worlds) await world.end();
+  }
+
+  #hear(session: Session, heard: Heard): void {
+    const unread = this.#unread.get(session) ?? [];
+    this.#unread.set(session, unread);
+    unread.push(heard);
+    if (this.#options.onLine === undefined || (typeof heard !== 'string' && /^[ar]$/.test(heard.name))) return;
+    this.say(`    ${session.name} ← ${typeof heard === 'string' ? heard : sketchOf(heard)}`);
+  }
+}
+
+/** The wrappers of a model go around those of the run. */
+function combined(inner: Wrappers, outer: Wrappers): Wrappers {
+  const { wrapCore = (core) => core, wrapStore = (store) => store } = inner;
+  return {
+    ...inner,
+    wrapCore: (core, ...rest) => (outer.wrapCore ?? ((each) => each))(wrapCore(core, ...rest), ...rest),
+    wrapStore: (store) => (outer.wrapStore ?? ((each) => each))(wrapStore(store)),
+  };
+}
