@@ -1,0 +1,99 @@
+/** Makes chosen requests to the store fail, or holds them back, so that a model can stage a race or a failure exactly.
+ *  Spec: src/core/store/store.ts. Not here: a whole disk that stalls or fails (simulator/environment/disk.ts).
+ *  @module */
+import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
+import { DiskFailure } from '../simulator/environment/disk.ts';
+import { accountsOf } from '../world/contents.ts';
+
+/** Which requests of an operation are meant. */
+export interface Choice {
+  /** Those of this account or owner; of anybody if it is not given. */
+  readonly account?: string;
+  /** How many pass first; none by default. */
+  readonly skip?: number;
+  /** How many are meant; one by default. */
+  readonly count?: number;
+}
+
+interface Rule {
+  readonly action: 'fail' | 'hold';
+  readonly op: AnyRequest['op'];
+  readonly account: string | undefined;
+  skip: number;
+  count: number;
+}
+
+type Perform = (request: AnyRequest) => Promise<unknown>;
+
+/** The later requests of an account wait behind one that is held, as the store promises. The world can rest meanwhile.
+ *  @example
+ *  const faults = new StoreFaults();
+ *  await run.start({}, { wrapStore: faults.wrapStore });
+ *  faults.hold('account.read', { account: 'juliet@verona.test' });
+ *  await run.rest();
+ *  faults.release();
+ *  await run.rest(); */
+export class StoreFaults {
+  /** Every request that has been made to fail, in order. */
+  readonly failed: AnyRequest[] = [];
+  /** The stores without these faults, in the order of the sites if they are memory stores. Read through these:
+   *  `disk.direct` is wrapped, and would wait behind what is held. */
+  readonly stores: FullStore[] = [];
+  #rules: Rule[] = [];
+  readonly #held: { readonly request: AnyRequest; readonly proceed: (isFailed: boolean) => void }[] = [];
+
+  readonly wrapStore = (store: FullStore): FullStore => {
+    const lastOf = new Map<string, Promise<unknown>>();
+    const perform: Perform = (request) => {
+      const queues = accountsOf(request as Parameters<typeof accountsOf>[0]);
+      const earlier = queues.map((queue) => lastOf.get(queue) ?? Promise.resolve());
+      const answer = Promise.all([this.#isFailed(request, queues), ...earlier]).then(([isFailed]) => {
+        if (!isFailed) return (store.perform as Perform)(request);
+        this.failed.push(request);
+        throw new DiskFailure(`the disk fails at ${request.op}`);
+      });
+      const settled = answer.catch(() => {});
+      for (const queue of queues) lastOf.set(queue, settled);
+      return answer;
+    };
+    this.stores.push(store);
+    return { ...store, perform } as FullStore;
+  };
+
+  /** The requests that are held now, without those that wait behind them. */
+  get held(): AnyRequest[] {
+    return this.#held.map(({ request }) => request);
+  }
+
+  /** The next requests of this operation fail, and nothing of them is kept. */
+  fail(op: AnyRequest['op'], { account, skip = 0, count = 1 }: Choice = {}): void {
+    this.#rules.push({ action: 'fail', op, account, skip, count });
+  }
+
+  /** The next requests of this operation are not carried out before `release`. */
+  hold(op: AnyRequest['op'], { account, skip = 0, count = 1 }: Choice = {}): void {
+    this.#rules.push({ action: 'hold', op, account, skip, count });
+  }
+
+  /** Lets the held requests go on, also those of a server that has crashed since. Rules that are not used up stay.
+   *  @param outcome `fail`: the held requests fail; those behind them are carried out all the same */
+  release(outcome: 'perform' | 'fail' = 'perform'): void {
+    for (const { proceed } of this.#held.splice(0)) proceed(outcome === 'fail');
+  }
+
+  /** Forgets the rules that are not used up, and lets the held requests go on. */
+  heal(): void {
+    this.#rules = [];
+    this.release();
+  }
+
+  /** The oldest rule that is not used up decides. */
+  async #isFailed(request: AnyRequest, queues: readonly string[]): Promise<boolean> {
+    const rule = this.#rules.find(({ op, account, count }) => {
+      return count > 0 && op === request.op && (account === undefined || queues.includes(account));
+    });
+    if (rule === undefined || (rule.skip -= 1) >= 0) return false;
+    rule.count -= 1;
+    return rule.action === 'fail' || new Promise((proceed) => this.#held.push({ request, proceed }));
+  }
+}
