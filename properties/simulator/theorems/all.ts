@@ -9,12 +9,14 @@ import { boundedDrain, echo, goodbye } from './goodbyes.ts';
 import { integrity } from './integrity.ts';
 import { order } from './order.ts';
 import { authenticity, beliefs, blocking, strangers, toldOnce } from './presence.ts';
-import { discreet, lasting, notHidden, notWoken, woken } from './push.ts';
+import { discreet, notWoken } from './push-restraint.ts';
+import { woken } from './push.ts';
 import { choice, coming, copies, reach } from './reach.ts';
 import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { survival } from './restarts.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
+import { lasting, notHidden } from './sleeping.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
 
 /** The two guarantees first, then by number. At a rest they are judged in this order. */

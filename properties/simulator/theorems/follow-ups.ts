@@ -5,7 +5,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { DISTURBING } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import { describe } from './messages.ts';
-import { isWorthwhile } from './push.ts';
+import { isWorthwhile } from './push-causes.ts';
 
 export const refusals: Theorem = {
   number: 'T3',

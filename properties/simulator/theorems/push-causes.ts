@@ -1,0 +1,37 @@
+/** What the theorems about push share: which messages wake a device, and which of them a notification is about. The
+ *  servers put sender and text into notifications, and each text begins with its message's `id`. @module */
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Device, Login } from '../client/device.ts';
+import type { Notification } from '../client/push-service.ts';
+import type { Message } from '../client/session.ts';
+import { contents } from '../client/stanzas.ts';
+import { DISTURBING } from '../failures.ts';
+import type { Failure } from '../failures.ts';
+import type { World } from '../world.ts';
+import { hasCause } from './sessions.ts';
+
+/** Whether a person would want to be woken for a message. */
+export const isWorthwhile = ({ type, content, target, from, to }: Message): boolean =>
+  contents[content].wakes
+  && (target === 'room' || ((type === 'chat' || type === 'normal') && from.account !== bareOf(to)));
+
+export const loginsOf = ({ logins }: World, { account, name }: Device): Login[] =>
+  logins.filter((login) => login.account === account && login.device === name);
+
+/** Whether no limit and no change of an account decides what becomes of a message for a device. */
+export function isUnrestricted(world: World, { account }: Device, { from, sentAt }: Message): boolean {
+  const { isWithinLimits, isPrompt } = world.conditions;
+  return isWithinLimits && isPrompt && [from.jid, account].every((jid) => !hasCause(world, jid, sentAt));
+}
+
+/** The failure that has touched a message on its way to a device. */
+export function disturbanceOf(world: World, { account }: Device, { from, to, sentAt }: Message): Failure | undefined {
+  return world.failures.during(DISTURBING, [from.jid, to, account], sentAt);
+}
+
+/** Whether a notification is about a message. Calls and invitations have no text to be known by. */
+export function isAbout({ text, sender }: Notification, { id, content, from }: Message): boolean {
+  if (sender === '') return text === (content === 'call' ? 'Incoming call' : 'New message');
+  if (contents[content].xml.includes('<body>')) return text.startsWith(`${id} `);
+  return bareOf(sender) === from.account && text === (content === 'call' ? 'Incoming call' : 'New message');
+}
