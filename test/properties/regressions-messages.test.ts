@@ -96,3 +96,14 @@ test('a message that a dead socket gives back has no fate while it waits for ano
   ];
   expect(await faultOf({ seed: 1 }, { [JULIET_DESK]: { inactive: true } }, acts)).toBeUndefined();
 });
+
+test('a message that a dead socket gives back is set aside for the next session of that name (DESIGN D10)', async () => {
+  const fault = await faultOf({ seed: 1622359657 }, { [JULIET]: { presence: 0 } }, [
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+    { do: 'burst', by: JULIET_DESK, to: JULIET, isFull: true, count: 48, then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'moment' },
+    { do: 'cut', by: JULIET, how: 'silence', step: 0, isAtStore: true, then: 'rest' },
+    { do: 'login', by: JULIET, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

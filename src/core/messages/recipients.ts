@@ -54,7 +54,8 @@ export class Recipients {
   /** Those that have acknowledged it, or don't acknowledge and have it in their socket. */
   #receivers: readonly Resource[] = [];
   #isReported: boolean;
-  #isSetAside = false;
+  /** Those that the copy aside names as having had it; undefined while there is no copy. */
+  #asideBy: readonly Resource[] | undefined;
 
   constructor(kernel: Kernel, routes: readonly Resource[], message: OwedMessage, outcome: Outcome) {
     this.#kernel = kernel;
@@ -89,10 +90,10 @@ export class Recipients {
 
   #trySetAside(): void {
     const { setAside } = this.#outcome;
-    if (setAside === undefined || this.#isSetAside || this.#receivers.length === 0) return;
+    if (setAside === undefined || this.#asideBy !== undefined || this.#receivers.length === 0) return;
     const open = [...this.#open];
-    if (open.every(({ isHeldBack, isDetached }) => isHeldBack || isDetached))
-      this.#isSetAside = setAside(this.#receivers, open);
+    const isDue = open.every(({ isHeldBack, isDetached }) => isHeldBack || isDetached);
+    if (isDue && setAside(this.#receivers, open)) this.#asideBy = this.#receivers;
   }
 
   /** The message has not left the socket of a route after all.
@@ -104,6 +105,8 @@ export class Recipients {
     // A message that nobody has waits again, and its next receipt is its fate.
     this.#isReported = this.#message.isReceived;
     reportReturn(this.#kernel, this.#message, route, !this.#isReported);
+    // The next session under its name would be spared a copy that names it, so there must be another.
+    if (this.#asideBy?.includes(route) === true) this.#asideBy = undefined;
     this.#trySetAside();
     return undefined;
   }
