@@ -97,3 +97,17 @@ test('a WebSocket whose line dies under the answer to its ping is given up in ti
   );
   expect(fault).toBeUndefined();
 });
+
+test('a stop amid the TLS handshake sends no error without a header (RFC 6120 §5.4.3.1)', async () => {
+  const fault = await faultOf({ seed: 1549950192 }, {}, [
+    { do: 'restart', server: 1, signal: 'SIGTERM', step: 3, isAtStore: false, then: 'none' },
+    {
+      do: 'peer',
+      to: JULIET_DESK,
+      stage: 'a server that claims a domain by dialback',
+      ending: 'aborts SASL',
+      then: 'rest',
+    },
+  ]);
+  expect(fault).toBeUndefined();
+});

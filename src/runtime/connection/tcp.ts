@@ -79,7 +79,9 @@ export class TcpConnection extends Connection {
   }
 
   #secured({ socket, security }: Secured): void {
-    if (socket.destroyed) return;
+    // What was sent amid the handshake belongs to the stream before it, and ends the connection (RFC 6120 §5.4.3.1).
+    this.writeAll();
+    if (socket.destroyed || this.isDestroyed) return;
     this.#securing = false;
     this.#socket = socket;
     this.#reader = new StreamReader(this.regime.reader);
