@@ -116,3 +116,35 @@ test('without an archive, a crash may lose what a dead socket has just given bac
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a stop of one server accepts nothing for the clients of the other', async () => {
+  const fault = await faultOf({ seed: 922894948, servers: 2 }, {}, [
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: JULIET_DESK, to: ROMEO_DESK, isFull: true, count: 20, then: 'none' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'moment' },
+    { do: 'restart', server: 1, signal: 'SIGTERM', step: 7, isAtStore: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a client that finds the message of a program in its archive has read it', async () => {
+  const fault = await faultOf({ seed: 684866619 }, {}, [
+    { do: 'announce', to: JULIET_DESK, isFull: true, type: 'chat', content: 'long', sender: 'a user', then: 'rest' },
+    { do: 'request', by: JULIET, to: ROMEO, what: 'read the archive', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, content: 'idle', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a client that was available earlier is one without presence, too', async () => {
+  const fault = await faultOf(
+    { seed: 780622429, config: { 'archive.accounts': false } },
+    { [JULIET]: { presence: 1 } },
+    [
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'moment' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 22, isAtStore: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -46,7 +46,7 @@ export async function openSecurely(stream: ClientStream, attributes: string, xml
   const features = await stream.next();
   if (features.getChild('starttls') === undefined) return features;
   stream.send(`<starttls xmlns="${NS.tls}"/>`);
-  await stream.next();
+  if ((await stream.next()).name !== 'proceed') throw new StreamEnded();
   stream.open(attributes, xmlns);
   return stream.next();
 }

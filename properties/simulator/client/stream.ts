@@ -39,6 +39,8 @@ export class ClientStream {
   readonly #onFault: (fault: string) => void;
   readonly #inbox: Heard[] = [];
   #unread: readonly Element[] | undefined;
+  /** What was read since the last complete element, from the beginning of that read. */
+  #tail: readonly Buffer[] = [];
   #listener: ((heard: Heard) => void) | undefined;
 
   /** @param onFault told when the server sends what is no stream */
@@ -119,6 +121,11 @@ export class ClientStream {
     return (this.#unread ??= decode().flatMap((event) => (event.type === 'element' ? event.element : [])));
   }
 
+  /** Whether a text is among the bytes that the client has yet to make an element of. */
+  isPending(text: string): boolean {
+    return Buffer.concat([...this.#tail, this.#end.input.unread]).includes(text);
+  }
+
   /** The next element.
    *  @throws (rejects) StreamEnded */
   async next(): Promise<Element> {
@@ -146,7 +153,9 @@ export class ClientStream {
   }
 
   #read(bytes: Buffer): void {
-    for (const event of this.#framing.decode(bytes)) {
+    const events = this.#framing.decode(bytes);
+    this.#tail = events.length > 0 ? [bytes] : [...this.#tail, bytes];
+    for (const event of events) {
       if (event.type === 'error') this.#onFault(`the server sends what is no stream: ${event.condition}`);
       else if (event.type === 'header') this.id = event.header.id ?? '';
       else if (event.type === 'reply') {

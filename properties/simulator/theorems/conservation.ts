@@ -52,7 +52,7 @@ function awaiterOf(world: World, { id, from, to, sentAt, acceptedAt }: Message):
 function isInSocket({ sessions }: World, { id }: Message): boolean {
   return sessions.some(({ counts, stream }) => {
     const isPaused = counts === undefined && stream.deafSince !== undefined && stream.state !== 'over';
-    return isPaused && stream.line.initiator.input.unread.includes(`id="${id}"`);
+    return isPaused && stream.isPending(`id="${id}"`);
   });
 }
 
@@ -125,14 +125,15 @@ export const programs: Theorem = {
   name: 'what a program sends arrives',
   statement:
     'A chat message that the embedding program sends to a user, in the name of the server or of another user, is read '
-    + 'by the last login if it is of a kind that is stored, itself or as a carbon. No session reads one twice.',
+    + 'by the last login if it is of a kind that is stored, itself, as a carbon or from the archive. No '
+    + 'session reads one twice.',
   unless: 'the store keeps less than by default, or is flooded; one of the two blocks the other, or is removed',
   excuses: [...LOSSES, 'dead-socket', 'repeated'],
   spec: ['RFC 6121 §8.5', 'DESIGN D7'],
   judge: (world, ledger) => {
     const { blocks, conditions, config, failures } = world;
     const readers = new Map<string, Session[]>();
-    /** The ids of those that a client of the recipient has read as a carbon. */
+    /** The ids of those that a client of the recipient has read as a carbon, or from its archive. */
     const copied = new Set<string | undefined>();
     return {
       submitted({ id, from, to, type, content, sentAt }) {
@@ -155,7 +156,8 @@ export const programs: Theorem = {
       },
       heard(session, heard) {
         const copy = readers.size === 0 || typeof heard === 'string' ? undefined : messageIn(heard, session.account);
-        if (copy?.how === 'received') copied.add(copy.message.attrs.id);
+        const isOwn = bareOf(copy?.message.attrs.to ?? '') === session.account;
+        if (isOwn && (copy?.how === 'received' || copy?.how === 'archive')) copied.add(copy.message.attrs.id);
         const message = world.submittedIn(session, heard);
         const own = readers.get(message?.id ?? '');
         if (message === undefined || own === undefined) return;

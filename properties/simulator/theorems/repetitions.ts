@@ -35,9 +35,17 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
 }
 
 /** A copy that was set aside and the original from a dead socket are known as one only by their archive id. */
-const mayBeAsideUnarchived = (world: World, message: Message): boolean =>
-  !isArchived(world, message)
-  && world.sessions.some(({ account, wasEverAvailable }) => account === bareOf(message.to) && !wasEverAvailable);
+function mayBeAsideUnarchived(world: World, message: Message): boolean {
+  const { failures, sessions } = world;
+  if (isArchived(world, message)) return false;
+  const since = failures.rests.findLast((rest) => rest <= message.sentAt) ?? 0;
+  const until = failures.settledAfter(partiesOf(message), message.sentAt);
+  return sessions.some((session) => {
+    const { account, begunAt, availableSince = Infinity } = session;
+    const isWithoutPresence = availableSince >= since || world.refusalOf(session) !== undefined;
+    return account === bareOf(message.to) && begunAt < until && isWithoutPresence;
+  });
+}
 
 /** The dead socket that has given back such a message: its copy aside stays, whatever becomes of the original. */
 export function returnBesideCopyOf(world: World, message: Message): Failure | undefined {
