@@ -71,8 +71,10 @@ export function removeAccount(people: People, user: User): void {
     endItem(people, user, other.jid, true);
     other.items.set(user.jid, { ...noItem, isListed: other.own(user.jid).isListed });
   }
-  for (const session of people.sessions.values())
+  for (const session of people.sessions.values()) {
     for (const to of session.told) if (bareOf(to) === user.jid) endDirected(people, session, to);
+    for (const to of session.withdrawn) if (bareOf(to) === user.jid) session.withdrawn.delete(to);
+  }
   user.blocked.clear();
   user.hasLeft = false;
 }

@@ -1,6 +1,7 @@
 /** Written-out histories in which the server has differed from the model of presence. @module */
 import { describe, expect, test } from 'vitest';
 import type { Act, AnyDeed, Deed } from '../../properties/arbitrary/history.ts';
+import { PRESENCE_LISTS } from '../../properties/arbitrary/presence-histories.ts';
 import { homesApart } from '../../properties/cluster/apart.ts';
 import { exactPresence } from '../../properties/presence-model.property.ts';
 import { judge } from '../../properties/theorem.ts';
@@ -65,6 +66,20 @@ describe.each([
       romeo(connect),
       romeo(available),
       request,
+    );
+    expect(fault).toBeUndefined();
+  });
+
+  test('a withdrawal that a list has kept past the subscription does not hold for the successor of an account', () => {
+    const fault = faultOf(
+      juliet({ do: 'share', members: [JULIET, ROMEO] }),
+      romeo(available),
+      romeo({ do: 'directed', to: JULIET, isAvailable: false }),
+      romeo({ do: 'list', list: PRESENCE_LISTS.out }),
+      juliet({ do: 'renew' }),
+      romeo({ do: 'list', list: PRESENCE_LISTS.none }),
+      juliet(connect),
+      juliet(available),
     );
     expect(fault).toBeUndefined();
   });
