@@ -16,6 +16,13 @@ export interface Incident {
   readonly isPending: () => boolean;
 }
 
+/** The keys of the configuration whose limits can refuse a login, end a session that is detached, or do any harm. */
+const limitsOn = {
+  login: /resourceLimit|maxConnections|[uU]nauthenticated|slowLogin/,
+  resumption: /^resumption\.(sessions|\w+Bytes)|(resource|request)Limit|maxQueued|[uU]nauthenticated|(Second|burstMs)$/,
+  anything: /^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/,
+};
+
 export class Conditions {
   /** The time of the last rest. */
   restedAt = -1;
@@ -27,8 +34,8 @@ export class Conditions {
   readonly approvals = new Set<string>();
   /** The operator has put people into shared groups, which are in no stored roster. */
   hasGroups = false;
-  /** Somebody has sent more than the default limits take. */
-  isFlooded = false;
+  /** The sender and the recipient of a flood, which is more than the default limits take. */
+  readonly flooded = new Set<string>();
   /** Somebody has said more in a room than is kept for a sleeping device. */
   hasChatter = false;
   /** The accounts of which a client has asked for push notifications, to any service. */
@@ -49,6 +56,10 @@ export class Conditions {
     this.#changedKeys = changedKeys;
   }
 
+  get isFlooded(): boolean {
+    return this.flooded.size > 0;
+  }
+
   /** Whether the configuration lets links come up, and carry all that a history without a flood sends. */
   get areLinksSound(): boolean {
     return !this.#hasChanged(/^s2s\.(enabled|dialback|queueLimit|linkLimit|unack)|^limits\.(maxQueued|.*OfServers)/);
@@ -56,7 +67,12 @@ export class Conditions {
 
   /** Whether no limit that ends a session or refuses a message can be reached: none is lowered, and nobody floods. */
   get isWithinLimits(): boolean {
-    return !this.isFlooded && !this.#hasChanged(/^(limits|accounts|resumption|offline)\.(?!acrossRestarts)|TimeoutMs$/);
+    return !this.isFlooded && !this.#hasChanged(limitsOn.anything);
+  }
+
+  /** Whether an account can reach a limit of some kind: one is lowered, or the account has a part in a flood. */
+  mayReachLimit(kind: keyof typeof limitsOn, account: string): boolean {
+    return this.flooded.has(account) || this.#hasChanged(limitsOn[kind]);
   }
 
   /** Whether the server reads what a client sends at once. */

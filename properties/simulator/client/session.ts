@@ -80,6 +80,8 @@ export class Session {
   /** By room, when it last asked to enter while it was not inside; and each occupant JID that it has asked for. */
   readonly enteredAt = new Map<string, number>();
   readonly nicks = new Set<string>();
+  /** By room, when it last asked to enter or to leave. */
+  readonly askedAt = new Map<string, number>();
   /** Requests by their `id`, and how often each was answered. */
   readonly requests = new Map<string, { readonly to: string | undefined; readonly sentAt: number; answers: number }>();
   readonly #listener: SessionListener;

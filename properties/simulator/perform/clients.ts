@@ -57,6 +57,7 @@ export function messageOf(
 export function enter(session: Session, room: string, nick: string): void {
   if (!session.view.rooms.has(room) && !session.rooms.has(room))
     session.enteredAt.set(room, session.stream.line.loop.now);
+  session.askedAt.set(room, session.stream.line.loop.now);
   session.rooms.add(room);
   session.nicks.add(`${room}/${nick}`);
   session.send(`<presence to="${room}/${nick}"><x xmlns="${NS.muc}"><history maxstanzas="0"/></x></presence>`);
@@ -85,7 +86,7 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
   },
   flood: (world, act, id) => {
     if (world.conditions.isFlooded) return;
-    world.conditions.isFlooded = true;
+    world.conditions.flooded.add(deviceOf(world, act.by).account).add(otherOf(world, act).account);
     burst(world, { ...act, count: act.content === 'long' ? 760 : 1_050 }, id);
     // A link takes less than a flood, and whatever else needs it meanwhile may find it full.
     const { failures, loop } = world;
@@ -172,6 +173,7 @@ export const byClients: Performers<Exclude<Kind, keyof typeof injected | keyof t
     change(world, by, (session) => {
       const jid = roomOf(world, room);
       session.rooms.delete(jid);
+      session.askedAt.set(jid, world.loop.now);
       const nick = session.view.rooms.get(jid)?.nick ?? nickOf(deviceOf(world, by));
       session.send(`<presence to="${jid}/${nick}" type="unavailable"/>`);
     }),

@@ -86,7 +86,7 @@ export const privateCopies: Theorem = {
           return how === 'live' && isSettled && read.attrs.to === session.jid && !read.getChild('delay', NS.delay);
         });
         if (one === undefined || other?.session.account !== one.session.account) continue;
-        if (failures.find(DISTURBING, [from.jid, to, one.session.jid], sentAt)) continue;
+        if (failures.during(DISTURBING, [from.jid, to, one.session.jid], sentAt)) continue;
         ledger.check(one.archiveId !== other.archiveId && `${describe(message)} is archived for each of two clients`);
       }
     },

@@ -99,11 +99,12 @@ export const setAside: Theorem = {
     rested(phase) {
       const { conditions, config, failures } = world;
       if (phase !== 'last login' || config.offline.limit < 1_000 || config.offline.asideDays < 30) return;
-      for (const message of conditions.isFlooded ? [] : [...world.messages.values()].filter(isDurable)) {
+      for (const message of [...world.messages.values()].filter(isDurable)) {
         const { id, to, from, sentAt } = message;
         const readings = readingsOf(world, message);
         const [first] = readings;
         if (to !== bareOf(to) || from.account === to || first === undefined || first.session.wasEverAvailable) continue;
+        if (conditions.flooded.has(to)) continue;
         const isRead = world.sessions.some(
           ({ jid, wasEverAvailable }) => wasEverAvailable && readings.some(({ session }) => session.jid === jid),
         );
@@ -132,22 +133,23 @@ export const programs: Theorem = {
   spec: ['RFC 6121 §8.5', 'DESIGN D7'],
   judge: (world, ledger) => {
     const { blocks, conditions, config, failures } = world;
-    const readers = new Map<string, Session[]>();
+    /** By `id`, the sessions that have read a message, and when each last did. */
+    const readers = new Map<string, Map<Session, number>>();
     /** The ids of those that a client of the recipient has read as a carbon, or from its archive. */
     const copied = new Set<string | undefined>();
     return {
       submitted({ id, from, to, type, content, sentAt }) {
-        const own: Session[] = [];
+        const own = new Map<Session, number>();
         readers.set(id, own);
         if (type !== 'chat' || !contents[content].isStored) return;
         ledger.owe({
           parties: [to],
           fault: () =>
-            own.length === 0 && !copied.has(id) && `message ${id} (${content}) of a program to ${to} is not read`,
+            own.size === 0 && !copied.has(id) && `message ${id} (${content}) of a program to ${to} is not read`,
           isDue: () => false,
           isWaived: () =>
             config.offline.limit < 1_000
-            || conditions.isFlooded
+            || conditions.flooded.has(bareOf(to))
             || blocks.mayPart(from, bareOf(to), sentAt)
             || [from, to].some((jid) => conditions.happened(['removal'], jid, sentAt)),
           excuse: () =>
@@ -161,10 +163,12 @@ export const programs: Theorem = {
         const message = world.submittedIn(session, heard);
         const own = readers.get(message?.id ?? '');
         if (message === undefined || own === undefined) return;
-        ledger.check(own.includes(session) && `${session.name} reads message ${message.id} of a program twice`, () =>
-          citing('repeated', failures.find([...LOSSY, 'connection'], [session.jid], message.sentAt)),
-        );
-        own.push(session);
+        const readAt = own.get(session);
+        ledger.check(readAt !== undefined && `${session.name} reads message ${message.id} of a program twice`, () => {
+          const until = failures.settledAfter([session.jid], readAt ?? 0);
+          return citing('repeated', failures.find([...LOSSY, 'connection'], [session.jid], message.sentAt, until));
+        });
+        own.set(session, world.loop.now);
       },
     };
   },

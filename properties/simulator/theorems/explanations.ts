@@ -39,17 +39,21 @@ function endsOf(world: World, message: Message): Fate[] {
 function doubtOf(world: World, message: Message): Failure | undefined {
   const { failures } = world;
   const { from, to, sentAt, acceptedAt = sentAt } = message;
-  // A client that can't resume sends again what it doesn't know to have been handled.
-  if (from.begunAt > sentAt) return failures.find([...RESTARTS, 'connection'], [from.jid], sentAt);
   const parties = partiesOf(message);
   const until = failures.settledAfter(parties, acceptedAt);
   const refusal = failures.find(['store'], parties, sentAt, until);
   return (
     failures.find(['crash'], parties, sentAt, until)
     ?? resendingOf(world, parties, sentAt, acceptedAt)
-    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from))
+    ?? (refusal && failures.find(RESTARTS, [refusal.at], refusal.from) && refusal)
     ?? (siteOf(to) === siteOf(from.jid) ? undefined : failures.find(RESTARTS, parties, sentAt, until))
   );
+}
+
+/** The failure after which a client that can't resume has sent again what it didn't know to have been handled. */
+function resentAfter({ failures }: World, { from, sentAt }: Message): Failure | undefined {
+  if (from.begunAt <= sentAt) return undefined;
+  return failures.find([...RESTARTS, 'connection'], [from.jid], sentAt, from.begunAt + 1);
 }
 
 /** Whether the history has given cause for a reason. */
@@ -89,7 +93,8 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
     case 'offline-store-full':
       return (
         reason.limit === config.offline.limit
-        && (world.messages.size >= reason.limit || doubtOf(world, message) !== undefined)
+        && (world.messages.size >= reason.limit
+          || (resentAfter(world, message) ?? doubtOf(world, message)) !== undefined)
       );
     case 'store-failed':
     case 'processing-failed':
@@ -170,9 +175,8 @@ export const explanations: Theorem = {
         const since = isMissing ? waitedAt.get(message) : undefined;
         const crash = since === undefined ? undefined : world.failures.find(['crash'], partiesOf(message), since);
         const doubt = crash ?? doubtOf(world, message);
-        return isMissing && doubt?.kind !== 'connection'
-          ? lostIn(doubt)
-          : citing('repeated', doubt ?? (isMissing ? undefined : returnBesideCopyOf(world, message)));
+        if (isMissing) return lostIn(doubt);
+        return citing('repeated', resentAfter(world, message) ?? doubt ?? returnBesideCopyOf(world, message));
       });
     return {
       sent: (message) => void open.add(message),

@@ -23,7 +23,7 @@ export const refusals: Theorem = {
       const { to, sentAt = 0 } = session.requests.get(id) ?? {};
       if (to === undefined || (type !== 'result' && type !== 'error') || !world.conditions.isWithinLimits) return;
       const account = bareOf(to);
-      if (world.failures.find(DISTURBING, [session.jid, to], sentAt)) return;
+      if (world.failures.during(DISTURBING, [session.jid, to], sentAt)) return;
       if (world.blocks.mayPart(session.account, account, sentAt)) return;
       const isUnknown = (): boolean =>
         to !== account

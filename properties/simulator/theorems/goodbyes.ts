@@ -19,12 +19,12 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
 /** Why a connection whose client keeps reading has ended before its goodbyes. */
 function excuseOfBreak(
   { conditions, config, failures, loop }: World,
-  { name, jid, stream }: Session,
+  { account, name, jid, stream }: Session,
 ): Excuse | undefined {
   // A rest waits for a slow reader, so the server began to end this stream after the last one.
-  const { restedAt, isFlooded } = conditions;
+  const { restedAt, flooded } = conditions;
   const { wasSlow, releasedAt = loop.now } = stream;
-  if (wasSlow && (isFlooded || releasedAt - restedAt >= lingerOf(config.limits)))
+  if (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits)))
     return citing('slow-reader', { kind: 'connection', at: name, from: restedAt, until: releasedAt });
   return citing('in-memory', failures.find(['crash'], [jid], stream.openedAt, releasedAt + 1));
 }

@@ -51,7 +51,7 @@ function misdatingOf(world: World, message: Message, { message: read, session, h
   const isLate = failures.rests.some((rest) => rest > acceptedAt && rest < session.begunAt);
   const isHeldUp = (): boolean =>
     !world.conditions.isWithinLimits
-    || failures.find([...DISTURBING, 'connection'], partiesOf(message), sentAt) !== undefined;
+    || failures.during([...DISTURBING, 'connection'], partiesOf(message), sentAt) !== undefined;
   return isLate && !isHeldUp() && 'from the store without its time';
 }
 

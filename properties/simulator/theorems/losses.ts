@@ -92,7 +92,7 @@ function excuseOfError(world: World, message: Message, madeBy: string, madeAt: n
   if (cut && madeBy !== siteOf(from.jid)) return citing('link-down', cut);
   const goneAt = world.readUntil.get(from) ?? from.begunAt;
   if (goneAt >= until) return undefined;
-  const isFull = config.offline.limit < 1_000 || conditions.isFlooded;
+  const isFull = config.offline.limit < 1_000 || conditions.flooded.has(from.account);
   if (isArchived(world, message) && !isFull) return lostIn(failures.find(['store'], [from.jid], madeAt, until));
   return citing('error-not-kept', { kind: 'connection', at: from.name, from: goneAt, until: Infinity });
 }

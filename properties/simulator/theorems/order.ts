@@ -10,7 +10,7 @@ import type { Excuse } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
-import { partiesOf } from './messages.ts';
+import { partiesOf, readingsOf } from './messages.ts';
 
 /** The refusal of the store during which a reader got the last of the messages that have overtaken a stored one. A
  *  server that can't read its store goes on delivering. */
@@ -24,14 +24,15 @@ function refusalAtOvertaking(world: World, message: Message, reader: Session): F
   return undefined;
 }
 
-/** Why a message that says since when it has waited comes after a later one: another session was to have it, a server
- *  has had to recover it, or the store could not be read. */
+/** Why a message that says since when it has waited comes after a later one: another session has had it or has left it,
+ *  a server has had to recover it, or the store could not be read. */
 function excuseOfDelay(world: World, message: Message, reader: Session): Excuse | undefined {
   const { failures, loop } = world;
   const { sentAt } = message;
+  const readers = readingsOf(world, message).map(({ session }) => session);
   const other = world.sessions.find((each) => {
-    const isOther = each !== reader && each.account === reader.account;
-    return isOther && (each.stream.releasedAt ?? Infinity) >= sentAt;
+    const hasLeft = !world.connected.includes(each) && (each.stream.releasedAt ?? loop.now) >= sentAt;
+    return each !== reader && each.account === reader.account && (hasLeft || readers.includes(each));
   });
   const elsewhere =
     other

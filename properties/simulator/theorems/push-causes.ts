@@ -20,8 +20,9 @@ export const loginsOf = ({ logins }: World, { account, name }: Device): Login[] 
 
 /** Whether no limit and no change of an account decides what becomes of a message for a device. */
 export function isUnrestricted(world: World, { account }: Device, { from, sentAt }: Message): boolean {
-  const { isWithinLimits, isPrompt } = world.conditions;
-  return isWithinLimits && isPrompt && [from.jid, account].every((jid) => !hasCause(world, jid, sentAt));
+  return [from.account, account].every(
+    (each) => !world.conditions.mayReachLimit('anything', each) && !hasCause(world, each, sentAt),
+  );
 }
 
 /** The failure that has touched a message on its way to a device. */

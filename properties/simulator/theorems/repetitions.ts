@@ -34,12 +34,16 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
   return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
 }
 
+/** The rest by which a message has reached a client or the store. */
+const arrivalOf = ({ failures }: World, message: Message): number =>
+  failures.settledAfter(partiesOf(message), message.acceptedAt ?? message.sentAt);
+
 /** A copy that was set aside and the original from a dead socket are known as one only by their archive id. */
 function mayBeAsideUnarchived(world: World, message: Message): boolean {
   const { failures, sessions } = world;
   if (isArchived(world, message)) return false;
   const since = failures.rests.findLast((rest) => rest <= message.sentAt) ?? 0;
-  const until = failures.settledAfter(partiesOf(message), message.sentAt);
+  const until = arrivalOf(world, message);
   return sessions.some((session) => {
     const { account, begunAt, availableSince = Infinity } = session;
     const isWithoutPresence = availableSince >= since || world.refusalOf(session) !== undefined;
@@ -52,7 +56,7 @@ export function returnBesideCopyOf(world: World, message: Message): Failure | un
   const reports = world.reports.byId.get(message.id) ?? [];
   const isReturned = reports.some((each) => 'event' in each && each.event.code === 'returned');
   if (!isReturned || !mayBeAsideUnarchived(world, message)) return undefined;
-  return world.failures.find(['connection'], [message.to], message.sentAt);
+  return world.failures.find(['connection'], [message.to], message.sentAt, arrivalOf(world, message));
 }
 
 /** The rest by which a client that reads has told its server that it has a message. */

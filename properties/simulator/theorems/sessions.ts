@@ -10,6 +10,9 @@ import { RESTARTS } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 
+/** The stream errors with which a limit ends a stream (RFC 6120 §4.9.3). */
+const LIMIT_ERRORS = new Set<string | undefined>(['connection-timeout', 'policy-violation', 'resource-constraint']);
+
 /** Whether the operator or the user has given the server a reason to end a session. */
 export const hasCause = ({ conditions }: World, jid: string, since: number): boolean =>
   conditions.happened(['password', 'removal'], jid, since) !== undefined;
@@ -30,13 +33,19 @@ export const resumption: Theorem = {
   statement:
     'A client that asks for its session in time gets it, with `resumption.acrossRestarts` also after a stop, and the '
     + 'server’s counts of stanzas are right. The server announces the time for which it keeps the session.',
-  unless: 'a new password, a removal or a closing tag has ended it; a login was cut off; limits are lowered or flooded',
+  unless:
+    'a new password, a removal or a closing tag has ended it; a login was cut off; a limit on sessions, queues '
+    + 'or rates is lowered; the account has a part in a flood',
   excuses: ['in-memory', 'store-refused'],
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, ledger) => ({
     loggedIn({ resuming }, session) {
-      if (resuming === undefined || session === undefined || !world.conditions.isWithinLimits) return;
-      if (world.conditions.isInDoubt(resuming.account)) return;
+      if (resuming === undefined || session === undefined) return;
+      if (
+        world.conditions.isInDoubt(resuming.account)
+        || world.conditions.mayReachLimit('resumption', resuming.account)
+      )
+        return;
       const { jid, name, stream } = resuming;
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
       const isInTime = awayMs < world.resumptionMs - bounds.timerSlackMs.value;
@@ -62,19 +71,23 @@ export const continuity: Theorem = {
     'A login succeeds, and a client that reads and answers stays connected. A second login with the same resource, a '
     + 'new password from the operator and a removal end the sessions that they concern. A wrong password and a '
     + 'malformed request to bind begin no session.',
-  unless: 'limits are lowered or flooded',
+  unless:
+    'a limit is lowered, or the account has a part in a flood: a login may then be refused, and a stream may end '
+    + 'with the error of a limit',
   excuses: ['in-memory', 'store-refused'],
   spec: ['RFC 6120 §4.9.3', 'RFC 6120 §7.7.2.2', 'XEP-0077 §3.2', 'DESIGN D1'],
   judge: (world, ledger) => ({
     loggedIn({ account, begunAt, stream }, session) {
-      if (stream.wasDeaf || !world.conditions.isWithinLimits || hasCause(world, account, begunAt)) return;
+      if (stream.wasDeaf || world.conditions.mayReachLimit('login', account) || hasCause(world, account, begunAt))
+        return;
       ledger.check(session === undefined && `${account} can't log in`, () =>
         lostIn(world.failures.find([...RESTARTS, 'store'], [account], begunAt)),
       );
     },
     heard(session, heard) {
-      const { jid, name, streams, stream } = session;
-      if (heard !== 'closing tag' || stream.closedAt !== undefined || !world.conditions.isWithinLimits) return;
+      const { account, jid, name, streams, stream } = session;
+      if (heard !== 'closing tag' || stream.closedAt !== undefined) return;
+      if (LIMIT_ERRORS.has(stream.error) && world.conditions.mayReachLimit('anything', account)) return;
       const isStopped = world.failures.find(['stop'], [jid], stream.openedAt) !== undefined;
       const isCaused = isStopped || hasCause(world, jid, stream.openedAt) || stream.error === 'conflict';
       if (streams.some(({ wasDeaf }) => wasDeaf)) return;

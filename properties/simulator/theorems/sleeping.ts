@@ -97,7 +97,7 @@ export const notHidden: Theorem = {
         for (const message of conditions.isWithinLimits ? open : []) {
           const { id, from, to, sentAt, acceptedAt = Infinity } = message;
           const until = reports.endedAt.get(id) ?? loop.now;
-          const isDisturbed = failures.find([...DISTURBING, 'clock'], [from.jid, to], 0, until) !== undefined;
+          const isDisturbed = failures.find([...DISTURBING, 'clock'], [from.jid, to], sentAt, until) !== undefined;
           if (reports.endedAt.has(id) || isDisturbed) open.delete(message);
           const arrivedAt = failures.rests.find((rest) => rest > acceptedAt) ?? Infinity;
           const since = isDisturbed || until <= arrivedAt ? undefined : absenceOf(world, bareOf(to), until);

@@ -3,6 +3,7 @@ import type { Session } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
+import type { Failure } from '../failures.ts';
 import type { World } from '../world.ts';
 
 /** What {@link excuseOfVisit} can say. */
@@ -18,9 +19,12 @@ export function excuseOfVisit(world: World, session: Session, room: string): Exc
   );
   const since = visitor?.enteredAt.get(room) ?? session.begunAt;
   const isRemote = siteOf(room) !== siteOf(session.jid);
+  // A visit needs the store where it begins, changes or ends.
+  const askedAt = visitor?.askedAt.get(room) ?? since;
+  const refusalAt = (at: number): Failure | undefined => failures.during(['store'], parties, at);
   return (
     citing('link-down', failures.find(['limits'], parties, since))
     ?? citing('stale-room', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
-    ?? citing('store-refused', failures.find(['store'], parties, since))
+    ?? citing('store-refused', refusalAt(since) ?? refusalAt(askedAt) ?? world.refusalOf(session))
   );
 }
