@@ -19,12 +19,15 @@ function judgesOf(): (session: Session) => GoodbyeJudge {
 /** Why a connection whose client keeps reading has ended before its goodbyes. */
 function excuseOfBreak(
   { conditions, config, failures, loop }: World,
-  { account, name, jid, stream }: Session,
+  { account, name, jid, stream, streams }: Session,
 ): Excuse | undefined {
   // A rest waits for a slow reader, so the server began to end this stream after the last one.
   const { restedAt, flooded } = conditions;
-  const { wasSlow, releasedAt = loop.now } = stream;
-  if (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits)))
+  const { wasSlow, bytesRead, releasedAt = loop.now } = stream;
+  // A resumption sends all that is unacknowledged in one step, and no client is fast enough for that.
+  const isOverrun =
+    streams.length > 1 && stream.openedAt >= restedAt && bytesRead > (config.limits.maxQueuedBytes ?? 0);
+  if (isOverrun || (wasSlow && (flooded.has(account) || releasedAt - restedAt >= lingerOf(config.limits))))
     return citing('slow-reader', { kind: 'connection', at: name, from: restedAt, until: releasedAt });
   return citing('in-memory', failures.find(['crash'], [jid], stream.openedAt, releasedAt + 1));
 }
