@@ -21,6 +21,8 @@ export interface Notification {
 
 export class PushService {
   readonly domain: string;
+  /** Told each request. Gives the `<error/>` that refuses it, or undefined to accept it. */
+  onRequest: ((request: Element) => string | undefined) | undefined;
   #stream: ClientStream | undefined;
   #readySince = Infinity;
   readonly #notified: (notification: Notification) => void;
@@ -52,10 +54,18 @@ export class PushService {
     );
   }
 
+  /** Sends a stanza of its own. */
+  send(stanza: string): void {
+    this.#stream?.send(stanza);
+  }
+
   #hear(stream: ClientStream, heard: Heard): void {
     if (typeof heard === 'string' || heard.name !== 'iq') return;
     const { id, from, to } = heard.attrs;
-    stream.send(`<iq type="result" id="${id}" from="${to}" to="${from}"/>`);
+    const addressed = `id="${id}" from="${to}" to="${from}"`;
+    const error = this.onRequest?.(heard);
+    if (error !== undefined) return stream.send(`<iq type="error" ${addressed}>${error}</iq>`);
+    stream.send(`<iq type="result" ${addressed}/>`);
     const publish = heard.getChild('pubsub', NS.pubsub)?.getChild('publish');
     const form = publish?.getChild('item')?.getChild('notification', NS.push)?.getChild('x');
     if (form === undefined) return;
