@@ -9,6 +9,8 @@ import { accountsOf } from '../world/contents.ts';
 export interface Choice {
   /** Those of this account or owner; of anybody if it is not given. */
   readonly account?: string;
+  /** Only those for which this is true. */
+  readonly where?: (request: AnyRequest) => boolean;
   /** How many pass first; none by default. */
   readonly skip?: number;
   /** How many are meant; one by default. */
@@ -19,6 +21,7 @@ interface Rule {
   readonly action: 'fail' | 'hold';
   readonly op: AnyRequest['op'];
   readonly account: string | undefined;
+  readonly where: Choice['where'];
   skip: number;
   count: number;
 }
@@ -66,13 +69,13 @@ export class StoreFaults {
   }
 
   /** The next requests of this operation fail, and nothing of them is kept. */
-  fail(op: AnyRequest['op'], { account, skip = 0, count = 1 }: Choice = {}): void {
-    this.#rules.push({ action: 'fail', op, account, skip, count });
+  fail(op: AnyRequest['op'], { account, where, skip = 0, count = 1 }: Choice = {}): void {
+    this.#rules.push({ action: 'fail', op, account, where, skip, count });
   }
 
   /** The next requests of this operation are not carried out before `release`. */
-  hold(op: AnyRequest['op'], { account, skip = 0, count = 1 }: Choice = {}): void {
-    this.#rules.push({ action: 'hold', op, account, skip, count });
+  hold(op: AnyRequest['op'], { account, where, skip = 0, count = 1 }: Choice = {}): void {
+    this.#rules.push({ action: 'hold', op, account, where, skip, count });
   }
 
   /** Lets the held requests go on, also those of a server that has crashed since. Rules that are not used up stay.
@@ -89,8 +92,9 @@ export class StoreFaults {
 
   /** The oldest rule that is not used up decides. */
   async #isFailed(request: AnyRequest, queues: readonly string[]): Promise<boolean> {
-    const rule = this.#rules.find(({ op, account, count }) => {
-      return count > 0 && op === request.op && (account === undefined || queues.includes(account));
+    const rule = this.#rules.find(({ op, account, where, count }) => {
+      const isOfAccount = account === undefined || queues.includes(account);
+      return count > 0 && op === request.op && isOfAccount && where?.(request) !== false;
     });
     if (rule === undefined || (rule.skip -= 1) >= 0) return false;
     rule.count -= 1;
