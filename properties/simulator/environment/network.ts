@@ -22,6 +22,8 @@ const SETUP_MS = 2_000;
 export class Network {
   /** By domain, the servers of another make, and who has written to each. No failure hits their connections. */
   readonly foreign = new Map<string, { readonly server: ForeignServer; readonly asker: Session }>();
+  /** By domain, what a model does with each attempt to connect there. */
+  readonly scripted = new Map<string, Connect>();
   readonly #loop: EventLoop;
   readonly #random: Random;
   readonly #settings: Settings;
@@ -50,6 +52,8 @@ export class Network {
   /** How the server of a domain connects to others. */
   connectorOf(domain: string): Connect {
     return (request, signal) => {
+      const scripted = this.scripted.get(request.domain);
+      if (scripted !== undefined) return scripted(request, signal);
       const { server } = this.#siteOf(domain) as Site;
       return new Promise((resolve) => {
         const isWanted = (): boolean => !signal.aborted && server.state !== 'ended';
