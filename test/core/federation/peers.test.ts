@@ -153,6 +153,17 @@ describe('peer: who it is (XEP-0178, XEP-0220)', () => {
     expect(rogue.say(toJuliet('romeo@mantua.test')).fault).toBe('not-authorized');
   });
 
+  test('who claims a domain is not believed about its own key (XEP-0220 §2.1.2)', async () => {
+    const link = await opened();
+    const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"')).say('<db:result from="mantua.test" to="verona.test">bogus</db:result>');
+    await world.settle();
+    const { id } = parse(link.heard.find((text) => text.startsWith('<db:verify')) ?? '<none/>').attrs;
+    expect(rogue.all).toContain(`id="${id}"`);
+    rogue.say(`<db:verify from="mantua.test" to="verona.test" id="${id}" type="valid"/>`);
+    expect(rogue.all).not.toContain('type="valid"');
+    expect(rogue.say(toJuliet('romeo@mantua.test')).fault).toBe('not-authorized');
+  });
+
   test('a verdict that nobody asked for means nothing', () => {
     const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"')).say('<db:verify from="mantua.test" to="verona.test" id="x" type="valid"/>');
     expect(rogue.fault).toBeUndefined();

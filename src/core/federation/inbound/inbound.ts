@@ -187,7 +187,7 @@ export class Inbound implements PeerStream, Resumable {
 
   #negotiate(element: Element): void {
     const { name, attrs: { xmlns } } = element;
-    if (isVerdict(element)) return this.#host.receiveVerdict(pairOf(element), element);
+    if (isVerdict(element)) return this.#receiveVerdict(element);
     if (this.#isOver) return; // Nothing can be said to it after the closing tag (RFC 6120 §4.4).
     if (xmlns === NS.streams && name === 'error') {
       this.#management.retire();
@@ -199,6 +199,13 @@ export class Inbound implements PeerStream, Resumable {
     }
     const event = this.#stream.read(element);
     if (event !== undefined) this.#advance(event);
+  }
+
+  /** Only a peer that has proved a domain speaks for its keys, or a claimant could confirm its own
+   *  (XEP-0220 §2.1.2). */
+  #receiveVerdict(verdict: Element): void {
+    const pair = pairOf(verdict);
+    if (this.#stream.proofs.maySpeak(pair)) this.#host.receiveVerdict(pair, verdict);
   }
 
   /** RFC 6120 §8.1.1.2, §8.1.2.2: a stanza from another server has both addresses, and a `from` of a domain that the
