@@ -360,6 +360,32 @@ describe('a server that acknowledges, and resumes nothing', () => {
     expect(accept().read.at(-1)).toContain('id="a"');
   });
 
+  test.each(['resumed', 'failed'])(
+    'one that says <%s/> before it is asked is sent nothing, and its count is not believed (XEP-0198 §5)',
+    async (name) => {
+      juliet.send(message('romeo@mantua.test', 'a') + message('romeo@mantua.test', 'b'));
+      await world.settle();
+      world.lose(accept(`<enabled xmlns="${sm}" id="s" resume="true"/>`).stream);
+      const read: string[] = [];
+      const wire = { write: (text: string) => void read.push(text), startTls: () => {}, disconnect: () => {} };
+      const stream = world.join(wire, { ...secure, secure: false }, 'server', asked.shift());
+      world.hear(stream, `${header}<${name} xmlns="${sm}" previd="s" h="1"/>`);
+      await world.settle();
+      expect(read.slice(1)).toEqual(['</stream:stream>']);
+      expect(await heard(juliet)).toEqual(['a', 'b'].map((id) => `message error remote-server-timeout ${id}`));
+    },
+  );
+
+  test('one that takes its agreement back: the stream ends, and the message goes out once more (XEP-0198 §3)', async () => {
+    juliet.send(message('romeo@mantua.test', 'a'));
+    await world.settle();
+    const link = accept();
+    link.says(`<failed xmlns="${sm}"/>`);
+    expect(link.read.at(-1)).toBe('</stream:stream>');
+    world.lose(link.stream);
+    expect(accept().read.at(-1)).toContain('id="a"');
+  });
+
   test('one that refuses to acknowledge, or closes in order without a word: what was sent counts as arrived (RFC 6120 §4.4)', async () => {
     for (const answer of [
       `<failed xmlns="${sm}"><service-unavailable xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`,

@@ -19,6 +19,8 @@ export class LinkManagement {
   /** The stream's acknowledgements; absent without stream management. */
   counts: Acknowledgements | undefined;
   #isOffered = false;
+  /** `<enable/>` or `<resume/>` is sent, and not answered yet. */
+  #isAsking = false;
 
   /** @param lost the counts of the stream before, if that may be resumed */
   constructor(kernel: Kernel, stream: CountedStream, lost?: Acknowledgements) {
@@ -49,7 +51,7 @@ export class LinkManagement {
     const lost = this.#lost;
     if (lost === undefined) return this.#enable();
     lost.whenHandled(() =>
-      this.#stream.say(
+      this.#ask(
         serialize(
           new Element('resume', { xmlns: NS.streamManagement, previd: lost.id ?? '', h: String(lost.handled) }),
         ),
@@ -58,8 +60,13 @@ export class LinkManagement {
   }
 
   #enable(): void {
-    this.#stream.say(`<enable xmlns="${NS.streamManagement}" resume="true"/>`);
+    this.#ask(`<enable xmlns="${NS.streamManagement}" resume="true"/>`);
     this.counts = new Acknowledgements(this.#kernel, this.#stream);
+  }
+
+  #ask(xml: string): void {
+    this.#isAsking = true;
+    this.#stream.say(xml);
   }
 
   /** The stream that was lost is not resumed: what was on its way goes back to the link.
@@ -80,13 +87,20 @@ export class LinkManagement {
     return undefined;
   }
 
-  /** Reads the other server's answers.
+  /** Reads the other server's answers. One that was not asked for ends the stream: before TLS and the proof, anybody
+   *  could have sent it, to be given the unacknowledged stanzas or to have them forgotten.
    *  @returns what they mean to the link, if anything */
   read(element: Element): LinkEvent | undefined {
     const {
       name,
       attrs: { id, resume },
     } = element;
+    if (this.counts !== undefined && (name === 'r' || name === 'a')) {
+      this.counts.read(element);
+      return undefined;
+    }
+    if (!this.#isAsking) return { type: 'stream.failed' };
+    this.#isAsking = false;
     const lost = this.#lost;
     if (lost !== undefined && name === 'resumed') return this.#resume(lost, countIn(element));
     if (lost !== undefined && name === 'failed') {
@@ -94,11 +108,7 @@ export class LinkManagement {
       this.#enable();
       return undefined;
     }
-    if (this.counts === undefined || !answers.has(name)) return { type: 'stream.failed' };
-    if (name === 'r' || name === 'a') {
-      this.counts.read(element);
-      return undefined;
-    }
+    if (this.counts === undefined || (name !== 'enabled' && name !== 'failed')) return { type: 'stream.failed' };
     if (name === 'enabled') this.counts.confirm(isTrue(resume) ? id : undefined);
     else this.counts = undefined;
     return { type: 'management.agreed' };
@@ -112,5 +122,3 @@ export class LinkManagement {
     return { type: 'management.agreed' };
   }
 }
-
-const answers: ReadonlySet<string> = new Set(['enabled', 'failed', 'r', 'a']);
