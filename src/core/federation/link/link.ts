@@ -157,6 +157,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#stream = new LinkStream(this.#kernel, this.#host, this, stream);
     this.#stream.management.counts = counts;
     this.#isAdopted = true;
+    this.#verifications.repeat(); // They are no stanzas, so a resumption does not send them again.
     this.#advance({ type: 'stream.adopted' });
   }
 
