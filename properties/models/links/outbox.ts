@@ -1,0 +1,118 @@
+/** The model of the stanzas for one other server: which wait, which are on their way, and what becomes of each.
+ *  Spec: docs/explanation/federation.md, docs/reference/reasons.md. Not here: when (expected-link.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { ping } from '../../simulator/client/stanzas.ts';
+import { THEIRS } from './wire.ts';
+
+/** Two large messages are more than this, and one with all other stanzas of a history is less. */
+export const UNACKNOWLEDGED_LIMIT = 65_536;
+
+/** The name, the type and the content of each kind of stanza. */
+export const kinds = {
+  message: ['message', undefined, '<body>x</body>'],
+  'large message': ['message', 'chat', `<body>${'x'.repeat(UNACKNOWLEDGED_LIMIT * 0.6)}</body>`],
+  presence: ['presence', undefined, `<x xmlns="vcard-temp:x:update"/><y xmlns="${NS.muc}"/>`],
+  'unavailable presence': ['presence', 'unavailable', ''],
+  join: ['presence', undefined, `<show>away</show><x xmlns="${NS.muc}"/>`],
+  'presence of an occupant': ['presence', undefined, `<x xmlns="${NS.mucUser}"/>`],
+  'presence error': ['presence', 'error', ''],
+  request: ['iq', 'get', ping],
+  answer: ['iq', 'result', ''],
+} as const;
+
+export interface Stanza {
+  readonly kind: keyof typeof kinds;
+  readonly id: string;
+  /** The name of the device. */
+  readonly from: string;
+  readonly to: string;
+  /** The condition, where an answer is an error. */
+  readonly error?: string;
+  readonly isRepeated?: boolean;
+}
+
+const nameOf = ({ kind }: Stanza): string => kinds[kind][0];
+const typeOf = ({ kind }: Stanza): string | undefined => kinds[kind][1];
+const isAvailability = (stanza: Stanza): boolean => nameOf(stanza) === 'presence' && typeOf(stanza) !== 'error';
+
+export const isMessage = (stanza: Stanza): boolean => nameOf(stanza) === 'message';
+export const wordsOf = (stanza: Stanza): string =>
+  [nameOf(stanza), stanza.id, stanza.error === undefined ? typeOf(stanza) : `error ${stanza.error}`].join(' ').trim();
+
+export function xmlOf({ kind, id, to }: Stanza): string {
+  const [name, type, content] = kinds[kind];
+  return `<${name} id="${id}" to="${to}"${type === undefined ? '' : ` type="${type}"`}>${content}</${name}>`;
+}
+
+export class Outbox {
+  waiting: Stanza[] = [];
+  unacknowledged: Stanza[] = [];
+  /** Each request that the other server has read, and the `id` of those that have had an answer since. */
+  readonly requests: Stanza[] = [];
+  readonly answered = new Set<string>();
+  /** What the devices are to read, each line with the name of its device, and the fates that are to be reported. */
+  readonly dueReads: string[] = [];
+  readonly dueFates: object[] = [];
+  readonly #limit: number;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  get isOverLimit(): boolean {
+    return this.unacknowledged.filter(({ kind }) => kind === 'large message').length > 1;
+  }
+
+  add(stanza: Stanza): void {
+    if (this.waiting.length < this.#limit) this.waiting.push(stanza);
+    else this.#bounce(stanza, 'resource-constraint', { code: 'link-queue-full', limit: this.#limit });
+  }
+
+  write(stanza: Stanza, isCounted: boolean): void {
+    if (isCounted) this.unacknowledged.push(stanza);
+    if (stanza.kind !== 'request') return;
+    this.requests.push(stanza);
+    this.answered.delete(stanza.id);
+  }
+
+  acknowledge(count: number): void {
+    const reason = { code: 'to-server', domain: THEIRS, isAcknowledged: true };
+    for (const { id } of this.unacknowledged.splice(0, count).filter(isMessage))
+      this.dueFates.push({ id, fate: 'routed', condition: undefined, reason });
+  }
+
+  /** A request gets one answer, be it the other server's or this one's error.
+   *  @returns whether this is the first */
+  answer({ id }: Stanza): boolean {
+    const isFirst = !this.answered.has(id);
+    this.answered.add(id);
+    return isFirst;
+  }
+
+  /** Nobody will say whether the unacknowledged stanzas have arrived. Requests, and what is lost for the second time,
+   *  bounce. The rest is sent again before all else, but for presence that later presence replaces. */
+  lose(): void {
+    const again: Stanza[] = [];
+    for (const stanza of this.unacknowledged.splice(0)) {
+      if (stanza.kind !== 'request' && !stanza.isRepeated) again.push({ ...stanza, isRepeated: true });
+      else if (stanza.kind !== 'request' || this.answer(stanza))
+        this.#bounce(stanza, 'remote-server-timeout', { code: 'link-lost' });
+    }
+    const isReplaced = ({ kind, from, to }: Stanza, index: number): boolean =>
+      (kind === 'presence' || kind === 'unavailable presence')
+      && again.slice(index + 1).some((later) => isAvailability(later) && later.from === from && later.to === to);
+    this.waiting.unshift(...again.filter((stanza, index) => !isReplaced(stanza, index)));
+  }
+
+  bounceAll(condition: string, reason: object): void {
+    for (const stanza of this.waiting.splice(0)) this.#bounce(stanza, condition, reason);
+  }
+
+  #bounce(stanza: Stanza, condition: string, reason: object): void {
+    const { id, from } = stanza;
+    if (typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
+    this.dueReads.push(`${from}: ${nameOf(stanza)} ${id} error ${condition}`);
+    if (isMessage(stanza))
+      this.dueFates.push({ id, fate: 'bounced', condition, reason: { ...reason, domain: THEIRS } });
+  }
+}
