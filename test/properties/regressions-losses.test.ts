@@ -253,3 +253,18 @@ test('stored messages stay in the store if they overflow the queue of a session 
   const phone = { login: 'scram', management: 'resumption', presence: 0, inactive: true } as const;
   expect(await faultOf({ seed: 1779275379, config }, { [JULIET]: phone }, acts)).toBeUndefined();
 });
+
+test('a chat state has one fate when a stop saves two sessions with it (DESIGN D7)', async () => {
+  const fault = await faultOf(
+    { seed: 1526683605, config: { 'resumption.acrossRestarts': true }, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption' } },
+    [
+      { do: 'carbons', by: JULIET_DESK, is: true, then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'reset', then: 'rest' },
+      { do: 'assortment', by: NURSE, to: JULIET, isFull: true, type: 'normal', then: 'none' },
+      { do: 'doze', by: JULIET, room: 1, how: 'reset', then: 'moment' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

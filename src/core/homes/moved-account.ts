@@ -45,6 +45,9 @@ export function packAccount(
   kernel: Kernel,
   { resources, backlog, roster, copied, privateMessages }: Account,
 ): MovedAccount {
+  // A deferred chat state moves without its receipt, so its fate is reported as if a newer one had replaced it. That
+  // comes first: a copy for another session is then packed as one of a message that is owed no more.
+  for (const { deferred } of resources.values()) for (const { receipt } of deferred?.values() ?? []) receipt?.(true);
   const stanzas = new StanzaPacker();
   return {
     resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),

@@ -118,8 +118,6 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
   const { seen, coming, had, copied, fetched } = resource.cursor;
   const deferred = resource.deferred?.take() ?? [];
-  // A chat state moves without its receipt, so its fate is reported here, as if a newer one had replaced it.
-  for (const { receipt } of deferred) receipt?.(true);
   return {
     ...plainOf(resource),
     resourcepart,
