@@ -324,10 +324,11 @@ export class World implements DeviceHost {
 
   loginBegun(login: Login): void {
     this.logins.push(login);
+    const device = this.devices.find(({ account, name }) => account === login.account && name === login.device);
     for (const session of this.conditions.isPrompt ? this.connected : []) {
       // A conflict drops what the runtime holds back, from a client that sends too fast or reads too slowly.
       const { wasDeaf, wasSlow } = session.stream;
-      if (session.account === login.account && !wasDeaf && !wasSlow && !this.hasEnded(session))
+      if (device?.sessions.includes(session) && !wasDeaf && !wasSlow && !this.hasEnded(session))
         session.noteRead('conflict');
     }
     this.conditions.change(login.account);

@@ -64,7 +64,8 @@ export const injected: Performers<'cut' | 'abort' | 'link' | 'disk' | 'clock' | 
       const concerns = new Set([...[...online, ...arriving].map(({ account }) => account), ...doubted]);
       const kind = signal === 'SIGKILL' ? 'crash' : 'stop';
       world.failures.add({ kind, at: site.domain, from: loop.now, until: Infinity, concerns });
-      for (const session of online) if (world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
+      for (const session of online)
+        if (kind === 'stop' && world.siteOf(session.jid) === site) session.noteRead('system-shutdown');
       changeAll(world);
     });
   },
