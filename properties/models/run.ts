@@ -113,6 +113,7 @@ function combined(inner: Wrappers, outer: Wrappers): Wrappers {
   const { wrapCore = (core) => core, wrapStore = (store) => store } = inner;
   return {
     ...inner,
+    ...outer,
     wrapCore: (core, ...rest) => (outer.wrapCore ?? ((each) => each))(wrapCore(core, ...rest), ...rest),
     wrapStore: (store) => (outer.wrapStore ?? ((each) => each))(wrapStore(store)),
   };

@@ -3,6 +3,7 @@
 import type { Element } from 'ltx';
 import { stepSubscription } from '../../machines/subscription.ts';
 import type { BareJid, SubscriptionState } from '../../machines/vocabulary.ts';
+import type { AsyncFeature } from '../../src/core/kernel/feature.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { FullStore } from '../../src/core/store/operations.ts';
 import type { Credentials, RosterRecord } from '../../src/core/store/store.ts';
@@ -50,6 +51,8 @@ const credentials: Credentials = {
 export interface Wrappers {
   readonly wrapCore?: CoreWrapper;
   readonly wrapStore?: (store: FullStore) => FullStore;
+  /** What an embedding program adds to each server. */
+  readonly extensions?: readonly AsyncFeature[];
   /** Told of each step of each machine, in cores and connections. */
   readonly onTransition?: (transition: Transition) => void;
 }
@@ -106,7 +109,7 @@ export class World implements DeviceHost {
   readonly #random: Random;
   #numbers = 0;
 
-  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore, onTransition }: Wrappers) {
+  constructor(settings: Settings, { wrapCore = (core) => core, wrapStore, extensions, onTransition }: Wrappers) {
     const { loop } = this;
     const random = new Random(settings.seed);
     const domains = DOMAINS.slice(0, settings.servers);
@@ -132,6 +135,7 @@ export class World implements DeviceHost {
         random: entropy,
         config: configOf({ ...own, ...settings.config }),
         disk,
+        extensions,
         onRunning: () => this.failures.noteRunning(domain, loop.now),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,

@@ -10,6 +10,7 @@ import { saslOptionsOf, stopTimeoutOf } from '../../../src/cli/serve/start-runti
 import type { CoreConfig } from '../../../src/core/config.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { AnyOrder, Input, PeerKind, StreamId } from '../../../src/core/input.ts';
+import type { AsyncFeature } from '../../../src/core/kernel/feature.ts';
 import { createCore } from '../../../src/core/server.ts';
 import type { Core } from '../../../src/core/server.ts';
 import type { Credentials, Store } from '../../../src/core/store/store.ts';
@@ -81,6 +82,8 @@ export interface ServerParts {
   /** Told when the process has recovered, and takes connections. */
   readonly onRunning: () => void;
   readonly wrapCore: CoreWrapper;
+  /** Those of an embedding program, beside the standard ones. */
+  readonly extensions?: readonly AsyncFeature[] | undefined;
   /** Watches the machines of the connections. */
   readonly observer: Pick<Surroundings, 'onTransition'>;
   /** Told of each error in the log, and of each violation that a monitor finds. */
@@ -113,7 +116,8 @@ export class Server {
       recovery: recoveryOf(config, now()),
       ...(files && { files }),
     });
-    const core = parts.wrapCore(createCore(coreConfig, featuresOf(config)), coreConfig, config);
+    const features = [...featuresOf(config), ...(parts.extensions ?? [])];
+    const core = parts.wrapCore(createCore(coreConfig, features), coreConfig, config);
     const store = parts.disk.open(() => this.state !== 'ended');
     const sasl = saslAuthenticator({ ...saslOptionsOf(config, store, secret), iterations: 1, entropy, clock: now });
     const authenticator = inThreadsOf(loop, sasl);
