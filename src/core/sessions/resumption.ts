@@ -79,7 +79,11 @@ export function resumeSession(kernel: Kernel, stream: Stream): void {
     return explain(kernel, stream, previd);
   if (!isWithin(resource.outbox.state.context, h)) return refuse(kernel, stream, 'item-not-found');
   const { claim } = resource;
-  if (claim !== undefined) kernel.wiring.stream(claim.stream, { type: 'stream.failed', condition: 'conflict' });
+  if (claim !== undefined) {
+    // The claim is passed on and not dropped, or the session would count among those that are away in between.
+    claim.stream.claims = undefined;
+    kernel.wiring.stream(claim.stream, { type: 'stream.failed', condition: 'conflict' });
+  }
   resource.claim = { stream, h };
   stream.claims = resource;
   stream.isBusy = true;

@@ -357,6 +357,24 @@ describe('resumption: one owner (XEP-0198 §5, THEOREMS T9.e)', () => {
     expect(await heardBy(await resume(tablet.id, 0))).toEqual(['resumed h=0']);
   });
 
+  test.each([
+    ['phone', 'tablet'],
+    ['tablet', 'phone'],
+  ])('a session that two ask for is not away between them, and nobody gives way (%s is older)', async (...names) => {
+    await world.dispose();
+    await start({ resumption: { sessions: 1 } });
+    const [older, newer] = [await connect(names[0]), await connect(names[1])];
+    const [phone, tablet] = names[0] === 'phone' ? [older, newer] : [newer, older];
+    tablet.drop();
+    world.isStoreHeld = true;
+    phone.send('<message to="nobody@localhost" type="chat" id="1"><body>hello</body></message>');
+    await resume(phone.id, 0);
+    const second = await resume(phone.id, 0);
+    await world.releaseStore();
+    expect((await heardBy(second))[0]).toBe('resumed h=1');
+    expect(await heardBy(await resume(tablet.id, 0))).toEqual(['resumed h=0']);
+  });
+
   test('a stream that asks for a session and ends leaves one more that is away, and no more than may be', async () => {
     await world.dispose();
     await start({ resumption: { sessions: 1 } });
