@@ -30,7 +30,9 @@ class RouteStays implements Watch {
     }
     if (machine === 'presence' && from !== to) this.premises += 1;
     // A route whose stream is lost is kept, too, until its session ends.
-    if (machine === 'route' && from === 'open' && (to === 'closed' || to === 'draining')) this.#left.push(of);
+    const isLeft = machine === 'route' && from === 'open' && (to === 'closed' || to === 'draining');
+    // A session that is connected only later in the step is a successor with the same full JID.
+    if (isLeft && this.#connected.has(of)) this.#left.push(of);
   }
 
   stepped(): Fault | undefined {

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { wrongWires } from '../../properties/checker/ways/wrong-wires.ts';
 import type { Effect } from '../../src/core/effect.ts';
 import { standardFeatures } from '../../src/core/features/all.ts';
+import type { Transition } from '../../src/core/kernel/observer.ts';
 import type { Core } from '../../src/core/server.ts';
 import { Monitors } from '../../src/monitors/monitors.ts';
 import type { Violation } from '../../src/monitors/monitors.ts';
@@ -290,4 +291,18 @@ test('on a busy server messages are let pass for the rest of the second, and non
   const light = monitors?.lights().find(({ name }) => name === 'every message has one fate');
   expect(monitors?.violations).toEqual([]);
   expect(light?.premises).toBe(250);
+});
+
+test('a resumable successor that is bound in the same step is not taken for the session that it replaces', () => {
+  const monitor = watchedTheorems.find(({ name }) => name === 'presence never closes a route');
+  const watch = monitor?.begin({} as Core);
+  const move = (machine: string, from: string, to: string): void =>
+    watch?.moved?.({ machine, of: 'juliet@localhost/desk', from, to, event: { type: '' } } as Transition);
+  const stepped = (): unknown => watch?.stepped?.({ type: 'timer.fired', timer: '' }, []);
+  move('session', 'connected', 'ended');
+  move('route', 'open', 'closed');
+  move('session', 'connected', 'resumable');
+  expect(stepped()).toBeUndefined();
+  move('route', 'open', 'closed');
+  expect(stepped()).toMatchObject({ of: 'juliet@localhost/desk' });
 });
