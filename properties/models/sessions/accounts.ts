@@ -1,0 +1,198 @@
+/** What a new password, disabling and the removal of an account do to its connections, and to what others keep of it.
+ *  Spec: XEP-0077 §3.2, §3.3, decision 0021, docs/explanation/failure-model.md. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { PASSWORD } from '../../simulator/client/login.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { DOMAIN, JULIET, ROMEO, Stage, bindXml, enableXml, endedBy } from './stage.ts';
+import type { Connection } from './stage.ts';
+
+const account = JULIET as BareJid;
+const ROOM = `hall@rooms.${DOMAIN}`;
+const IGNORED = /^(a |asked|enabled|challenge|result romeo)/;
+
+const iq = (type: string, payload: string, to = ''): string =>
+  `<iq type="${type}" id="romeo" ${to && `to="${to}"`}>${payload}</iq>`;
+const registerXml = (children: string): string =>
+  `<iq type="set" id="register"><query xmlns="${NS.register}">${children}</query></iq>`;
+const credentialsXml = registerXml(`<username>juliet</username><password>${PASSWORD}</password>`);
+const membersXml = (type: string, jid = ''): string =>
+  iq(type, `<query xmlns="${NS.mucAdmin}"><item affiliation="member" ${jid}/></query>`, ROOM);
+const readersXml = (type: string, children = ''): string =>
+  iq(type, `<pubsub xmlns="${NS.pubsubOwner}"><affiliations node="diary">${children}</affiliations></pubsub>`);
+
+interface Client {
+  readonly connection: Connection;
+  /** `barred`: its login has begun before the account was changed. */
+  state: 'challenged' | 'barred' | 'authenticated' | 'bound' | 'away';
+}
+
+class Account {
+  clients: Client[] = [];
+  exists = true;
+  /** It has been removed in the last minute. */
+  wasRemoved = false;
+  /** The removal that is under way. */
+  removal: { readonly asker: Client | undefined } | undefined;
+  /** Where romeo finds it: in his shared group, his room, his node, and among those who have his presence. */
+  readonly known = { group: true, room: false, node: false, presence: false };
+  /** What the observer is to be told. */
+  readonly outcomes: string[] = [];
+
+  get admits(): boolean {
+    return this.exists && this.removal === undefined;
+  }
+
+  endSessions(condition: string, spared?: Client): void {
+    for (const client of this.clients) {
+      if (client.state === 'challenged') client.state = 'barred';
+      else if (client !== spared && client.state !== 'away' && client.state !== 'barred')
+        client.connection.due.push(...endedBy(condition));
+    }
+    this.clients = this.clients.filter((client) => client === spared || client.state === 'barred');
+  }
+
+  beginRemoval(asker?: Client): void {
+    if (!this.exists) return void this.outcomes.push('unknown');
+    if (this.removal !== undefined) return;
+    this.removal = { asker };
+    this.known.group = false;
+    this.endSessions('not-authorized', asker);
+  }
+
+  /** The contacts are told first, then the rooms; the store is last. */
+  endRemoval(failure: 'none' | 'at the contacts' | 'at the store'): void {
+    const asker = this.clients.find((client) => client === this.removal?.asker);
+    const isDone = failure === 'none';
+    this.removal = undefined;
+    this.outcomes.push(isDone ? 'removed' : 'failed');
+    asker?.connection.due.push(isDone ? 'result register' : 'refused internal-server-error register');
+    this.known.group = !isDone;
+    this.known.room &&= failure === 'at the contacts';
+    if (!isDone) return;
+    this.endSessions('not-authorized');
+    Object.assign(this, { exists: false, wasRemoved: true });
+    Object.assign(this.known, { node: false, presence: false });
+  }
+}
+
+/** What can happen to the account as it is, each with its weight. */
+function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection) {
+  const { faults, site, run } = stage;
+  const { driver } = site.server;
+  const among = (...states: Client['state'][]): Client | undefined =>
+    model.clients.findLast((client) => states.includes(client.state) && client !== model.removal?.asker);
+  const [user, challenged] = [among('bound'), among('challenged', 'barred')];
+  const act = (weight: number | false | undefined, words: string, perform: () => unknown): [number, () => unknown] => [
+    weight || 0,
+    () => (run.say(words), perform()),
+  ];
+  const remove = (asker?: Client): void => {
+    if (model.admits) faults.hold('account.list');
+    if (asker === undefined) driver.feed({ type: 'account.removing', account });
+    else asker.connection.stream.send(registerXml('<remove/>'));
+    model.beginRemoval(asker);
+  };
+  const failure = random.pick(['none', 'none', 'at the contacts', 'at the store'] as const);
+  const isDisabled = random.chance(0.5);
+  return [
+    act(model.admits ? 7 : 1.5, 'a client comes', async () => {
+      const name = `device${stage.now}`;
+      const connection = stage.connect(`binds ${name}`).logIn(bindXml(name) + enableXml('resume="true"'));
+      connection.due.push(model.admits ? 'bound' : 'failure not-authorized');
+      if (!model.admits) return;
+      model.clients.push({ connection, state: 'bound' });
+      model.known.group = true;
+      await stage.pass();
+      run.expect('it has the name that it has asked for', connection.resourcepart === name, !model.wasRemoved);
+    }),
+    act(challenged === undefined && 2, 'a client comes', () => {
+      const connection = stage.connect('begins to log in').begin(`<auth xmlns="${NS.sasl}" mechanism="PLAIN"/>`);
+      model.clients.push({ connection, state: 'challenged' });
+    }),
+    act(challenged && 2, `${challenged?.connection.name} sends its password`, () => {
+      challenged?.connection.respond();
+      if (challenged?.state === 'challenged' && model.admits) return void (challenged.state = 'authenticated');
+      challenged?.connection.due.push('failure not-authorized');
+      model.clients = model.clients.filter((client) => client !== challenged);
+    }),
+    act(user && 1.5, `${user?.connection.name} loses its connection`, () => {
+      user?.connection.stream.cut('reset');
+      Object.assign(user as Client, { state: 'away' });
+    }),
+    act(user && 2, `${user?.connection.name} changes the password`, () => {
+      user?.connection.stream.send(credentialsXml);
+      user?.connection.due.push('result register');
+      model.endSessions('reset', user);
+    }),
+    act(1.5, `the operator has ${isDisabled ? 'disabled the account' : 'changed the password'}`, () => {
+      driver.feed({ type: 'password.changed', account, isDisabled });
+      model.endSessions(isDisabled ? 'policy-violation' : 'reset');
+    }),
+    act(user && 2, `${user?.connection.name} asks for the removal`, () => remove(user)),
+    act(model.removal ? 3 : 1.5, 'the operator asks for the removal', () => remove()),
+    act(!model.removal && !among('bound', 'away') && 0.7, 'the operator asks for a removal that fails at once', () => {
+      faults.fail('account.read', { account });
+      driver.feed({ type: 'account.removing', account });
+      model.outcomes.push('failed');
+    }),
+    act(model.removal && 6, `the removal goes on; failure: ${failure}`, () => {
+      if (failure === 'at the store') faults.fail('account.remove');
+      faults.release(failure === 'at the contacts' ? 'fail' : 'perform');
+      model.endRemoval(failure);
+    }),
+    act(!model.exists && 3, 'somebody registers the name', () => {
+      stage.connect('registers').begin(credentialsXml).due.push('result register');
+      model.exists = model.known.group = true;
+    }),
+    act(!model.exists && 3, 'the account is made in the store, without a word to the server', () => {
+      model.exists = true;
+      return site.addAccount(account);
+    }),
+    act(model.admits && !model.known.room && 5, 'romeo admits juliet to his room, his node and his presence', () => {
+      const reader = `<affiliation jid="${JULIET}" affiliation="member"/>`;
+      romeo.stream.send(
+        `${membersXml('set', `jid="${JULIET}"`)}${readersXml('set', reader)}<presence to="${JULIET}/x"/>`,
+      );
+      Object.assign(model.known, { room: true, node: true, presence: true });
+    }),
+  ];
+}
+
+export const accountsEnd: Model = {
+  number: 'T8',
+  name: 'nothing outlasts a new password or the removal of its account',
+  statement:
+    'A new password, disabling and a removal end every session and every login of the account, but for the session '
+    + 'that has asked. One removal runs at a time, and is reported once. If it fails, the account can be used and '
+    + 'removed again; otherwise nobody keeps anything of it, and its successor gets other full JIDs.',
+  spec: ['XEP-0077 §3.2', 'XEP-0077 §3.3'],
+  histories: 45,
+  async play(run) {
+    const stage = await Stage.start(run, { registration: true });
+    const { core, driver } = stage.site.server;
+    const model = new Account();
+    const outcomes: string[] = [];
+    core.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
+    driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } });
+    const romeo = stage.connect('binds, and opens a room and a node', ROMEO);
+    const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
+    const room = `<presence to="${ROOM}/romeo"><x xmlns="${NS.muc}"/></presence>${iq('set', form, ROOM)}`;
+    romeo.logIn(bindXml('desk') + room + iq('set', `<pubsub xmlns="${NS.pubsub}"><create node="diary"/></pubsub>`));
+    await stage.step(/./);
+    for (const random of run.steps(12)) {
+      await random.weighted(actsOn(stage, model, random, romeo))();
+      await stage.pass();
+      romeo.stream.send(iq('get', `<query xmlns="${NS.roster}"/>`) + membersXml('get') + readersXml('get'));
+      await stage.step(IGNORED);
+      const [group, inRoom, node] = romeo.elements.slice(-3).map((answer) => answer.toString().includes(JULIET));
+      const { directed = 0, resources } = core.census();
+      run.expect('romeo finds juliet in', { group, room: inRoom, node, presence: directed > 1 }, { ...model.known });
+      run.expect('the observer is told', outcomes.splice(0), model.outcomes.splice(0));
+      const sessions = model.clients.filter(({ state }) => state === 'bound' || state === 'away');
+      run.expect("juliet's sessions in memory", resources - 1, sessions.length);
+    }
+    await run.rest();
+  },
+};

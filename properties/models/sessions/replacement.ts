@@ -1,0 +1,112 @@
+/** What becomes of the stanzas that wait when a session is replaced. Spec: RFC 6120 §7.7.2.2,
+ *  docs/explanation/connections.md. Not here: who is replaced (places.ts), rooms elsewhere (draining.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { DOMAIN, JULIET, ROMEO, SLOT_MS, Stage, bind2Xml, bindXml, enableXml, endedBy, slowRequest } from './stage.ts';
+import type { Connection } from './stage.ts';
+
+/** How long a binding waits at most. */
+const WAIT_MS = 3_000;
+const ROOM = `hall@rooms.${DOMAIN}`;
+const UNSPOKEN = /^(a |asked|enabled|failed|refused .* slow)/;
+
+/** What a client can have sent, whether it must outlast its session, and what romeo reads of it. */
+const stanzas = [
+  { isLasting: true, xml: `<message to="${ROMEO}/desk" id="m"><body>x</body></message>`, words: ['message m'] },
+  { isLasting: true, xml: `<presence to="${ROMEO}" type="unsubscribe"/>`, words: [] },
+  { isLasting: false, xml: `<presence to="${ROMEO}/none"/>`, words: [] },
+  { isLasting: false, xml: `<r xmlns="${NS.streamManagement}"/>`, words: [] },
+];
+
+const joinXml = (nick: string): string => `<presence to="${ROOM}/${nick}"><x xmlns="${NS.muc}"/></presence>`;
+
+/** The former session has sent stanzas that wait behind a slow request. */
+async function replaceSender(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+  const [isInline, hasAcks, isOther] = [random.chance(0.4), random.chance(0.2), random.chance(0.2)];
+  const former = stage.connect(`binds, ${JSON.stringify({ isInline, hasAcks })}`);
+  if (isInline) former.logInWith(bind2Xml('phone'), 1);
+  else former.logIn(bindXml('phone'));
+  former.due.push('bound');
+  await stage.step();
+  const sent = Array.from({ length: random.between(1, 2) }, () => random.pick(stanzas));
+  stage.run.say(`${former.name} sends, behind a slow request, ${sent.map(({ xml }) => xml).join('')}`);
+  stage.holdSlowRequests();
+  former.stream.send((hasAcks ? enableXml() : '') + slowRequest + sent.map(({ xml }) => xml).join(''));
+  await stage.step(UNSPOKEN);
+
+  const next = stage.connect(`binds as ${isOther ? 'another' : 'the same'} client`);
+  if (isInline) next.logInWith(bind2Xml('tablet'), isOther ? 2 : 1);
+  else next.logIn(bindXml(isOther ? 'tablet' : 'phone'));
+  const slowSlots = random.pick([1, 2, 4, 6]);
+  const waits = !isOther && !hasAcks && sent.some(({ isLasting }) => isLasting);
+  const boundSlot = waits ? Math.min(slowSlots, Math.floor(WAIT_MS / SLOT_MS)) : 0;
+  for (let slot = 0; slot <= slowSlots; slot += 1) {
+    if (slot === slowSlots) {
+      stage.run.say('the slow request is answered');
+      stage.faults.heal();
+      if (isOther || boundSlot === slowSlots) romeo.due.push(...sent.flatMap(({ words }) => words));
+    }
+    if (slot === boundSlot) next.due.push('bound');
+    if (slot === boundSlot && !isOther) former.due.push(...endedBy('conflict'));
+    await stage.step(UNSPOKEN);
+  }
+  return isOther ? [former, next] : [next];
+}
+
+/** The former session has entered a room, whose answers wait behind stored messages that are being read. */
+async function replaceReader(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+  const hasAcks = random.chance(0.4);
+  romeo.stream.send(`<message to="${JULIET}" type="chat" id="stored"><body>x</body></message>`);
+  const next = stage.connect('logs in').logIn();
+  await stage.step();
+  stage.faults.hold('offline.read', { account: JULIET });
+  const former = stage.connect(
+    `binds and enters a room, while its stored messages are read; ${JSON.stringify({ hasAcks })}`,
+  );
+  former.logIn(`${bindXml('phone')}${hasAcks ? enableXml() : ''}<presence/>${joinXml('juliet')}`);
+  former.due.push('bound');
+  romeo.due.push('available juliet');
+  await stage.step(RegExp(`${UNSPOKEN.source}|available phone`));
+  const isClosed = random.chance(0.3);
+  if (isClosed) former.stream.close();
+  stage.run.say(`${isClosed ? 'it closes its stream, and ' : ''}${next.name} binds as the same client`);
+  await stage.world.loop.pass(100);
+  next.stream.send(bindXml('phone'));
+  former.due.push('available romeo', 'available juliet', 'unavailable juliet');
+  former.due.push(...(isClosed ? ['closing tag'] : endedBy('conflict')));
+  next.due.push('bound');
+  romeo.due.push('unavailable juliet');
+  await stage.step(RegExp(`${UNSPOKEN.source}|available phone|^message`));
+  stage.faults.heal();
+  next.stream.send('<presence/>');
+  next.due.push('message stored');
+  await stage.step(/available phone/);
+  return [next];
+}
+
+export const replacedInOrder: Model = {
+  number: 'T4',
+  name: 'a session is replaced only after what it has sent and what it is owed',
+  statement:
+    'A binding waits up to three seconds for the messages and subscriptions of the session that it replaces, unless '
+    + 'that one has acknowledgements; it waits for nothing else. The replaced session reads what a room has said '
+    + "before the room's last word.",
+  spec: ['RFC 6120 §7.7.2.2', 'XEP-0045 §7.14'],
+  histories: 25,
+  async play(run) {
+    const stage = await Stage.start(run);
+    const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
+    const romeo = stage.connect('binds, and opens a room', ROMEO);
+    romeo.logIn(`${bindXml('desk')}${joinXml('romeo')}<iq type="set" id="open" to="${ROOM}">${form}</iq>`);
+    await stage.step(/./);
+    for (const random of run.steps(4)) {
+      for (const { stream, due } of await (random.chance(0.75) ? replaceSender : replaceReader)(stage, random, romeo)) {
+        stream.close();
+        due.push('closing tag');
+      }
+      await stage.step(/^a |available phone/);
+    }
+    await run.rest();
+  },
+};
