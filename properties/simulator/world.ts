@@ -85,6 +85,8 @@ export class World implements DeviceHost {
   readonly messages = new Map<string, Message>();
   readonly readings = new Map<string, Reading[]>();
   readonly bounces = new Map<string, { readonly error: Element; readonly session: Session; readonly at: number }[]>();
+  /** The `id` of each message whose error a client of the sender has read as a carbon. */
+  readonly copiedBounces = new Set<string>();
   /** By `id`, what the embedding program has sent. */
   readonly submissions = new Map<string, Submission>();
   /** By `id`, the server that says it has bounced a message: the error may have found no sender to read it. */
@@ -388,6 +390,7 @@ export class World implements DeviceHost {
       });
     } else if (heard.how === 'live')
       append(this.bounces, sent.id, { error: heard.message, session, at: this.loop.now });
+    else if (heard.how === 'received' && session.account === sent.from.account) this.copiedBounces.add(sent.id);
   }
 }
 

@@ -148,3 +148,17 @@ test('a client that was available earlier is one without presence, too', async (
   );
   expect(fault).toBeUndefined();
 });
+
+test('a carbon of an error tells the sender, too', async () => {
+  const fault = await faultOf(
+    { seed: 1823768721, servers: 2 },
+    { [ROMEO]: { management: 'resumption' }, [ROMEO_DESK]: { carbons: true } },
+    [
+      { do: 'subscription', by: ROMEO_DESK, to: NURSE, isReversed: false, type: 'unsubscribe', then: 'rest' },
+      { do: 'link', how: 'partition', forMs: 120000, step: 8, isAtStore: false, server: 0, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: ROMEO_DESK, isFull: false, count: 8, then: 'rest' },
+      { do: 'read', by: ROMEO, speed: 'stopped', then: 130 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

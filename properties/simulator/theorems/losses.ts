@@ -14,9 +14,9 @@ import { isArchived, partiesOf, readingsOf } from './messages.ts';
 /** What {@link excuseOfLoss} can say. */
 export const MESSAGE_LOSSES = ['dead-socket', 'in-memory', 'store-refused', 'link-down', 'error-not-kept'] as const;
 
-/** Whether a client of the recipient has read a message, or one of the sender its error. */
+/** Whether a client of the recipient has read a message, or one of the sender its error; a carbon counts. */
 export const isSettled = (world: World, message: Message): boolean =>
-  world.bounces.has(message.id) || readingsOf(world, message).length > 0;
+  world.bounces.has(message.id) || world.copiedBounces.has(message.id) || readingsOf(world, message).length > 0;
 
 /** Whether the server owes nothing for a message: it has not accepted it, or one of the two users has given it up. */
 export function isWaived({ blocks, conditions, reportedBounces }: World, message: Message): boolean {

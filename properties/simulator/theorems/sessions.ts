@@ -1,6 +1,7 @@
 /** T8 and T9 as clients see them: logins and resumptions succeed, sessions end when they must and at no other time,
  *  and requests are answered. @module */
 import { bareOf } from '../../../src/judges/presence.ts';
+import { lingerOf } from '../../../src/runtime/limits.ts';
 import { bounds } from '../bounds.ts';
 import type { Session } from '../client/session.ts';
 import type { ClientStream } from '../client/stream.ts';
@@ -112,12 +113,19 @@ export const continuity: Theorem = {
   }),
 };
 
+/** Whether the server has had a reason to end the stream of a session since a time: a conflict, a limit, or a cause. */
+const mayBeEnding = (world: World, jid: string, since: number): boolean =>
+  hasCause(world, jid, since)
+  || world.conditions.mayReachLimit('anything', bareOf(jid))
+  || world.logins.some(({ account, begunAt }) => account === bareOf(jid) && begunAt >= since);
+
 export const liveness: Theorem = {
   number: 'T8',
   name: 'a silent client is given up',
   statement:
     'The server closes a connection whose client has been written to, and has not read or said anything since, '
-    + 'within `limits.silenceMs`, `limits.answerMs` and `livenessSlackMs`.',
+    + 'within `limits.silenceMs`, `limits.answerMs` and `livenessSlackMs`. One whose stream has to end meanwhile '
+    + 'has `limits.lingerMs` more.',
   excuses: [],
   spec: ['RFC 6120 §4.6.1', 'THEOREMS A2'],
   judge: (world, ledger) => {
@@ -130,7 +138,9 @@ export const liveness: Theorem = {
             const { unansweredSince = Infinity, silentSince } = stream.line;
             const isUnread = stream.line.acceptor.output.unreadSince !== undefined;
             const silentMs = isUnread ? world.loop.now - Math.max(unansweredSince, silentSince) : 0;
-            if (judged.has(stream) || silentMs < silenceMs + answerMs + bounds.livenessSlackMs.value) continue;
+            const lingerMs = mayBeEnding(world, jid, silentSince) ? lingerOf(world.config.limits) : 0;
+            if (judged.has(stream) || silentMs < silenceMs + answerMs + bounds.livenessSlackMs.value + lingerMs)
+              continue;
             judged.add(stream);
             ledger.check(
               stream.releasedAt === undefined && `${jid} has been silent for ${silentMs} ms, and is still connected`,
