@@ -57,6 +57,8 @@ export interface Addressees {
   readonly routes: readonly Resource[];
   /** It is for the user, and not only for these sessions. */
   readonly isForAll: boolean;
+  /** The sessions that get a copy of a message which is stored. */
+  readonly copies?: readonly Resource[];
 }
 
 /** What the core tells push notifications (features/push/notifier.ts). */

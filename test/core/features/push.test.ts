@@ -322,6 +322,16 @@ test('a frozen phone is woken for a copy, but not for what its user writes on an
   expect(told).toHaveLength(1);
 });
 
+test('a stored call that wakes a device by its copy is not said to wake nobody', async () => {
+  const codes: string[] = [];
+  world.core.observe({ onFollowUp: ({ event }) => void codes.push(event.code) });
+  await ask(phone, 'set', `<enable xmlns="${NS.carbons}"/>`);
+  phone.send('<presence><priority>-1</priority></presence>');
+  await world.settle();
+  await say(CALL);
+  expect(codes).toEqual(['push-sent']);
+});
+
 test('a device is woken for a message that was on its way when it enabled push', async () => {
   await ask(phone, 'set', `<disable xmlns="${NS.push}" jid="push.localhost"/>`);
   await withResumption();
@@ -453,6 +463,32 @@ describe('a new password ends the notifications of a lost phone (§9)', () => {
     const credentials = await world.store.perform({ op: 'credentials.read', account });
     await accountsOf(world.store, stopped).changePassword(account, credentials!, true);
     expect(await world.store.perform({ op: 'document.read', account, space: NS.push, key: '' })).not.toContain('n1');
+  });
+
+  test('also of one that has taken over a node of the client that changes it', async () => {
+    const desk = await world.connect('juliet', 'desk');
+    await ask(desk, 'set', enabling('n1'));
+    await ask(phone, 'set', change);
+    await leave();
+    await say(BODY);
+    expect(woken()).toEqual([]);
+  });
+
+  test('but not of devices that have the new one and leave before a failed revocation is repeated', async () => {
+    const desk = await world.connect('juliet', 'desk');
+    await ask(desk, 'set', enabling('desk'));
+    const { perform } = world.store;
+    world.store.perform = (request) =>
+      request.op === 'document.write' ? Promise.reject(new Error('full')) : perform.call(world.store, request);
+    await ask(desk, 'set', change);
+    world.store.perform = perform;
+    const tablet = await world.connect('juliet', 'tablet');
+    await ask(tablet, 'set', enabling('tablet'));
+    for (const device of [desk, tablet]) device.close();
+    await world.settle();
+    await pass('revoke');
+    await say(BODY);
+    expect(woken()).toEqual(['desk', 'tablet']);
   });
 
   test('also when the store fails at first', async () => {

@@ -41,6 +41,8 @@ export class Notifier implements Push {
   readonly #repeated = new WeakMap<Element, Notice | null>();
   /** The services and nodes that each session has enabled itself. */
   readonly #enabledBy = new WeakMap<Resource, readonly Enabled[]>();
+  /** The revocations that the store has not taken yet, with the registrations that they spare. */
+  readonly #revocations = new Map<BareJid, { kept: readonly Enabled[] | undefined }>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
@@ -49,11 +51,14 @@ export class Notifier implements Push {
 
   /** Changes an account's registrations, and with them which of its sessions have push. */
   *change(account: BareJid, change: Change, by?: Resource): Task {
+    // A session that goes on after a change of the password has the new one.
+    const revocation = by?.isDraining === false ? this.#revocations.get(account) : undefined;
     yield* this.services.change(account, (before) => {
       const after = change(before);
-      const isOwn = (each: Enabled): boolean =>
-        by !== undefined && (!before.includes(each) || isAmong(this.#enabledBy.get(by), each));
-      if (by !== undefined) this.#enabledBy.set(by, after.filter(isOwn));
+      const withNew = (earlier: readonly Enabled[] | undefined): readonly Enabled[] =>
+        after.filter((each) => !before.includes(each) || isAmong(earlier, each));
+      if (by !== undefined) this.#enabledBy.set(by, withNew(this.#enabledBy.get(by)));
+      if (revocation !== undefined) revocation.kept = withNew(revocation.kept);
       return after;
     });
     this.#withServices(account, (services) => this.#update(account, services));
@@ -68,7 +73,7 @@ export class Notifier implements Push {
     if (isOverflowed) resource.push?.advance({ type: 'queue.overflowed' });
   }
 
-  reached(account: BareJid, message: Element, { routes, isForAll }: Addressees): Notice | undefined {
+  reached(account: BareJid, message: Element, { routes, isForAll, copies }: Addressees): Notice | undefined {
     const isStored = routes.length === 0;
     if (this.services.cached(account)?.length === 0) {
       if (isStored) this.#skip(account, message, 'no-device');
@@ -91,11 +96,12 @@ export class Notifier implements Push {
     };
     const spared = sessions.filter(isSpared).map(deviceOf);
     const admitted = owner === undefined || admits(kernel, owner, message) ? undefined : sessions.map(deviceOf);
+    const wakesByCopy = notice.isCall && copies?.some(({ push }) => push !== undefined) === true;
     this.#withServices(account, (services) => {
       const due = services.filter(({ client }) => {
         return !spared.includes(client) && !notice.settled.has(client) && admitted?.includes(client) !== false;
       });
-      if (isStored && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
+      if (isStored && !wakesByCopy && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
       for (const { client } of due) notice.settled.add(client);
       for (const service of due) this.#publisher.publish(account, service, notice);
     });
@@ -141,24 +147,25 @@ export class Notifier implements Push {
   }
 
   revoke(account: BareJid, spared: Resource | undefined): void {
-    const kept = spared && this.#enabledBy.get(spared);
-    this.#revoke(account, (service) => isAmong(kept, service));
+    this.#revocations.set(account, { kept: spared && this.#enabledBy.get(spared) });
+    this.#revoke(account);
   }
 
-  #revoke(account: BareJid, isKept: (service: Enabled) => boolean): void {
+  #revoke(account: BareJid): void {
     const kernel = this.#kernel;
-    // Every session that there is by then has logged in with the new password.
-    const isOfSession = (service: Enabled): boolean =>
-      [...(kernel.accounts.get(account)?.resources.values() ?? [])].some((session) => {
-        return !session.isDraining && isAmong(this.#enabledBy.get(session), service);
-      });
+    const revocation = this.#revocations.get(account);
+    if (revocation === undefined) return;
+    const isKept = (service: Enabled): boolean => isAmong(revocation.kept, service);
+    const finish = (): void => {
+      if (this.#revocations.get(account) === revocation) this.#revocations.delete(account);
+    };
     const retry = (): void => {
       kernel.cancelTimer(`revoke ${account}`);
-      kernel.startTimer(`revoke ${account}`, '', () => this.#revoke(account, isOfSession), RETRY_MS);
+      kernel.startTimer(`revoke ${account}`, '', () => this.#revoke(account), RETRY_MS);
     };
     kernel.run(
       this.change(account, (services) => (services.every(isKept) ? services : services.filter(isKept))),
-      undefined,
+      finish,
       retry,
     );
   }
@@ -238,5 +245,5 @@ export class Notifier implements Push {
   }
 }
 
-const isAmong = (services: readonly Enabled[] | undefined, { jid, node }: Enabled): boolean =>
-  services?.some((each) => each.jid === jid && each.node === node) === true;
+const isAmong = (services: readonly Enabled[] | undefined, { jid, node, client }: Enabled): boolean =>
+  services?.some((each) => each.jid === jid && each.node === node && each.client === client) === true;
