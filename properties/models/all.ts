@@ -5,6 +5,12 @@ import { lostStreams } from './links/losses.ts';
 import { linkSetup } from './links/setup.ts';
 import { idleLinks, silentLinks } from './links/time.ts';
 import type { Model } from './model.ts';
+import { worthwhile } from './push/contents.ts';
+import { addressed } from './push/devices.ts';
+import { refusals } from './push/refusals.ts';
+import { registrations } from './push/registrations.ts';
+import { sleeping } from './push/sleeping.ts';
+import { timely } from './push/timing.ts';
 import { accountsEnd } from './sessions/accounts.ts';
 import { answerToBinding } from './sessions/bound.ts';
 import { drainsInTime } from './sessions/draining.ts';
@@ -32,6 +38,12 @@ export const models: readonly Model[] = [
   accountsEnd,
 
   // Push
+  registrations,
+  refusals,
+  worthwhile,
+  addressed,
+  timely,
+  sleeping,
 
   // Links
   linkSetup,

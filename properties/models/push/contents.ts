@@ -1,0 +1,145 @@
+/** Which stanzas wake a device that has not acknowledged them, and what its push service learns of them. Not here:
+ *  which devices (devices.ts), and when (timing.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { contents } from '../../simulator/client/stanzas.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+import { CALL, JULIET, ROOM, SERVICE, Stage, resumingProfile } from './stage.ts';
+
+const PUSH_DELAY_MS = 15_000;
+const MOST_CHARACTERS = 200;
+
+/** What a child makes of its message. `encrypted` text is text too; a `seal` only says that the body is none. */
+type Meaning = 'encrypted' | 'seal' | 'call' | 'invitation' | 'amendment' | 'nothing';
+
+const children: readonly (readonly [Meaning, string])[] = [
+  ['encrypted', '<encrypted xmlns="urn:xmpp:omemo:2"/>'],
+  ['encrypted', '<openpgp xmlns="urn:xmpp:openpgp:0"/>'],
+  ['encrypted', '<x xmlns="jabber:x:encrypted"/>'],
+  ['seal', '<encryption xmlns="urn:xmpp:eme:0" namespace="urn:xmpp:otr:0"/>'],
+  ['call', CALL],
+  ['call', CALL],
+  ['invitation', contents.invitation.xml],
+  ['invitation', `<x xmlns="${NS.mucUser}"><invite from="nurse@verona.test"/></x>`],
+  ['amendment', '<replace xmlns="urn:xmpp:message-correct:0" id="x"/>'],
+  ['amendment', '<reactions xmlns="urn:xmpp:reactions:0" id="x"/>'],
+  ['nothing', contents.receipt.xml],
+  ['nothing', contents['call retracted'].xml],
+  ['nothing', '<propose xmlns="urn:example:other"><invite/></propose>'],
+  ['nothing', `<x xmlns="${NS.mucUser}"><decline from="nurse@verona.test"/></x>`],
+  // Only a room's own stamp marks its history.
+  ['nothing', `<delay xmlns="${NS.delay}" from="romeo@verona.test/phone" stamp="2026-01-01T00:00:00Z"/>`],
+  ['nothing', `<quote xmlns="urn:example:other" from="${ROOM}"/>`],
+];
+
+/** `unregistered` and `absent`: no session. `frozen`: connected, and does not read. `unsent`: its client does not
+ *  acknowledge, and its connection is lost while the message is still in the socket. */
+type Situation = 'unregistered' | 'absent' | 'detached' | 'frozen' | 'unsent';
+
+interface Sent {
+  readonly id: string;
+  readonly type: string;
+  /** Undefined for Juliet herself. */
+  readonly sender: string | undefined;
+  readonly body: string | undefined;
+  readonly meanings: readonly Meaning[];
+}
+
+/** The rule. @returns the fields of the notification; undefined where there is none */
+function summaryOf({ type, sender, body, meanings }: Sent, isOpen: boolean): Record<string, string> | undefined {
+  const has = (meaning: Meaning): boolean => meanings.includes(meaning);
+  if (sender === undefined || type === 'headline' || type === 'error') return undefined;
+  const isPersonal = type !== 'groupchat';
+  const isNews = (body !== undefined || has('encrypted')) && !has('amendment');
+  if (!isNews && !(isPersonal && (has('call') || has('invitation')))) return undefined;
+  const isShown = isOpen && body !== undefined && !has('encrypted') && !has('seal');
+  const text = isShown ? Array.from(body).slice(0, MOST_CHARACTERS).join('') : 'New message';
+  return {
+    FORM_TYPE: 'urn:xmpp:push:summary',
+    'message-count': '1',
+    ...(isOpen && { 'last-message-sender': sender }),
+    'last-message-body': isPersonal && has('call') ? 'Incoming call' : text,
+  };
+}
+
+function send(stage: Stage, random: Random, situation: Situation): Sent {
+  const { phone, desk, romeo } = stage;
+  const isInRoom = (situation === 'detached' || situation === 'frozen') && random.chance(0.45);
+  const type = isInRoom ? 'groupchat' : random.pick(['chat', 'chat', 'chat', 'normal', 'normal', 'headline', 'error']);
+  const isOwn = situation !== 'unregistered' && situation !== 'absent' && random.chance(0.12);
+  const body = random.chance(0.6) ? random.pick(['Good night', `a\n${'🌹'.repeat(250)}`]) : undefined;
+  // A room takes an invitation or its refusal as a request to itself.
+  const possible = children.filter(([, xml]) => !isInRoom || !xml.includes(NS.mucUser));
+  const chosen = Array.from({ length: body === undefined ? 1 : random.pick([0, 1, 1, 1, 2]) }, () =>
+    random.pick(possible),
+  );
+  const padding = situation === 'unsent' ? `<pad xmlns="urn:example:other">${'x'.repeat(40_000)}</pad>` : '';
+  const xml = `${body === undefined ? '' : `<body>${body}</body>`}${chosen.map(([, each]) => each).join('')}${padding}`;
+  const hasSession = situation !== 'unregistered' && situation !== 'absent';
+  const id = stage.write(isInRoom ? ROOM : hasSession ? phone.jid : JULIET, type, xml, isOwn ? desk : romeo);
+  const sender = isOwn ? undefined : isInRoom ? `${ROOM}/romeo` : romeo.jid;
+  return { id, type, sender, body, meanings: chosen.map(([meaning]) => meaning) };
+}
+
+/** A room's history and subject wake nobody, nor does a room that the device is not in. */
+async function enterUnread(run: ModelRun, stage: Stage): Promise<void> {
+  const { phone, desk, romeo } = stage;
+  await stage.openRoom();
+  stage.write(ROOM, 'groupchat', '<body>history</body>');
+  await stage.enter(desk);
+  phone.session?.stream.readAt(0);
+  await stage.enter(phone);
+  stage.write(phone.jid, 'groupchat', '<body>from no room</body>', romeo);
+  await run.rest(PUSH_DELAY_MS);
+  phone.session?.stream.readAt(Infinity);
+  await run.rest();
+  run.expect('notifications on entering a room', stage.take(), []);
+}
+
+export const worthwhile: Model = {
+  number: 'T16',
+  name: 'text, invitations and calls wake a device, and nothing else',
+  statement:
+    'Text from somebody else wakes a device, unless it is a headline, an error, an amendment or a room’s history; so '
+    + 'does an invitation or a call outside a room. The service learns the sender and 200 characters of unencrypted '
+    + 'text only for the accounts of `pushText`. Observers learn why a stored message wakes nobody.',
+  spec: ['XEP-0357 §7', 'XEP-0357 §9', 'XEP-0353 §3.1', 'XEP-0045 §7.2.13'],
+  histories: 45,
+  async play(run) {
+    const situation = run.random.weighted<Situation>([
+      [1, 'unregistered'],
+      [3, 'absent'],
+      [4, 'detached'],
+      [2, 'frozen'],
+      [2, 'unsent'],
+    ]);
+    const isOpen = run.random.chance(0.7);
+    const profile = { ...resumingProfile, management: situation === 'unsent' ? 'none' : 'resumption' } as const;
+    const stage = await Stage.start(run, { profiles: [profile], isPushDiscreet: !isOpen });
+    const { phone, desk } = stage;
+    const hasSession = situation !== 'unregistered' && situation !== 'absent';
+    if (situation !== 'unregistered') await stage.register(phone);
+    if (hasSession) await stage.online(desk);
+    if (situation === 'detached' || situation === 'frozen') await enterUnread(run, stage);
+    if (situation === 'absent' || situation === 'detached') await stage.leave(phone, hasSession ? 'cut' : 'close');
+    for (const random of run.steps(situation === 'unsent' || situation === 'frozen' ? 5 : 12)) {
+      const stream = situation === 'frozen' || situation === 'unsent' ? (await stage.online(phone)).stream : undefined;
+      stream?.readAt(0);
+      const sent = send(stage, random, situation);
+      const worth = summaryOf(sent, isOpen);
+      await run.rest(situation === 'frozen' ? PUSH_DELAY_MS : 0);
+      if (situation === 'unsent') await stage.leave(phone, 'cut');
+      if (situation === 'frozen') stream?.readAt(Infinity);
+      if (situation === 'frozen') await run.rest();
+      const summary = situation === 'unregistered' ? undefined : worth;
+      const told = stage.take().map((each) => each.summary);
+      run.expect('the service is told', told, summary === undefined ? [] : [summary]);
+      // Both reasons are true then.
+      if (situation === 'unregistered' && worth === undefined) continue;
+      const isStored = !hasSession && (sent.type === 'chat' || sent.type === 'normal');
+      const skipped = isStored ? [`push-skipped ${situation === 'absent' ? 'not-worthwhile' : 'no-device'}`] : [];
+      run.expect('observers', stage.explanationsOf(sent.id), summary ? [`push-sent ${SERVICE}`] : skipped);
+    }
+  },
+};

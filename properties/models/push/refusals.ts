@@ -1,0 +1,73 @@
+/** When the server forgets a push service that refuses its notifications. Not here: what else ends a registration
+ *  (registrations.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Model } from '../model.ts';
+import { JULIET, SERVICE, Stage, TEXT } from './stage.ts';
+
+const MOST_REFUSALS = 16;
+
+/** The errors of a service. Those that may pass, and those of the way to it, are no refusals. */
+const errors = {
+  'item-not-found': { type: 'cancel', isRefusal: true },
+  forbidden: { type: 'auth', isRefusal: true },
+  'resource-constraint': { type: 'wait', isRefusal: false },
+  'remote-server-not-found': { type: 'cancel', isRefusal: false },
+} as const;
+
+type Answer = keyof typeof errors | 'result';
+
+const errorOf = (answer: Answer): string | undefined =>
+  answer === 'result' ? undefined : `<error type="${errors[answer].type}"><${answer} xmlns="${NS.stanzas}"/></error>`;
+
+export const refusals: Model = {
+  number: 'T16',
+  name: 'a service is forgotten after 16 refusals in a row',
+  statement:
+    'A registration ends at its 16th refusal since it was made or last accepted a notification. Temporary errors and '
+    + 'failures of the connection do not count, and the other nodes of the service stay. Observers learn each '
+    + 'notification and each error.',
+  spec: ['XEP-0357 §7.1'],
+  histories: 12,
+  async play(run) {
+    const stage = await Stage.start(run, {});
+    const { phone, desk } = stage;
+    for (const device of [desk, phone]) {
+      await stage.register(device);
+      await stage.leave(device);
+    }
+    let count = 0;
+    for (const random of run.steps(7)) {
+      if (count === MOST_REFUSALS && random.chance(0.8)) {
+        await stage.register(phone);
+        await stage.leave(phone);
+        count = 0;
+      }
+      const answer = random.weighted<Answer>([
+        [3, 'item-not-found'],
+        [3, 'forbidden'],
+        [2, 'resource-constraint'],
+        [2, 'remote-server-not-found'],
+        [1, 'result'],
+      ]);
+      const isRefusal = answer !== 'result' && errors[answer].isRefusal;
+      run.say(`${SERVICE} answers for the phone: ${answer}`);
+      stage.errorOf = ({ node }) => (node === phone.name ? errorOf(answer) : undefined);
+      for (let left = isRefusal ? random.between(5, 10) : 1; left > 0; left -= 1) {
+        const id = stage.write(JULIET, 'chat', TEXT);
+        await stage.world.loop.pass(50);
+        const isKnown = count < MOST_REFUSALS;
+        const nodes = isKnown ? [desk.name, phone.name] : [desk.name];
+        const refused = isKnown && answer !== 'result' ? [`push-refused ${SERVICE} ${answer}`] : [];
+        const told = stage.take().map(({ node }) => node);
+        run.expect('the nodes that are told', told.sort(), nodes);
+        run.expect(`observers of ${id}`, stage.explanationsOf(id), [
+          ...refused,
+          ...nodes.map(() => `push-sent ${SERVICE}`),
+        ]);
+        if (!isKnown) break;
+        count = answer === 'result' ? 0 : count + Number(isRefusal);
+      }
+    }
+    await run.rest();
+  },
+};

@@ -1,0 +1,42 @@
+/** The models of push hold for the real server, and each refutes a wrong one. @module */
+import { describe, expect, test } from 'vitest';
+import { checkModel } from '../../../properties/models/check.ts';
+import type { Model } from '../../../properties/models/model.ts';
+import { worthwhile } from '../../../properties/models/push/contents.ts';
+import { addressed } from '../../../properties/models/push/devices.ts';
+import { refusals } from '../../../properties/models/push/refusals.ts';
+import { registrations } from '../../../properties/models/push/registrations.ts';
+import { sleeping } from '../../../properties/models/push/sleeping.ts';
+import { timely } from '../../../properties/models/push/timing.ts';
+import type { RunOptions } from '../../../properties/models/run.ts';
+import type { Input } from '../../../src/core/input.ts';
+import { without } from '../wrong-servers.ts';
+
+const ignoring = (isIgnored: (input: Input) => boolean): RunOptions => ({
+  wrapCore: (core) => ({ ...core, step: (input, at) => (isIgnored(input) ? [] : core.step(input, at)) }),
+});
+const withoutTimer = (name: string): RunOptions =>
+  ignoring((input) => input.type === 'timer.fired' && input.timer.startsWith(name));
+const deafToErrors = ignoring((input) => input.type === 'stream.element' && input.element.attrs.type === 'error');
+
+const cases: readonly (readonly [Model, about: string, wrong: RunOptions, fault: RegExp])[] = [
+  [registrations, 'never repeats a revocation', withoutTimer('revoke'), /^the services are told/],
+  [refusals, 'does not read errors', deafToErrors, /^observers/],
+  [worthwhile, 'wakes nobody for a room', without(/push:summary.*hall@rooms/), /^the service is told/],
+  [addressed, 'wakes nobody for a call', without(/push:summary.*Incoming call/), /^woken are/],
+  [timely, 'waits for a frozen app without end', withoutTimer('push'), /^the phone is woken/],
+  [sleeping, 'keeps a message from other clients', withoutTimer('push'), /has left the room|is dropped for/],
+];
+
+describe.each(cases.map((each) => [each[0].name, ...each] as const))('%s', (_name, model, about, wrong, fault) => {
+  test('holds', async () => {
+    for (const seed of [1, 2]) expect(await checkModel(model, seed)).toBeUndefined();
+  });
+
+  test(`refutes a server that ${about}`, async () => {
+    let failure;
+    for (let seed = 1; seed <= model.histories && failure === undefined; seed += 1)
+      failure = await checkModel(model, seed, wrong);
+    expect(failure?.fault).toMatch(fault);
+  });
+});
