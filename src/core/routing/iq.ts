@@ -117,7 +117,10 @@ function request(kernel: Kernel, sender: Asker, recipient: Resource, iq: Element
       const unanswered = (recipient.unanswered ??= new Set());
       unanswered.add(key);
       put(kernel, recipient, serialize(iq), (isSent) => {
-        if (unanswered.delete(key) && !isSent) withhold(kernel, sender, iq, { code: 'session-ended' });
+        if (!unanswered.delete(key) || isSent) return;
+        // A list that has changed while the request waited takes it out, too.
+        const item = itemAgainst(kernel, recipient, iq);
+        withhold(kernel, sender, iq, item ? { code: 'blocked-by-recipient', item } : { code: 'session-ended' });
       });
     } else withhold(kernel, sender, iq, whyUnknown(kernel, recipient, sender.jid));
   };
