@@ -79,9 +79,10 @@ export class StoreFaults {
   }
 
   /** Lets the held requests go on, also those of a server that has crashed since. Rules that are not used up stay.
-   *  @param outcome `fail`: the held requests fail; those behind them are carried out all the same */
-  release(outcome: 'perform' | 'fail' = 'perform'): void {
-    for (const { proceed } of this.#held.splice(0)) proceed(outcome === 'fail');
+   *  @param outcome `fail`: the held requests fail; those behind them are carried out all the same
+   *  @param count how many go on, the oldest first */
+  release(outcome: 'perform' | 'fail' = 'perform', count = Infinity): void {
+    for (const { proceed } of this.#held.splice(0, count)) proceed(outcome === 'fail');
   }
 
   /** Forgets the rules that are not used up, and lets the held requests go on. */
