@@ -18,11 +18,28 @@ import { placesOfResources } from './sessions/places.ts';
 import { rememberedCounts } from './sessions/remembered.ts';
 import { replacedInOrder } from './sessions/replacement.ts';
 import { resumedOnce } from './sessions/resumption.ts';
+import { behindArchive } from './slow-readers/behind-archive.ts';
+import { deadSocket } from './slow-readers/dead-socket.ts';
+import { reportedFates } from './slow-readers/fates.ts';
+import { firstPresence } from './slow-readers/first-presence.ts';
+import { fullSocket } from './slow-readers/full-socket.ts';
+import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
+import { asideAndUnread, storedWhileFull } from './slow-readers/with-store.ts';
 
 export const models: readonly Model[] = [
   // Stored messages
 
   // Slow readers
+  fullSocket,
+  behindArchive,
+  firstPresence,
+  deadSocket,
+  accountLimit,
+  serverLimit,
+  slices,
+  reportedFates,
+  storedWhileFull,
+  asideAndUnread,
 
   // Delivery
 

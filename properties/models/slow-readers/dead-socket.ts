@@ -1,0 +1,190 @@
+/** Clients of one account stop reading, and their connections die with messages that have not left the process. Not
+ *  here: the rule (receipts.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+import { StoreFaults } from '../store-faults.ts';
+import { Clients, JULIET, NURSE, ROMEO, noStore, patient, text } from './clients.ts';
+import { Receipts } from './receipts.ts';
+import type { Holder, Message } from './receipts.ts';
+
+const NAMES = ['phone', 'desk', 'tablet'];
+const SENDER = `${ROMEO}/phone`;
+
+/** The kernel takes `BUFFER` bytes, so what follows a longer answer stays in the process. With one `LONG` message all
+ *  of a history is still too little to be held back; but the server asks whether such a message has left. */
+const [BUFFER, LONG] = [4_096, 33_000];
+
+type Client = Holder & { readonly session: Session };
+
+class History {
+  readonly #run: ModelRun;
+  readonly #world: World;
+  readonly #faults: StoreFaults;
+  readonly #clients: Clients;
+  readonly #receipts = new Receipts();
+  readonly #online = new Map<string, Client>();
+  #hasSentLong = false;
+
+  constructor(run: ModelRun, world: World, faults: StoreFaults) {
+    this.#run = run;
+    this.#world = world;
+    this.#faults = faults;
+    this.#clients = new Clients(run, world);
+  }
+
+  async step(random: Random, names: readonly string[]): Promise<void> {
+    const jid = `${JULIET}/${random.pick(names)}`;
+    const client = this.#online.get(jid);
+    const act = random.weighted<() => unknown>([
+      [4, () => this.#write(random, jid)],
+      [client === undefined ? 5 : 0, () => this.logIn(random, jid)],
+      [client === undefined ? 0 : client.isStalled ? 1 : 5, () => client && this.#toggleReading(client)],
+      [client?.unread.length ? 6 : 0, () => client && this.#die(random, client)],
+      [client?.isStalled === false ? 0.7 : 0, () => client && this.#answer(client)],
+      [client === undefined || this.#hasSentLong ? 0 : 1.5, () => client && this.#writeLong(random, client)],
+    ]);
+    await act();
+    await this.judge();
+  }
+
+  async logIn(random: Random, jid: string): Promise<void> {
+    const [priority, acknowledges, hasCarbons] = [random.pick([0, 0, 1]), random.chance(0.25), random.chance(0.5)];
+    const management = acknowledges ? 'acks' : 'none';
+    const [session] = await this.#clients.logIn([jid, { management, carbons: hasCarbons }]);
+    const client = { session, jid, priority, acknowledges, hasCarbons, isStalled: false, unread: [] };
+    if (random.chance(0.5)) this.#toggleReading(client);
+    this.#run.say(`${session.name} is available with priority ${priority}`);
+    session.broadcast(priority);
+    this.#online.set(jid, client);
+    this.#receipts.add(client);
+    await this.judge();
+  }
+
+  /** All connections die that have stalled, and somebody reads what is left. */
+  async finish(random: Random): Promise<void> {
+    for (const client of [...this.#online.values()].filter(({ isStalled }) => isStalled)) {
+      await this.#die(random, client);
+      await this.judge();
+    }
+    if (this.#online.size === 0) await this.logIn(random, `${JULIET}/last`);
+  }
+
+  async judge(): Promise<void> {
+    await this.#run.rest();
+    for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
+      this.#run.expect(
+        `${client.session.name} reads`,
+        this.#clients.messages(client.session),
+        this.#receipts.read(client),
+      );
+    for (const message of this.#receipts.messages)
+      this.#run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
+    const waiting = new Set(this.#world.reports.waiting.map(({ id }) => id));
+    const unreceived = this.#receipts.messages.filter(({ open, receivers }) => open.size > 0 && receivers.size === 0);
+    this.#run.expect('listed as waiting', [...waiting].toSorted(), unreceived.map(({ id }) => id).toSorted());
+    this.#run.expect('held back', this.#clients.held, 0);
+  }
+
+  #toggleReading(client: Client): void {
+    client.isStalled = !client.isStalled;
+    if (client.isStalled) this.#clients.stall(client.session, BUFFER + 1_000);
+    else this.#clients.readOn(client.session);
+  }
+
+  #write(random: Random, jid: string): void {
+    for (let count = random.between(1, 2); count > 0; count -= 1) {
+      const kind = random.pick(['text', 'text', 'no-store', 'headline'] as const);
+      this.#send(kind, kind !== 'headline' && random.chance(0.3) ? jid : JULIET);
+    }
+  }
+
+  /** The server learns late that a long message has left, when others have been written behind it that have not. */
+  async #writeLong(random: Random, client: Client): Promise<void> {
+    this.#hasSentLong = true;
+    this.#run.say('the store is slow');
+    this.#faults.hold('account.read', { account: JULIET, count: Infinity });
+    this.#send('no-store', JULIET, LONG);
+    for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
+    const holders = this.#receipts.messages.at(-1)?.receivers ?? new Set<Holder>();
+    await this.judge();
+    // Or its record of who has the message would stay for as long as the session.
+    if (holders.size > 1 && [...holders].some(({ acknowledges, isStalled }) => !acknowledges && !isStalled))
+      this.#run.check(this.#faults.held.length === 0 && 'the server does not ask whether a long message has left');
+    if (!client.isStalled) this.#toggleReading(client);
+    await this.judge();
+    for (let count = random.between(1, 2); count > 0; count -= 1) this.#send('no-store', JULIET);
+    await this.judge();
+    this.#faults.heal();
+  }
+
+  #send(kind: Message['kind'], to: string, length = 1): void {
+    const id = `${kind}${this.#world.nextNumber()}`;
+    const attrs = { type: kind === 'headline' ? kind : 'chat', id, from: SENDER, to };
+    this.#run.say(`${SENDER}: ${id} of ${length} characters to ${to}`);
+    this.#clients.submit('message', attrs, text('body', length), ...(kind === 'no-store' ? [noStore()] : []));
+    this.#receipts.send(id, kind, to);
+  }
+
+  /** The copy of what the account sends is no message for it, and is not decided about again. */
+  #answer(client: Client): void {
+    const id = `answer${this.#world.nextNumber()}`;
+    this.#run.say(`${client.session.name}: ${id} to ${NURSE}`);
+    client.session.send(`<message type="chat" id="${id}" to="${NURSE}"><no-store xmlns="${NS.hints}"/></message>`);
+    for (const other of this.#online.values())
+      if (other !== client && other.hasCarbons) other.unread.push({ label: `${id} copy` });
+  }
+
+  /** The socket may outlive its session, and the next session under that name may have begun. */
+  async #die(random: Random, client: Client): Promise<void> {
+    const { session, jid, acknowledges } = client;
+    const before = acknowledges ? 'nothing' : random.pick(['nothing', 'nothing', 'close', 'replace']);
+    this.#online.delete(jid);
+    this.#receipts.holders.delete(client);
+    if (before === 'replace') await this.logIn(random, jid);
+    else if (before === 'close') {
+      this.#run.say(`${session.name} closes its stream`);
+      session.stream.close();
+      await this.#run.rest();
+    }
+    this.#run.say(`the connection of ${session.name} is reset`);
+    session.stream.cut('reset');
+    this.#receipts.giveBack(client);
+  }
+
+  #reportsOf({ id, kind, to }: Message): string[] {
+    const name = [kind === 'headline' ? kind : 'chat', SENDER, to].join();
+    return (this.#world.reports.byId.get(id) ?? []).flatMap((report) => {
+      if ([report.type, report.from, report.to].join() !== name) return 'a report under another name';
+      if ('fate' in report) return `${report.fate} ${report.reason?.code}`;
+      const { event } = report;
+      return event.code === 'returned'
+        ? `returned by ${event.session}${event.isFateWithdrawn ? ', withdrawn' : ''}`
+        : [];
+    });
+  }
+}
+
+export const deadSocket: Model = {
+  number: 'T3',
+  name: 'what a dead socket gives back goes on once',
+  statement:
+    'A message that has not left the process when a connection dies is decided about again, in its order and with a '
+    + 'delay stamp, exactly when no other session has it or may acknowledge it. A stored message stays stored. '
+    + 'Observers are told of each return, and of a new fate for each that is withdrawn.',
+  spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
+  histories: 50,
+  async play(run) {
+    const faults = new StoreFaults();
+    const world = await run.start({ bufferBytes: BUFFER, config: patient }, { wrapStore: faults.wrapStore });
+    const history = new History(run, world, faults);
+    const names = NAMES.slice(0, run.random.pick([1, 2, 2, 3]));
+    const last = run.random.fork();
+    for (const name of names) await history.logIn(run.random, `${JULIET}/${name}`);
+    for (const random of run.steps(10)) await history.step(random, names);
+    await history.finish(last);
+  },
+};

@@ -1,0 +1,144 @@
+/** The first presence of a client waits for the store, while others send presence, probes and messages. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Model } from '../model.ts';
+import { StoreFaults } from '../store-faults.ts';
+import { Clients, DOMAIN, JULIET, NURSE, ROMEO, labelOf, noStore, patient, text } from './clients.ts';
+
+const STRANGER = `tybalt@${DOMAIN}`;
+const SENDERS = [`${ROMEO}/a`, `${ROMEO}/ab`, ROMEO, `${NURSE}/a`];
+
+/** Four such statuses fit into the 1 MiB of presence that is kept for one client, and five don't. */
+const LONG_STATUS = 250_000;
+
+/** What a client sends, whether that says that it is available, and the priority that it has afterwards. */
+const stanzas: readonly { readonly xml: string; readonly isShowing: boolean; readonly priority?: number }[] = [
+  ...[-1, 0, 0, 1, 1].map((priority) => {
+    return { xml: `<presence><priority>${priority}</priority></presence>`, isShowing: true, priority };
+  }),
+  { xml: '<presence><priority>high</priority></presence>', isShowing: true },
+  { xml: '<presence type="unavailable"/>', isShowing: false },
+  { xml: `<presence to="${STRANGER}"/>`, isShowing: false },
+  { xml: `<message><no-store xmlns="${NS.hints}"/></message>`, isShowing: false },
+];
+
+interface Sent {
+  readonly label: string;
+  readonly from: string;
+}
+
+export const firstPresence: Model = {
+  number: 'T1',
+  name: 'what depends on a first presence waits for it',
+  statement:
+    'While the first presence of a client waits for the store, so do presence and messages for the bare JID, and '
+    + 'probes of contacts. The client then gets the presence that is neither outdated nor blocked, up to 1 MiB, and '
+    + 'messages go where its priority says. Nothing waits for any other stanza.',
+  spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2', 'XEP-0191 §3.3'],
+  histories: 60,
+  async play(run) {
+    const faults = new StoreFaults();
+    const world = await run.start({ contacts: 'both', config: patient }, { wrapStore: faults.wrapStore });
+    const clients = new Clients(run, world);
+    const stanza = run.random.pick(stanzas);
+    // The roster is read for the first presence of the account.
+    const isFirstOfAll = stanza.priority !== undefined && run.random.chance(0.3);
+    const wasAvailable = stanza.priority !== undefined && !isFirstOfAll && run.random.chance(0.2);
+    const isComing = stanza.isShowing && !wasAvailable;
+    const [phone, desk, romeo] = await clients.logIn(
+      [`${JULIET}/phone`, { presence: wasAvailable ? 0 : null }],
+      [`${JULIET}/desk`, { presence: isFirstOfAll ? null : 0 }],
+      [`${ROMEO}/phone`],
+    );
+    run.say(`${phone.name}: ${stanza.xml}, behind ${isFirstOfAll ? 'its roster' : 'a request'}`);
+    if (isFirstOfAll) faults.hold('roster.read', { account: JULIET });
+    else {
+      faults.hold('account.read', { account: STRANGER });
+      phone.request(['get', `<vCard xmlns="${NS.vcardTemp}"/>`, STRANGER]);
+    }
+    phone.send(stanza.xml);
+    await run.rest();
+
+    const due = { phone: [] as string[], desk: [] as string[], answers: 0 };
+    const held = { presence: [] as Sent[], messages: [] as (Sent & { readonly to: string })[], probes: 0 };
+    let [isBlocked, isFlooded] = [false, false];
+    const hear = ({ label, from }: Sent): unknown => (isBlocked && from.startsWith(NURSE)) || due.phone.push(label);
+    /** @param priority of the phone; undefined where it is not available */
+    const deliver = (label: string, to: string, priority: number | undefined): void => {
+      const ofPhone = priority === undefined ? -1 : priority < 0 ? -2 : priority;
+      const ofDesk = isFirstOfAll ? -1 : 0;
+      if (to === phone.jid || ofPhone >= ofDesk) due.phone.push(label);
+      if (to !== phone.jid && ofPhone <= ofDesk) due.desk.push(label);
+    };
+    const show = (from: string, to: string, length = 1, fits = true): void => {
+      const id = `p${world.nextNumber()}`;
+      run.say(`${from}: presence ${id} of ${length} characters to ${to}`);
+      clients.submit('presence', { id, from, to }, text('status', length));
+      if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
+      else if (isComing && fits) held.presence.push({ label: `${from} ${id}`, from });
+    };
+    const judge = async (): Promise<void> => {
+      await run.rest();
+      const read = clients.stanzas(phone, 'message', 'presence').filter(({ attrs: { from = JULIET } }) => {
+        return !from.startsWith(JULIET);
+      });
+      const labels = read.map((each) => labelOf(each, phone));
+      if (phone.stream.state === 'open') run.expect('the phone reads', labels, due.phone.splice(0));
+      run.expect('the desk reads', clients.messages(desk).filter(Boolean), due.desk.splice(0));
+      const answers = clients.stanzas(romeo, 'presence').filter(({ attrs }) => attrs.from === desk.jid);
+      run.expect('answers to probes', answers.length, due.answers);
+      run.expect('held back', clients.held, held.presence.length + held.messages.length + held.probes);
+      due.answers = 0;
+    };
+
+    for (const random of run.steps(9)) {
+      const [from, to] = [random.pick(SENDERS), random.chance(0.2) ? phone.jid : JULIET];
+      const act = random.weighted([
+        [8, 'presence'],
+        [3, 'unavailable'],
+        [4, 'message'],
+        [isFirstOfAll ? 0 : 1.5, 'probe'],
+        [isFirstOfAll || isBlocked ? 0 : 1, 'block'],
+        [isFlooded || !isComing ? 0 : 0.3, 'flood'],
+      ]);
+      if (act === 'presence') show(from, to);
+      else if (act === 'unavailable') {
+        run.say(`${from}: unavailable`);
+        clients.submit('presence', { type: 'unavailable', from, to: JULIET });
+        held.presence = held.presence.filter((each) => each.from !== from && !each.from.startsWith(`${from}/`));
+        if (wasAvailable) hear({ label: `${from} gone`, from });
+      } else if (act === 'message' && from.startsWith(ROMEO)) {
+        const label = `m${world.nextNumber()}`;
+        run.say(`${from}: message ${label} to ${to}`);
+        clients.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
+        const mustWait = to === JULIET ? isComing : held.messages.some((each) => each.from === from);
+        if (mustWait) held.messages.push({ label, from, to });
+        else deliver(label, to, wasAvailable ? 0 : undefined);
+      } else if (act === 'probe') {
+        run.say(`${romeo.name} probes`);
+        romeo.send(`<presence type="probe" to="${JULIET}"/>`);
+        if (isComing) held.probes += 1;
+        else due.answers += 1;
+      } else if (act === 'block') {
+        run.say(`${desk.name} blocks ${NURSE}`);
+        world.blocks.command(desk, NURSE, (isBlocked = true));
+      } else if (act === 'flood') {
+        isFlooded = true;
+        for (let count = 1; count <= 5; count += 1) show(from, JULIET, LONG_STATUS, count < 5);
+      }
+      await judge();
+    }
+
+    const isLost = run.random.chance(0.15);
+    run.say(`${isLost ? 'the phone loses its connection, and ' : ''}the store answers`);
+    if (isLost) phone.stream.cut('reset');
+    await run.rest();
+    faults.heal();
+    for (const presence of held.presence.splice(0)) if (stanza.priority !== undefined) hear(presence);
+    for (const { label, to } of held.messages.splice(0)) {
+      if (isLost) due.desk.push(label);
+      else deliver(label, to, stanza.priority);
+    }
+    [due.answers, held.probes] = [held.probes, 0];
+    await judge();
+  },
+};

@@ -1,0 +1,199 @@
+/** How much is held back: for one account, for all together, and how much of it is released in one step.
+ *  Spec: docs/explanation/failure-model.md. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { serverOf } from '../../simulator/perform/cast.ts';
+import type { Model } from '../model.ts';
+import { StoreFaults } from '../store-faults.ts';
+import { Clients, DOMAIN, FULL_SOCKET, JULIET, NURSE, ROMEO, noStore, patient, text } from './clients.ts';
+
+const MIB = 1_048_576;
+const STRANGER = `tybalt@${DOMAIN}`;
+
+/** No multiple of this length is so near to a limit that the markup around the texts would count. */
+const UNIT = 250_000;
+
+/** By what a session waits for, how much is held back for it. */
+const limits = { socket: 4 * MIB, acknowledgement: 4 * MIB, store: 8 * MIB, presence: 8 * MIB };
+
+export const accountLimit: Model = {
+  number: 'T8',
+  name: 'a client for which too much is held back is given up',
+  statement:
+    'When more than 4 MiB are held back for a client that does not read, or 8 MiB for one that waits for the store, '
+    + 'its stream ends with resource-constraint and nothing stays held. No other session ends, and none ends sooner.',
+  spec: ['RFC 6120 §4.9.3.17', 'RFC 6120 §13.12'],
+  histories: 10,
+  async play(run) {
+    const faults = new StoreFaults();
+    const world = await run.start({ config: patient }, { wrapStore: faults.wrapStore });
+    const clients = new Clients(run, world);
+    const cause = run.random.pick(Object.keys(limits) as (keyof typeof limits)[]);
+    const management = cause === 'acknowledgement' ? 'acks' : 'none';
+    // Two such messages are two pages.
+    for (const id of cause === 'acknowledgement' ? ['a', 'b'] : [])
+      clients.submit('message', { id, from: ROMEO, to: JULIET }, text('body', 150_000));
+    if (cause === 'store') clients.submit('message', { from: ROMEO, to: JULIET }, text('body'));
+    const [desk] = await clients.logIn([`${JULIET}/desk`, { presence: -1 }]);
+    const [phone] = await clients.logIn([`${JULIET}/phone`, { management }]);
+    run.say(`${phone.name} becomes available, and the server waits for its ${cause}`);
+    clients.stall(phone, cause === 'socket' ? FULL_SOCKET : 1);
+    if (cause === 'store') faults.hold('offline.read');
+    if (cause === 'presence') {
+      faults.hold('account.read', { account: STRANGER });
+      phone.request(['get', `<vCard xmlns="${NS.vcardTemp}"/>`, STRANGER]);
+    }
+    phone.broadcast(0);
+    await run.rest();
+
+    let length = 0;
+    for (const random of run.steps(12)) {
+      const more = UNIT * random.between(1, Math.max(1, Math.floor((limits[cause] - length) / UNIT)));
+      run.say(`a headline of ${more} characters`);
+      clients.submit('message', { type: 'headline', from: ROMEO, to: JULIET }, text('body', more));
+      await run.rest();
+      length += more;
+      run.expect('sessions', clients.server.core.census().resources, length > limits[cause] ? 1 : 2);
+      if (length > limits[cause]) break;
+    }
+    if (length <= limits[cause]) return;
+    run.expect('held back', clients.held, 0);
+    faults.heal();
+    clients.readOn(phone);
+    await run.rest();
+    run.expect('stream errors', [phone.stream.error, desk.stream.error], ['resource-constraint', undefined]);
+  },
+};
+
+/** With 15 long statuses for each of them, more than 64 MiB are held back, and less than 4 MiB for one. */
+const READERS = 18;
+
+export const serverLimit: Model = {
+  number: 'T14',
+  name: 'senders are slowed down while too much is held back',
+  statement:
+    'Who adds to more than 64 MiB that are held back for all accounts is not read from, until half of that is gone. '
+    + 'Everybody else is.',
+  spec: ['RFC 6120 §13.12'],
+  histories: 1,
+  async play(run) {
+    const world = await run.start({ config: patient });
+    const clients = new Clients(run, world);
+    const site = serverOf(world, 0);
+    const accounts = Array.from({ length: READERS }, (_, index) => `reader${index}@${DOMAIN}` as BareJid);
+    for (const jid of accounts) {
+      const record = { jid, groups: [], subscription: 'from', approved: false, listed: true } as const;
+      await site.addAccount(jid);
+      await site.disk.direct.perform({ op: 'roster.write', account: ROMEO as BareJid, record });
+    }
+    const readers = [...(await clients.logIn(...accounts.map((jid) => [`${jid}/phone`, { presence: 0 }] as const)))];
+    const senders = await clients.logIn([`${ROMEO}/phone`, { presence: 0 }], [`${NURSE}/phone`], [`${JULIET}/phone`]);
+    const [romeo, nurse] = senders;
+    for (const reader of readers) clients.stall(reader, FULL_SOCKET);
+    await run.rest();
+
+    let statuses = 0;
+    const heldLength = (): number => statuses * UNIT * readers.length;
+    const judge = async (...paused: readonly string[]): Promise<void> => {
+      await run.rest();
+      const answers = senders.map((sender) => clients.ping(sender));
+      await run.rest();
+      const unanswered = senders.filter((_, index) => answers[index]?.() !== true).map(({ jid }) => jid);
+      run.expect(`not read from, with ${heldLength()} characters held back`, unanswered, [...paused]);
+    };
+    for (const count of [14, 1]) {
+      run.say(`${romeo.name} broadcasts ${count} long statuses`);
+      for (let sent = 0; sent < count; sent += 1) romeo.send(`<presence>${text('status', UNIT).toString()}</presence>`);
+      statuses += count;
+      await judge(...(heldLength() > 64 * MIB ? [romeo.jid] : []));
+    }
+    run.say(`${nurse.name} writes to one of the readers`);
+    nurse.send(`<message type="headline" to="${run.random.pick(accounts)}"/>`);
+    await judge(romeo.jid, nurse.jid);
+    for (const random of run.steps(READERS)) {
+      const count = heldLength() > 48 * MIB ? random.between(1, 4) : 1;
+      run.say(`${count} readers lose their connections`);
+      for (const { stream } of readers.splice(0, count)) stream.cut('reset');
+      if (heldLength() <= 32 * MIB) return judge();
+      await judge(romeo.jid, nurse.jid);
+    }
+  },
+};
+
+/** How many messages the server decides about before it lets the store and other users have their turn. */
+const SLICE = 100;
+
+export const slices: Model = {
+  number: 'T14',
+  name: 'what a session leaves behind goes on in slices',
+  statement:
+    'More than 100 messages that a session has not acknowledged go on 100 at a time, each time the store has answered '
+    + 'or failed. Later messages of their sender follow them, and it is not read from meanwhile. Others do not wait.',
+  spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
+  histories: 14,
+  async play(run) {
+    const faults = new StoreFaults();
+    const world = await run.start({ config: patient }, { wrapStore: faults.wrapStore });
+    const clients = new Clients(run, world);
+    const sessions = await clients.logIn(
+      [`${JULIET}/phone`, { presence: 1, management: 'acks' }],
+      [`${JULIET}/desk`, { presence: 0 }],
+      [`${ROMEO}/phone`],
+      [`${NURSE}/phone`],
+    );
+    const [phone, desk, romeo, nurse] = sessions;
+    const write = (sender: typeof romeo, id: string): string => {
+      run.say(`${sender.name}: ${id}`);
+      sender.send(`<message type="chat" id="${id}" to="${desk.jid}">${noStore().toString()}</message>`);
+      return id;
+    };
+    const count = run.random.pick([3, SLICE, SLICE + 1, SLICE + 1, 2 * SLICE, 2 * SLICE + 1]);
+    const left = Array.from({ length: count }, (_, index) => `m${index} delayed`);
+    const isDeskFull = run.random.chance(0.4);
+    run.say(`${phone.name} does not read ${count} messages of ${romeo.name}`);
+    phone.stream.readAt(0);
+    for (const index of left.keys())
+      clients.submit('message', { type: 'chat', id: `m${index}`, from: romeo.jid, to: JULIET }, noStore());
+    if (isDeskFull) clients.stall(desk, FULL_SOCKET);
+    await run.rest();
+    if (isDeskFull) left.push(write(romeo, 'held'));
+    await run.rest();
+    faults.hold('account.read', { account: JULIET, count: Infinity });
+    run.say(`${phone.name} loses its connection`);
+    phone.stream.cut('reset');
+    await run.rest();
+    if (isDeskFull) clients.readOn(desk);
+
+    let isPaused = false;
+    const judge = async (due: readonly string[]): Promise<void> => {
+      await run.rest();
+      run.expect('the desk reads', clients.messages(desk), [...due]);
+      run.expect('held back', clients.held, left.length);
+      const isAnswered = clients.ping(romeo);
+      await run.rest();
+      isPaused &&= left.length > 0;
+      run.expect(`${romeo.name} is read from`, isAnswered(), !isPaused);
+    };
+    const answer = (outcome: 'perform' | 'fail'): Promise<void> => {
+      run.say(`the store is to ${outcome} its request`);
+      faults.release(outcome);
+      return judge(left.splice(0, SLICE));
+    };
+    await judge(count > SLICE ? [] : left.splice(0));
+    for (const random of run.steps(4)) {
+      const act = left.length === 0 ? 'nothing' : random.pick(['answer', 'nurse', 'romeo']);
+      if (act === 'answer') await answer(random.pick(['perform', 'fail']));
+      else if (act === 'nurse') await judge([write(nurse, `n${world.nextNumber()}`)]);
+      else if (act === 'romeo' && !isPaused) {
+        isPaused = true;
+        left.push(write(romeo, 'later'));
+        await judge([]);
+      }
+    }
+    while (left.length > 0) await answer('perform');
+    faults.heal();
+    for (const { stream } of sessions) stream.close();
+    await run.rest();
+    run.expect('accounts in memory', clients.server.core.census().accounts, 0);
+  },
+};

@@ -1,0 +1,91 @@
+/** The model of who has a message, who may still get it, and what observers are told meanwhile. Spec:
+ *  docs/explanation/delivery.md, docs/reference/reasons.md. Not here: its histories (dead-socket.ts). @module */
+
+/** An available session of the account. */
+export interface Holder {
+  readonly jid: string;
+  readonly priority: number;
+  readonly acknowledges: boolean;
+  readonly hasCarbons: boolean;
+  isStalled: boolean;
+  /** What has been written to it and not read. Without a message, nothing depends on it. */
+  readonly unread: { readonly label: string; readonly message?: Message; readonly isStored?: boolean }[];
+}
+
+export interface Message {
+  readonly id: string;
+  readonly kind: 'text' | 'no-store' | 'headline';
+  /** A full or a bare JID. */
+  readonly to: string;
+  /** The sessions that have acknowledged it, or don't acknowledge and have it in their sockets. */
+  readonly receivers: Set<Holder>;
+  /** The sessions that have yet to acknowledge it. */
+  readonly open: Set<Holder>;
+  /** Its fates and returns, in their order. */
+  readonly reports: string[];
+}
+
+export class Receipts {
+  readonly messages: Message[] = [];
+  readonly holders = new Set<Holder>();
+  #stored: Message[] = [];
+
+  send(id: string, kind: Message['kind'], to: string): void {
+    const message = { id, kind, to, receivers: new Set<Holder>(), open: new Set<Holder>(), reports: [] };
+    this.messages.push(message);
+    this.#decide(message, '');
+  }
+
+  /** A session becomes available. What is stored stays so until one has read it. */
+  add(holder: Holder): void {
+    this.holders.add(holder);
+    holder.unread.push(...this.#stored.map(({ id }) => ({ label: `${id} delayed`, isStored: true })));
+  }
+
+  /** A session reads, and acknowledges if it does that.
+   *  @returns the labels of what it reads */
+  read(holder: Holder): string[] {
+    return holder.unread.splice(0).map(({ label, message, isStored }) => {
+      if (isStored === true) this.#stored = [];
+      if (message?.open.delete(holder) === true) this.#receive(message, holder, 'acknowledged');
+      return label;
+    });
+  }
+
+  /** What a session has not read comes back. A message is decided about again when nobody has it, and nobody will. */
+  giveBack(holder: Holder): void {
+    for (const { message } of holder.unread.splice(0)) {
+      if (message === undefined) continue;
+      const { receivers, open, reports } = message;
+      open.delete(holder);
+      if (receivers.delete(holder)) reports.push(`returned by ${holder.jid}${receivers.size > 0 ? '' : ', withdrawn'}`);
+      if (receivers.size + open.size > 0) continue;
+      if (message.kind === 'headline') reports.push('dropped session-ended');
+      else this.#decide(message, ' delayed');
+    }
+  }
+
+  #decide(message: Message, delay: string): void {
+    const { id, kind, to, reports } = message;
+    const all = [...this.holders];
+    const named = all.filter(({ jid }) => jid === to);
+    const highest = Math.max(...all.map(({ priority }) => priority));
+    const chosen = named.length > 0 ? named : all.filter(({ priority }) => kind === 'headline' || priority === highest);
+    if (chosen.length === 0) {
+      if (kind === 'text') this.#stored.push(message);
+      return void reports.push(kind === 'text' ? 'stored offline' : 'dropped not-storable');
+    }
+    for (const holder of all) {
+      const isCopy = !chosen.includes(holder);
+      if (isCopy && (!holder.hasCarbons || kind === 'headline')) continue;
+      holder.unread.push({ label: `${id}${isCopy ? ' copy' : ''}${delay}`, message });
+      if (holder.acknowledges) message.open.add(holder);
+      else this.#receive(message, holder, 'written');
+    }
+  }
+
+  #receive({ receivers, reports }: Message, holder: Holder, reason: string): void {
+    if (receivers.size === 0) reports.push(`delivered ${reason}`);
+    receivers.add(holder);
+  }
+}

@@ -1,0 +1,97 @@
+/** Where slow readers meet the offline store: a client that opts out and in, and clients without presence. @module */
+import type { Session } from '../../simulator/client/session.ts';
+import type { Model } from '../model.ts';
+import { Clients, FULL_SOCKET, JULIET, ROMEO, patient, text } from './clients.ts';
+
+export const storedWhileFull: Model = {
+  number: 'T4',
+  name: 'stored messages go first when a socket drains',
+  statement:
+    'A client whose socket drains gets what was stored while it had opted out, and then what was held back; unless it '
+    + 'has opted out now. Then held messages for the bare JID are stored.',
+  spec: ['XEP-0160 §2', 'RFC 6120 §10.1', 'RFC 6121 §8.5.2.1.1'],
+  histories: 25,
+  async play(run) {
+    const world = await run.start({ config: patient });
+    const clients = new Clients(run, world);
+    const [phone] = await clients.logIn([`${JULIET}/phone`, { presence: -1 }]);
+    const stored: string[] = [];
+    const held: { readonly id: string; readonly to: string }[] = [];
+    let isFull = false;
+
+    for (const random of run.steps(12)) {
+      const act = random.pick(['write', 'write', 'priority', 'reading']);
+      if (act === 'write') {
+        const message = { id: `m${world.nextNumber()}`, to: random.chance(0.7) ? JULIET : phone.jid };
+        run.say(`${ROMEO}: ${message.id} to ${message.to}`);
+        clients.submit('message', { ...message, type: 'chat', from: ROMEO }, text('body'));
+        held.push(message);
+      } else if (act === 'priority') {
+        run.say(`${phone.name} opts ${phone.hasOptedOut ? 'in' : 'out'}`);
+        phone.broadcast(phone.hasOptedOut ? 0 : -1);
+      } else if ((isFull = !isFull)) clients.stall(phone, FULL_SOCKET);
+      else clients.readOn(phone);
+      await run.rest();
+
+      const due = isFull || phone.hasOptedOut ? [] : stored.splice(0);
+      // A new priority alone releases nothing that waits.
+      const isStorable = ({ to }: (typeof held)[number]): boolean => to === JULIET && phone.hasOptedOut;
+      const isStoredAtOnce = act === 'write' && held.length === 1 && held.every(isStorable);
+      for (const message of !isFull || isStoredAtOnce ? held.splice(0) : []) {
+        if (isStorable(message)) stored.push(`${message.id} delayed`);
+        else due.push(message.id);
+      }
+      run.expect('the phone reads', clients.messages(phone), due);
+      run.expect('held back', clients.held, held.length);
+    }
+  },
+};
+
+export const asideAndUnread: Model = {
+  number: 'T3',
+  name: 'slow clients without presence take no message away',
+  statement:
+    'Whichever clients without presence read a message, read it late or lose their connections, the first available '
+    + 'session gets it once; or at most once, if a session of that name has read it. No session reads it twice.',
+  spec: ['DESIGN D10', 'RFC 6121 §8.5.2.1.1'],
+  histories: 35,
+  async play(run) {
+    const world = await run.start({ bufferBytes: 4_096, config: patient });
+    const clients = new Clients(run, world);
+    const jids = [`${JULIET}/script`, `${JULIET}/bot`];
+    const management = run.random.pick(['none', 'none', 'acks'] as const);
+    const heir = run.random.pick([...jids, `${JULIET}/desk`]);
+    const sessions = await clients.logIn(...jids.map((jid, index) => [jid, index > 0 ? { management } : {}] as const));
+    const sent: string[] = [];
+    const idsReadBy = (session: Session): string[] => clients.messages(session).map((each) => each.replace(/ .*/, ''));
+
+    for (const random of run.steps(8)) {
+      const session = random.pick(sessions);
+      const { stream } = session;
+      if (random.chance(0.35) || stream.state !== 'open') {
+        const id = `m${world.nextNumber()}`;
+        run.say(`${ROMEO}: ${id}`);
+        clients.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body'));
+        sent.push(id);
+      } else if (stream.deafSince === undefined) clients.stall(session, random.chance(0.3) ? FULL_SOCKET : 5_000);
+      else if (random.chance(0.5)) clients.readOn(session);
+      else {
+        run.say(`the connection of ${session.name} is reset`);
+        stream.cut('reset');
+      }
+      await run.rest();
+    }
+    for (const { stream, name } of sessions) {
+      run.say(`the connection of ${name} is reset`);
+      stream.cut('reset');
+      await run.rest();
+    }
+
+    const read = new Map(sessions.map((session) => [session.jid, idsReadBy(session)]));
+    for (const [jid, ids] of read) run.expect(`${jid} reads`, ids, [...new Set(ids)]);
+    const [last] = await clients.logIn([heir, { presence: 0 }]);
+    const ids = idsReadBy(last);
+    const due = sent.filter((id) => ids.includes(id) || read.get(heir)?.includes(id) !== true);
+    run.expect(`${last.name} reads, in any order`, ids.toSorted(), due.toSorted());
+  },
+};

@@ -1,0 +1,48 @@
+/** The models of slow readers hold for the real server, and each refutes a wrong one. @module */
+import { describe, expect, test } from 'vitest';
+import { checkModel } from '../../../properties/models/check.ts';
+import type { RunOptions } from '../../../properties/models/run.ts';
+import { behindArchive } from '../../../properties/models/slow-readers/behind-archive.ts';
+import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
+import { reportedFates } from '../../../properties/models/slow-readers/fates.ts';
+import { firstPresence } from '../../../properties/models/slow-readers/first-presence.ts';
+import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
+import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
+import { asideAndUnread, storedWhileFull } from '../../../properties/models/slow-readers/with-store.ts';
+import { backwards, without } from '../wrong-servers.ts';
+
+const ignoring = (inputs: RegExp): RunOptions => ({
+  wrapCore: (core) => ({
+    ...core,
+    step: (input, at) => (inputs.test(input.type) ? [] : core.step(input, at)),
+    order: (order, at) => (inputs.test(order.type) ? [] : (core.order?.(order, at) ?? [])),
+  }),
+});
+
+const neverPauses: RunOptions = {
+  wrapCore: (core) => ({ ...core, step: (input, at) => core.step(input, at).filter(({ type }) => type !== 'pause') }),
+};
+
+describe.each([
+  { model: fullSocket, wrong: ignoring(/congested/), fault: /^(held back|the end of)/ },
+  { model: behindArchive, wrong: backwards(/^<message/), fault: / reads of / },
+  { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
+  { model: deadSocket, wrong: ignoring(/unsent/), fault: / reads|^the reports/ },
+  { model: storedWhileFull, wrong: without(/Offline Storage/), fault: /^the phone reads/ },
+  { model: asideAndUnread, wrong: ignoring(/unsent/), fault: / reads, in any order/ },
+  { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
+  { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },
+  { model: slices, wrong: backwards(/^<message/), fault: /^the desk reads/ },
+  { model: reportedFates, wrong: without(/<service-unavailable/), fault: /^errors/ },
+])('$model.name', ({ model, wrong, fault }) => {
+  test('holds', async () => {
+    for (let seed = 1; seed <= Math.ceil(model.histories / 25); seed += 1)
+      expect(await checkModel(model, seed)).toBeUndefined();
+  });
+
+  test('refutes a wrong server', async () => {
+    let failure;
+    for (let seed = 1; seed <= 20 && failure === undefined; seed += 1) failure = await checkModel(model, seed, wrong);
+    expect(failure?.fault).toMatch(fault);
+  });
+});
