@@ -17,6 +17,7 @@ import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { mapEntries, packState, refill, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
+import { noneHad } from '../messages/had.ts';
 import { Outbox } from '../state/outbox.ts';
 import { Recent } from '../recent.ts';
 import { Resource, Stream } from '../state/resources.ts';
@@ -215,7 +216,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
     seen: moved.seen,
     coming: moved.coming,
     had: had && refill(new Recent(kernel.config.offlineLimit), had),
-    copied: copied && refill(new Recent(kernel.config.offlineLimit), copied),
+    copied: copied && refill(noneHad(kernel), copied),
   } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();
   for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid);

@@ -182,6 +182,7 @@ function forget(
     cursor.upTo = 0;
     const goesOn = all === undefined && account.canSetAside && canFlush(resource);
     if (!goesOn) cursor.retryAt = kernel.at + RETRY_AFTER;
+    if (!goesOn && !resource.isDraining && resource.isReachable) readLater(kernel, resource);
     if (all === undefined) turnPage(goesOn);
     release(kernel, account);
   };

@@ -11,8 +11,11 @@ import { NS } from '../xml/namespaces.ts';
  *  reads the same. */
 export function noteHad(kernel: Kernel, { cursor }: Resource, archived: number | undefined): void {
   if (archived === undefined) return;
-  (cursor.copied ??= new Recent(kernel.config.offlineLimit)).set(nameOf({ xml: '', archived }), true);
+  (cursor.copied ??= noneHad(kernel)).set(nameOf({ xml: '', archived }), true);
 }
+
+/** Room for all that the store can have: as many as may wait, and as many again that are set aside. */
+export const noneHad = ({ config }: Kernel): Recent<true> => new Recent(2 * config.offlineLimit);
 
 /** Whether {@link noteHad} has spared a resource a message. Nearly all are told by their lack of a delay. */
 export function hasHad(kernel: Kernel, { account, cursor: { copied } }: Resource, message: Element): boolean {
