@@ -25,9 +25,21 @@ import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
 import { asideAndUnread, storedWhileFull } from './slow-readers/with-store.ts';
+import { setAside } from './stored/aside.ts';
+import { expiry } from './stored/expiry.ts';
+import { offlineMessages } from './stored/offline.ts';
+import { pagesOfMessages } from './stored/pages.ts';
+import { returnedErrors } from './stored/returned.ts';
+import { unreceivedMessages } from './stored/unreceived.ts';
 
 export const models: readonly Model[] = [
   // Stored messages
+  offlineMessages,
+  pagesOfMessages,
+  setAside,
+  unreceivedMessages,
+  expiry,
+  returnedErrors,
 
   // Slow readers
   fullSocket,

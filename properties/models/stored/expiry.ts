@@ -1,0 +1,104 @@
+/** Days pass while messages are in the archive, in the store, and in the session of a phone that doesn't read.
+ *  @module */
+import { parse } from 'ltx';
+import type { AnyRequest } from '../../../src/core/store/operations.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import { ping } from '../../simulator/client/stanzas.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { DAY_MS, JULIET, Scene } from './scene.ts';
+
+/** More than the server removes at a time. */
+const MANY = 260;
+/** What the store refuses at the end of a session. */
+const REFUSED = [[], [], ['offline.append'], ['offline.append', 'archive.read']] as const;
+
+export const expiry: Model = {
+  number: 'T3',
+  name: 'a message outlives its entry in the archive',
+  statement:
+    'The archive lets go of what is older than `archive.days`, and of nothing else. A message that is still owed '
+    + 'arrives all the same, once and with its time, or is returned if the store refuses it.',
+  spec: ['XEP-0313 §3.2', 'XEP-0203 §4'],
+  histories: 20,
+  async play(run) {
+    const days = run.random.pick([1, 1, 2, false] as const);
+    const scene = await new Scene(run).start({ config: { 'archive.days': days } });
+    const { faults, romeo, site } = scene;
+    const device = scene.device(`${JULIET}/phone`, { management: 'acks', presence: 0 });
+    /** By `id`, since when the archive has a message. */
+    const archive = new Map<string, number>();
+    const [stored, unreceived, returned]: [string[], string[], string[]] = [[], [], []];
+    let phone: Session | undefined;
+
+    async function fill(): Promise<void> {
+      const ids = Array.from({ length: MANY }, (_, index) => `old${index}`);
+      const entry = { owner: JULIET, peer: romeo.jid, at: Math.floor(scene.now) };
+      const entries = ids.map((id) => ({ ...entry, xml: `<message id="${id}"/>` }));
+      await scene.store.perform({ op: 'archive.append', entries });
+      for (const id of ids) archive.set(id, entry.at);
+    }
+
+    function send(random: Random): void {
+      const isArchived = random.chance(0.8);
+      const id = scene.send(JULIET, { content: isArchived ? 'text' : 'no-permanent-store' });
+      if (isArchived) archive.set(id, scene.now);
+      (phone === undefined ? stored : unreceived).push(id);
+    }
+
+    /** Whatever anybody sends afterwards is an occasion to look for old messages. */
+    function passHours(hours: number, isByProgram: boolean): void {
+      run.say(`${hours} hours pass, and ${isByProgram ? 'the program' : 'a client'} sends a request`);
+      site.clockSkewMs += hours * 3_600_000;
+      const element = parse(`<iq type="get" id="q" from="${site.domain}" to="${site.domain}">${ping}</iq>`);
+      if (isByProgram) site.server.driver.feed({ type: 'stanza.submitted', element });
+      else romeo.session?.request(['get', ping]);
+      for (const [id, at] of archive) if (days !== false && at < scene.now - days * DAY_MS) archive.delete(id);
+    }
+
+    /** The phone gets what is stored, and reads nothing after that. */
+    async function logIn(): Promise<void> {
+      phone = await scene.logIn(device);
+      const read = scene.read(phone).map((summary) => summary.replace(' identified', ''));
+      const expected = stored.splice(0).map((id) => `${id} delayed`);
+      run.expect('the phone reads', read.sort(), expected.sort());
+      phone.stream.readAt(0);
+    }
+
+    async function end({ stream }: Session, refused: readonly AnyRequest['op'][]): Promise<void> {
+      const [first] = unreceived;
+      const isRefused = refused.length > 0 && first !== undefined && archive.has(first);
+      run.say(`the phone's session ends${isRefused ? `, and the store refuses ${first}` : ''}`);
+      if (isRefused) {
+        for (const op of refused) faults.fail(op);
+        returned.push(`${unreceived.shift()} internal-server-error`);
+      }
+      stream.cut('reset');
+      stored.push(...unreceived.splice(0));
+      phone = undefined;
+      await run.rest();
+    }
+
+    if (run.random.chance(0.3)) await fill();
+    await scene.logIn(romeo);
+    await logIn();
+    for (const random of run.steps(10)) {
+      await random.weighted<() => unknown>([
+        [3, () => send(random)],
+        [3, () => passHours(random.pick([15, 30]), random.chance(0.3))],
+        [2, () => (phone === undefined ? logIn() : end(phone, random.pick(REFUSED)))],
+      ])();
+      await run.rest();
+      const archived = (await scene.archived()).map(({ id }) => id);
+      run.expect('the archive has', archived, [...archive.keys()]);
+      run.expect('stored are', (await scene.stored()).sort(), stored.toSorted());
+      run.expect('romeo reads', scene.read(romeo.session), returned.splice(0));
+    }
+    if (phone !== undefined) await end(phone, []);
+    await logIn();
+    device.session?.stream.readAt(Infinity);
+    // Within ten minutes the server doesn't look again: a request that is held would be counted at the end.
+    faults.hold('archive.expire');
+    await scene.end();
+  },
+};

@@ -1,0 +1,146 @@
+/** Histories of clients that come, go and change their presence and privacy lists while others write to them.
+ *  Not here: what must follow (offline-rules.ts). @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import { contents, requests } from '../../simulator/client/stanzas.ts';
+import type { Content } from '../../simulator/client/stanzas.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { OfflineRules } from './offline-rules.ts';
+import type { Client } from './offline-rules.ts';
+import { DAY_MS, JULIET, Scene } from './scene.ts';
+
+const NURSE = 'nurse@verona.test';
+const NAMES = ['phone', 'desk', 'script'];
+const CONTENTS: readonly Content[] = ['text', 'text', 'text', 'text', 'no-permanent-store', 'no-store', 'chat state'];
+/** The server must not take a sender's stamp for its own. */
+const SENDERS_DELAY = `<delay xmlns="${NS.delay}" from="mantua.test" stamp="2020-01-01T00:00:00Z"/>`;
+
+type Connected = Client & { readonly session: Session };
+
+export const offlineMessages: Model = {
+  number: 'T3',
+  name: 'offline messages wait for an available client',
+  statement:
+    'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What only '
+    + 'clients without presence have had is set aside. A client is spared what it has had, and what its lists deny.',
+  spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10'],
+  histories: 55,
+  async play(run) {
+    const limit = run.random.pick([0, 1, 2, 2, 3, 3, 1_000, 1_000]);
+    const asideDays = run.random.pick([0, 1, 1, 1, 30, 30]);
+    const hasArchive = run.random.chance(0.75);
+    const hasLists = run.random.chance(0.4);
+    const config = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'archive.accounts': hasArchive };
+    const scene = await new Scene(run).start({ config });
+    const { romeo, site, world } = scene;
+    const nurse = scene.device(`${NURSE}/desk`);
+    const rules = new OfflineRules(limit, asideDays * DAY_MS);
+    const clients = new Map<string, Connected>();
+
+    async function judge(): Promise<void> {
+      await run.rest();
+      const reads = rules.reads.splice(0);
+      const of = (reader: unknown): string[] => reads.flatMap(([each, summary]) => (each === reader ? summary : []));
+      for (const client of clients.values()) run.expect(`${client.name} reads`, scene.read(client.session), of(client));
+      run.expect('the sender reads', [...scene.read(romeo.session), ...scene.read(nurse.session)], of('sender'));
+      const stored = rules.stored.map(({ id, aside }) => (aside === undefined ? id : `${id} aside`));
+      run.expect('stored are', await scene.stored(scene.now - asideDays * DAY_MS), stored);
+      const followUps = [...world.reports.byId.values()].flat().flatMap((report) => {
+        if (!('event' in report) || !report.event.code.endsWith('-store') || !('session' in report.event)) return [];
+        return `${report.id} ${report.event.code} ${report.event.session.slice(JULIET.length + 1)}`;
+      });
+      run.expect('observers are told', followUps.sort(), rules.followUps.toSorted());
+    }
+
+    function send(random: Random, to?: Connected): void {
+      const [content, isChat, isFromNurse] = [
+        random.pick(CONTENTS),
+        random.chance(0.9),
+        hasLists && random.chance(0.7),
+      ];
+      const more = random.chance(0.3) ? SENDERS_DELAY : '';
+      const sending = { from: isFromNurse ? nurse : romeo, type: isChat ? 'chat' : 'headline', content, more };
+      const id = scene.send(to?.session.jid ?? JULIET, sending);
+      const { isStored, isArchived } = contents[content];
+      const kind = { isStored: isChat && isStored, isArchived: isChat && isArchived && hasArchive, isCopied: isChat };
+      rules.accept({ id, isFromNurse, ...kind }, to);
+    }
+
+    function show(client: Connected, priority: number | undefined): void {
+      if (priority === client.priority) return;
+      client.session.request(['set', `<${priority === -1 ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
+      scene.broadcast(client.session, priority);
+      rules.setPriority(client, priority);
+    }
+
+    async function logIn(random: Random, name: string): Promise<void> {
+      const session = await scene.logIn(
+        scene.device(`${JULIET}/${name}`, { management: random.pick(['none', 'acks']) }),
+      );
+      const client = { name, session, priority: undefined, deniesNurse: undefined, has: new Set<string>() };
+      clients.set(name, client);
+      rules.clients.add(client);
+      if (hasLists && random.chance(0.6)) changeLists(random, client);
+      if (random.chance(0.4)) show(client, random.pick([0, -1, -1]));
+    }
+
+    async function logOut(client: Connected): Promise<void> {
+      clients.delete(client.name);
+      rules.clients.delete(client);
+      await scene.logOut(client.session);
+    }
+
+    function changeLists(random: Random, client: Connected): void {
+      const { session } = client;
+      rules.deniesNurse = random.chance(0.4);
+      run.say(`${session.name} ${rules.deniesNurse ? 'blocks' : 'unblocks'} the nurse`);
+      world.blocks.command(session, NURSE, rules.deniesNurse);
+      if (random.chance(0.4)) return;
+      client.deniesNurse = !rules.deniesNurse;
+      const item = `<item type="jid" value="${NURSE}" action="${client.deniesNurse ? 'deny' : 'allow'}" order="1"/>`;
+      run.say(`${session.name} activates a list with ${item}`);
+      for (const child of [`<list name="${client.name}">${item}</list>`, `<active name="${client.name}"/>`])
+        session.request(['set', `<query xmlns="${NS.privacy}">${child}</query>`]);
+    }
+
+    function readArchive(client: Connected): void {
+      run.say(`${client.session.name} reads the archive`);
+      client.session.request(requests['read the archive']());
+      rules.readArchive(client);
+    }
+
+    function passHours(hours: number): void {
+      run.say(`${hours} hours pass`);
+      site.clockSkewMs += hours * 3_600_000;
+      rules.pass(hours * 3_600_000);
+    }
+
+    for (const random of run.steps(2)) {
+      send(random);
+      await judge();
+    }
+    for (const random of run.steps(18)) {
+      const name = random.pick(NAMES);
+      const client = clients.get(name);
+      if (random.chance(0.4)) send(random);
+      else if (asideDays === 1 && random.chance(0.2)) passHours(random.pick([15, 30]));
+      else if (client === undefined) await logIn(random, name);
+      else {
+        await random.weighted<() => unknown>([
+          [3, () => show(client, random.chance(0.25) ? undefined : random.pick([0, 0, -1]))],
+          [3, () => logOut(client)],
+          [1, () => send(random, client)],
+          [1, () => readArchive(client)],
+          [hasLists ? 2 : 0, () => changeLists(random, client)],
+        ])();
+      }
+      await judge();
+    }
+    for (const client of clients.values()) {
+      show(client, 0);
+      await judge();
+    }
+    await scene.end();
+  },
+};

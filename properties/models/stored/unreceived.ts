@@ -1,0 +1,156 @@
+/** A phone stops reading, and then its session ends, or its server stops or crashes. Spec: decision 0033. @module */
+import type { Session } from '../../simulator/client/session.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { JULIET, Scene } from './scene.ts';
+
+/** What a recovery asks of the store. */
+const RECOVERY = ['note.list', 'offline.read', 'archive.read', 'offline.append'] as const;
+/** Longer than the server waits before it asks who has received a message, and shorter than before it sends `<r/>`. */
+const NOTED_MS = 700;
+
+export const unreceivedMessages: Model = {
+  number: 'T15',
+  name: 'what no client has received is stored',
+  statement:
+    'After the end of a session, a stop or a crash, the store has exactly the archived messages that no client has '
+    + 'received, in order and beyond its limit. A recovery that the store refuses is made up for.',
+  spec: ['XEP-0198 §4', 'XEP-0359 §3'],
+  histories: 40,
+  async play(run) {
+    const management = run.random.pick(['none', 'acks', 'resumption'] as const);
+    const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
+    const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts };
+    const scene = await new Scene(run).start({ config, bufferBytes: 4_096 }, run.random.between(1, 3));
+    const { faults, site, world } = scene;
+    // Without acknowledgements a message counts as received once the socket has taken it; a long one doesn't fit.
+    const content = management === 'none' ? 'long' : 'text';
+    const device = scene.device(`${JULIET}/phone`, { management });
+    /** It has opted out, so its confirmations say nothing of the phone's messages. */
+    const desk = scene.device(`${JULIET}/desk`, { management: run.random.pick(['none', 'acks']), presence: -1 });
+    let phone: Session | undefined;
+    let isAsleep = false;
+    const [stored, unreceived, reads]: [string[], string[], string[]] = [[], [], []];
+
+    async function judge(): Promise<void> {
+      await run.rest();
+      // What a dead socket gives back is stamped with that time: the server has kept no record of it.
+      const read = scene.read(phone).map((each) => (content === 'long' ? each.replace(/stamped .*/, 'delayed') : each));
+      run.expect('the phone reads', read, reads.splice(0));
+      run.expect('stored are', await scene.stored(), stored);
+    }
+
+    function send(isBare: boolean): void {
+      const id = scene.send(isBare ? JULIET : device.jid, { content });
+      if (phone === undefined || (isBare && phone.hasOptedOut)) stored.push(...(stored.length < limit ? [id] : []));
+      else if (isAsleep) unreceived.push(id);
+      else reads.push(`${id} identified`);
+    }
+
+    async function sendSome(random: Random): Promise<void> {
+      const isBare = random.chance(0.6);
+      for (let count = random.between(1, 3); count > 0; count -= 1) send(isBare);
+      await judge();
+      // Her archive has what she sends, too.
+      if (desk.session !== undefined) scene.send(scene.romeo.account, { from: desk });
+    }
+
+    async function logIn(priority: number): Promise<void> {
+      phone = await scene.logIn(device);
+      scene.broadcast(phone, priority);
+      if (priority === 0) reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
+    }
+
+    async function fallAsleep(random: Random, { stream, counts }: Session): Promise<void> {
+      const isLate = counts !== undefined && scene.romeo.session !== undefined && random.chance(0.5);
+      if (isLate) send(false);
+      await world.loop.pass(NOTED_MS);
+      run.say('the phone stops reading');
+      stream.readAt(0);
+      isAsleep = true;
+      if (random.chance(0.4)) site.disk.stall(2 * NOTED_MS);
+      send(false);
+      await world.loop.pass(100);
+      // It acknowledges one message while the next is on its way.
+      if (isLate) stream.send(counts.ackXml);
+    }
+
+    async function wake({ stream }: Session): Promise<void> {
+      run.say('the phone reads again');
+      if (stream.state === 'open') stream.readAt(Infinity);
+      else await scene.logIn(device);
+      isAsleep = false;
+      reads.push(...unreceived.splice(0).map((id) => `${id} identified`));
+    }
+
+    function lose(): void {
+      stored.push(...unreceived.splice(0));
+      [phone, isAsleep] = [undefined, false];
+    }
+
+    async function end({ stream }: Session): Promise<void> {
+      if (management === 'none' && isAsleep) run.say('the phone loses its connection');
+      else await scene.logOut(device.sessions.at(-1) as Session);
+      stream.cut('reset');
+      lose();
+    }
+
+    async function stop(): Promise<void> {
+      const isSaved = acrossRestarts && management === 'resumption' && phone !== undefined;
+      if (management === 'none') phone?.stream.cut(isAsleep ? 'reset' : 'hang-up');
+      site.restart('SIGTERM', () => run.say('the server stops'));
+      await run.rest();
+      phone?.stream.cut('reset');
+      if (isSaved) isAsleep = true;
+      else lose();
+    }
+
+    async function crash(random: Random): Promise<void> {
+      // The route closes, while its socket may still hold messages.
+      const leaving =
+        phone?.stream.state === 'open' && random.chance(management === 'none' ? 0.5 : 0.1) ? phone : undefined;
+      if (leaving !== undefined) await scene.logOut(leaving);
+      const refused = random.chance(0.5) ? random.pick(RECOVERY) : undefined;
+      const isPrompt = refused !== undefined && leaving === undefined && stored.length === 0;
+      if (refused !== undefined) faults.fail(refused, { count: Infinity });
+      const backMs = refused !== undefined && !isPrompt && random.chance(0.5) ? 3_600_000 : 0;
+      if (backMs > 0) run.say('the clock goes back');
+      site.clockSkewMs -= backMs;
+      site.restart('SIGKILL', () =>
+        run.say(`the server crashes${refused ? `, and ${refused} fails at its start` : ''}`),
+      );
+      phone?.stream.cut('reset');
+      lose();
+      await scene.awaitStart();
+      faults.heal();
+      site.clockSkewMs += backMs;
+      if (!isPrompt) return;
+      // The phone is back before the recovery is over, which must not repeat the new server's own message.
+      run.say('the phone logs in at once');
+      device.online((session) => session.broadcast(0));
+      await world.loop.pass(200);
+      phone = device.session;
+      send(true);
+      reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
+    }
+
+    for (const random of run.steps(12)) {
+      const session = phone;
+      await random.weighted<() => unknown>([
+        [2.5, () => sendSome(random)],
+        [session === undefined ? 10 : 0, () => logIn(random.pick([0, 0, -1]))],
+        [desk.session === undefined ? 3 : 0, () => scene.logIn(desk)],
+        [session !== undefined && !isAsleep ? 6 : 0, () => fallAsleep(random, session as Session)],
+        [isAsleep ? 1 : 0, () => wake(session as Session)],
+        [session?.stream.state === 'open' ? 0.7 : 0, () => end(session as Session)],
+        [isAsleep ? 2.5 : 1, () => crash(random)],
+        [session === undefined ? 0 : 0.7, stop],
+      ])();
+      await judge();
+    }
+    if (phone !== undefined && isAsleep) await wake(phone);
+    await judge();
+    await scene.end();
+    run.expect('notes are', await scene.store.perform({ op: 'note.list', shard: 0 }), []);
+  },
+};

@@ -1,0 +1,42 @@
+/** The models of stored messages hold, and each refutes a store that is wrong. @module */
+import { expect, test } from 'vitest';
+import { checkModel } from '../../../properties/models/check.ts';
+import type { Model } from '../../../properties/models/model.ts';
+import type { RunOptions } from '../../../properties/models/run.ts';
+import { setAside } from '../../../properties/models/stored/aside.ts';
+import { expiry } from '../../../properties/models/stored/expiry.ts';
+import { offlineMessages } from '../../../properties/models/stored/offline.ts';
+import { pagesOfMessages } from '../../../properties/models/stored/pages.ts';
+import { returnedErrors } from '../../../properties/models/stored/returned.ts';
+import { unreceivedMessages } from '../../../properties/models/stored/unreceived.ts';
+import { wrongStore } from '../wrong-servers.ts';
+
+const changing = (op: string, change: object): RunOptions =>
+  wrongStore(op, (request: object, perform) => perform({ ...request, ...change } as never));
+
+const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
+  [offlineMessages, 'removes what it is to set aside', changing('offline.remove', { aside: undefined })],
+  [pagesOfMessages, 'removes more than a page', changing('offline.remove', { upTo: Infinity })],
+  [setAside, 'removes nothing', changing('offline.remove', { upTo: 0 })],
+  [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
+  [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
+  [returnedErrors, 'archives nothing', changing('archive.append', { entries: [] })],
+];
+
+async function faultOf(model: Model, seeds: number, options?: RunOptions): Promise<string | undefined> {
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const failure = await checkModel(model, seed, options);
+    if (failure !== undefined) return failure.fault;
+  }
+  return undefined;
+}
+
+for (const [model, wrong, options] of cases) {
+  test(`${model.name}: holds`, async () => {
+    expect(await faultOf(model, 3)).toBeUndefined();
+  });
+
+  test(`${model.name}: refutes a store that ${wrong}`, async () => {
+    expect(await faultOf(model, 20, options)).toMatch(/the model has/);
+  });
+}
