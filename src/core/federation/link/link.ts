@@ -67,7 +67,6 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** What is ordered at the moment is being carried out: a stanza that comes in because of it, such as a room's answer to
    *  a bounce, waits until that is done. */
   #isAdvancing = false;
-  #hasGrown = false;
 
   constructor(kernel: Kernel, host: LinkHost, { from, to }: Pair) {
     this.#kernel = kernel;
@@ -104,9 +103,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     const counts = this.#stream?.management.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
     if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
-    if (!this.#queue.add(outbound)) return;
-    if (this.#isAdvancing) this.#hasGrown = true;
-    else this.#advance({ type: 'stanza.queued' });
+    if (this.#queue.add(outbound) && !this.#isAdvancing) this.#advance({ type: 'stanza.queued' });
   }
 
   /** Has the other server say whether a key is its own (XEP-0220 §2.1.2). */
@@ -203,11 +200,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     } finally {
       this.#isAdvancing = false;
     }
-    const hasGrown = this.#hasGrown;
-    this.#hasGrown = false;
     if (state.value === 'idle') this.#rest();
     else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
-    else if (hasGrown) this.#advance({ type: 'stanza.queued' });
     // A stanza that comes after the goodbye opens the link again, which must not hold up the stop.
     if (this.isUp && this.#host.hasStopped()) this.stop();
   }
