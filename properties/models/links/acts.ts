@@ -46,7 +46,7 @@ export async function hurries(scene: Scene, random: Random): Promise<void> {
   do {
     answers(scene, random);
     await scene.check();
-  } while (scene.link.isOpening && random.chance(0.85));
+  } while (scene.link.isOpening && random.chance(/proving|managing/.test(scene.link.state) ? 0.6 : 0.95));
 }
 
 function accept(scene: Scene, random: Random): void {

@@ -11,6 +11,8 @@ import type { Choice, Scene } from './scene.ts';
 import { OURS, THEIRS, headerXml, managementXml } from './wire.ts';
 import type { Wire } from './wire.ts';
 
+const IDLE_MS = 3_000;
+
 export const adoptedStreams: Model = {
   number: 'T4',
   name: 'a link without a stream adopts that of the other server, and waits for its return',
@@ -20,11 +22,13 @@ export const adoptedStreams: Model = {
     + 'stream with which the other server returns, or else over a new one, behind what was not acknowledged.',
   spec: ['XEP-0288 §2.2', 'XEP-0198 §5', 'RFC 6120 §10.1'],
   histories: 45,
-  play: (run) => play(run, { config: {}, steps: 20, offerOf: soundOffer, choicesOf }),
+  play: (run) => play(run, { config: { 's2s.idleMs': IDLE_MS }, steps: 20, offerOf: soundOffer, choicesOf }),
 };
 
 function choicesOf(link: ExpectedLink): Choice[] {
-  const { state, isOpening, stream, since } = link;
+  const { state, isOpening, stream, clock } = link;
+  // A history is shorter than the time that a claimant has for its proof.
+  const hasTime = clock.now < 15_000;
   const isUp = state === 'up';
   const isAdopted = stream?.isAdopted === true;
   return [
@@ -37,8 +41,8 @@ function choicesOf(link: ExpectedLink): Choice[] {
     [isUp && 4, resets],
     [isUp && (isAdopted ? 1.5 : 10), closes],
     [state === 'suspended' && 6, returns],
-    // A history is shorter than the time that a claimant has for its proof.
-    [state === 'suspended' && since < 15_000 && 1.5, stalls],
+    [state === 'suspended' && hasTime && 1.5, stalls],
+    [isAdopted && hasTime && 1, staysUnused],
     ...(isAdopted || state === 'suspended' ? keyChoicesOf(link, isUp) : []),
     [isOpening && 6, hurries],
     [state === 'opening.connecting' && 6, refuses],
@@ -96,4 +100,10 @@ async function visits(scene: Scene): Promise<void> {
   scene.link.outbox.dueReads.push('desk: presence visit');
   await scene.check();
   wire.reset();
+}
+
+/** Only the server that has opened a stream closes it for being idle. */
+async function staysUnused({ run, world }: Scene): Promise<void> {
+  run.say('nobody uses the link');
+  await world.loop.pass(2.5 * IDLE_MS);
 }

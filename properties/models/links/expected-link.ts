@@ -41,11 +41,11 @@ export class ExpectedLink {
   /** The model doesn't say what becomes of a message on a stream that breaks and has no acknowledgements. */
   isPredictable = true;
   #hasUncountedMessage = false;
-  readonly #clock: { readonly now: number };
+  readonly clock: { readonly now: number };
 
   constructor(outbox: Outbox, clock: { readonly now: number }) {
     this.outbox = outbox;
-    this.#clock = clock;
+    this.clock = clock;
   }
 
   get isOpening(): boolean {
@@ -95,7 +95,7 @@ export class ExpectedLink {
     this.stream = stream;
     this.lost = undefined;
     this.state = 'up';
-    this.usedAt = this.#clock.now;
+    this.usedAt = this.clock.now;
     this.#hasUncountedMessage = false;
     this.askAboutKeys();
     if (!isResumed) this.outbox.lose();
@@ -161,12 +161,12 @@ export class ExpectedLink {
 
   #enter(state: string): void {
     this.state = state;
-    this.since = this.#clock.now;
+    this.since = this.clock.now;
   }
 
   #write(stanza: Stanza): void {
     const isCounted = this.stream?.counts !== undefined;
-    this.usedAt = this.#clock.now;
+    this.usedAt = this.clock.now;
     this.#hasUncountedMessage ||= !isCounted && isMessage(stanza);
     this.send(wordsOf(stanza));
     this.outbox.write(stanza, isCounted);

@@ -92,7 +92,8 @@ function sendsWrongStanza(scene: Scene, random: Random): void {
     ['iq', `from="${THEIRS}"`, 'improper-addressing'],
     ['iq', `to="${OURS}"`, 'improper-addressing'],
     ['other', `from="${THEIRS}" to="${OURS}"`, 'unsupported-stanza-type'],
-    [random.pick(['verify', 'result', 'db:other']), `xmlns="urn:example" from="${THEIRS}" to="${OURS}"`, undefined],
+    [random.pick(['verify', 'result', 'features']), `xmlns="urn:example" from="${THEIRS}" to="${OURS}"`, undefined],
+    ['db:other', `from="${THEIRS}" to="${OURS}"`, undefined],
   ]);
   scene.say(`<${name} ${attributes}${error ? ' type="get"' : ''} id="alive-1">${ping}</${name}>`);
   scene.link.abort(error);

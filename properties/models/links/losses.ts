@@ -29,7 +29,7 @@ export const lostStreams: Model = {
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'RFC 6120 §8.2.3', 'RFC 6120 §10.1'],
   histories: 90,
   play(run) {
-    const send = run.random.chance(0.1) ? sends('message', 'large message') : run.random.pick(mixtures);
+    const send = run.random.chance(0.15) ? sends('message', 'large message') : run.random.pick(mixtures);
     const config = { 's2s.unacknowledgedLimit': UNACKNOWLEDGED_LIMIT };
     return play(run, { config, steps: 24, offerOf: soundOffer, choicesOf: (link) => choicesOf(link, send) });
   },
@@ -49,13 +49,12 @@ function choicesOf({ state, isOpening, stream, lost, outbox }: ExpectedLink, sen
     [mayWrite && outbox.requests.length > 0 && 6, answersRequest],
     [mayWrite && outbox.answered.size > 0 && 2, asksAgain],
     [stream !== undefined && (isUp ? 6 : 1), resets],
-    [state === 'opening.connecting' && 1, refuses],
+    [state === 'opening.connecting' && 2, refuses],
     [isUp && 1, closes],
     [(isUp || state === 'closing') && 1, complains],
     [isUp && isCounted && 1, miscounts],
-    [state === 'opening.managing' && lost !== undefined && 4, resumesWrongly],
-    [isNegotiating && lost !== undefined ? 4 : isUp && 0.7, answersUnasked],
-    [state === 'opening.managing' && lost === undefined && 1, resumesWrongly],
+    [state === 'opening.managing' && (lost === undefined ? 1 : 6), resumesWrongly],
+    [isNegotiating && lost !== undefined ? 6 : isUp && 0.7, answersUnasked],
   ];
 }
 
@@ -87,7 +86,7 @@ function resumesWrongly(scene: Scene, random: Random): void {
   const { lost, outbox } = scene.link;
   const tooHigh = `h="${(lost?.acknowledged ?? 0) + outbox.unacknowledged.length + 1}"`;
   if (lost !== undefined && random.chance(0.3)) scene.say(managementXml('enabled', `h="${lost.acknowledged}"`));
-  else scene.say(managementXml('resumed', random.pick([tooHigh, ''])));
+  else scene.say(managementXml('resumed', random.pick([tooHigh, tooHigh, ''])));
   scene.link.abort();
 }
 

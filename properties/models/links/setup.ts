@@ -62,8 +62,8 @@ function choicesOf(link: ExpectedLink, hasDialback: boolean): Choice[] {
     [stream !== undefined && (state === 'up' ? 3 : 1), resets],
     [isReading && (state === 'up' ? 5 : 1), closes],
     [awaitsHeader && 1.5, greetsWrongly],
-    [isReading && isOpening && state !== 'opening.managing' && 2, speaksOutOfTurn],
-    [isReading && (state === 'opening.proving' ? 6 : 2), saysWhatMeansNothing],
+    [isReading && isOpening && state !== 'opening.managing' && 5, speaksOutOfTurn],
+    [isReading && (state === 'opening.proving' ? 6 : 1), saysWhatMeansNothing],
   ];
 }
 
@@ -89,8 +89,8 @@ function speaksOutOfTurn(scene: Scene, random: Random): void {
 
 /** A verdict about another pair of domains, or an unknown element of the stream, changes nothing. */
 function saysWhatMeansNothing(scene: Scene, random: Random): void {
-  const pair = random.pick([`from="padua.test" to="${OURS}"`, `from="${THEIRS}" to="rooms.${OURS}"`]);
-  scene.say(
-    random.chance(0.7) ? `<db:result ${pair} type="${random.pick(['valid', 'invalid'])}"/>` : '<stream:other/>',
-  );
+  const type = random.pick(['valid', 'invalid']);
+  scene.say(`<db:result from="padua.test" to="${OURS}" type="${type}"/>`);
+  scene.say(`<db:result from="${THEIRS}" to="rooms.${OURS}" type="${type}"/>`);
+  scene.say('<stream:other/>');
 }

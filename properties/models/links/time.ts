@@ -27,7 +27,7 @@ export const idleLinks: Model = {
     play(run, { config: { 's2s.idleMs': IDLE_MS }, steps: 18, offerOf: soundOffer, choicesOf: idleChoicesOf }),
 };
 
-function idleChoicesOf({ state, isOpening, stream, hasStopped }: ExpectedLink): Choice[] {
+function idleChoicesOf({ state, isOpening, stream, outbox, hasStopped }: ExpectedLink): Choice[] {
   const isUp = state === 'up';
   const isClosing = state === 'closing';
   return [
@@ -41,7 +41,7 @@ function idleChoicesOf({ state, isOpening, stream, hasStopped }: ExpectedLink): 
     [isClosing && 1, stalls],
     [isClosing && 1, complains],
     [(isClosing || isUp) && 1.5, resets],
-    [state !== 'idle' && !hasStopped && 0.7, stops],
+    [state !== 'idle' && !hasStopped && (isClosing && outbox.waiting.length > 0 ? 8 : 0.5), stops],
   ];
 }
 
