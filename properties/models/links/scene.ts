@@ -120,7 +120,8 @@ export class Scene {
     run.check(Object.values(world.errors).flat()[0]);
     for (const [index, { read, due }] of this.#wires.entries()) {
       if (read.length > 0) run.say(`    rome${index + 1} ← ${read.join(', ')}`);
-      if (read.length + due.length > 0) run.expect(`rome${index + 1} reads`, read.splice(0), due.splice(0));
+      if (read.length + due.length > 0)
+        run.expect(`rome${index + 1} reads`, withKeysSorted(read.splice(0)), withKeysSorted(due.splice(0)));
     }
     run.expect('the link is', this.#state, link.state);
     if (link.hasStopped || !link.isPredictable) return;
@@ -132,7 +133,11 @@ export class Scene {
         .take(session)
         .filter(isTheirs)
         .map((stanza) => `${name}: ${readingOf(stanza)}`);
-      run.expect(`${name} reads`, ordered(read), ordered(dueReads.filter((line) => line.startsWith(name))));
+      run.expect(
+        `${name} reads`,
+        withBouncesLast(read),
+        withBouncesLast(dueReads.filter((line) => line.startsWith(name))),
+      );
     }
     run.expect('the fates are', this.#fates.splice(0), link.outbox.dueFates.splice(0));
     this.#checkWhatIsKept();
@@ -164,8 +169,14 @@ export class Scene {
   }
 }
 
+/** Questions about keys have no order among themselves. */
+function withKeysSorted(lines: readonly string[]): string[] {
+  const questions = lines.filter((line) => line.startsWith('verify ')).sort();
+  return lines.map((line) => (line.startsWith('verify ') ? (questions.shift() as string) : line));
+}
+
 /** The error for a message waits for the store, so other errors may overtake it. */
-function ordered(lines: readonly string[]): string[] {
+function withBouncesLast(lines: readonly string[]): string[] {
   const isBounce = (line: string): boolean => / message \S+ error /.test(line);
   return [...lines.filter((line) => !isBounce(line)), ...lines.filter(isBounce)];
 }

@@ -15,8 +15,8 @@ export const linkSetup: Model = {
   name: 'a link takes the best offer that is permitted, or returns what waits',
   statement:
     'Whatever another server offers and answers, a link uses TLS, then its certificate, then dialback, as far as the '
-    + 'configuration permits. Stanzas and questions about keys wait until it is up. If it fails or takes too long, each '
-    + 'gets the error of that failure, once; so does a stanza that finds the queue full.',
+    + 'configuration permits. Stanzas and questions about keys wait until it is up. If it fails or takes too long, '
+    + 'each gets the error of that failure, once; so does a stanza that finds the queue full.',
   spec: ['RFC 6120 §4.3', 'RFC 6120 §10.4.3', 'XEP-0178 §3', 'XEP-0220 §2.1'],
   histories: 90,
   play(run) {
