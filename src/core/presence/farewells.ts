@@ -49,13 +49,13 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
   if (event === undefined) return;
   const resource = resourceOf(kernel, to.full);
   if (event.type === 'room.entered') {
-    const address = `${from.bare}/${from.resource}`;
     // What the room says late, of a nick that the client has left it under since, makes nobody believe anew.
-    if (resource !== undefined && isPresentVisit(farewell)) moveWithin(kernel, resource, `${from.bare}/${farewell.nick}`, address);
-    resource?.parted?.delete(address); // it was put out, and came in anew meanwhile
+    if (resource !== undefined && isPresentVisit(farewell)) moveWithin(kernel, resource, `${from.bare}/${farewell.nick}`, from);
+    resource?.parted?.delete(`${from.bare}/${from.resource}`); // it was put out, and came in anew meanwhile
     farewell.nick = from.resource;
   } else if (event.type === 'room.refused' && farewell.state.value === 'present' && from.resource !== farewell.nick && resource !== undefined) {
-    forget(kernel, resource, `${from.bare}/${from.resource}`); // it keeps its nick (XEP-0045 §7.6)
+    // It keeps its nick (XEP-0045 §7.6). A later visit may have asked for the refused one again.
+    if (isPresentVisit(farewell)) forget(kernel, resource, `${from.bare}/${from.resource}`);
   }
   advance(kernel, to.full, from.bare, farewell, event, !isLost(presence));
 }

@@ -111,9 +111,12 @@ export function toldInRoom({ directed }: Resource, occupant: Jid): Jid | undefin
 }
 
 /** A room shows a resource in under another nick than before, or than it was asked for: that is where it is told from
- *  now on (XEP-0045 §7.2.2, §7.6). */
-export function moveWithin(kernel: Kernel, resource: Resource, before: string, after: string): void {
-  if (before === after || resource.directed?.get(before)?.value !== 'told') return;
+ *  now on (XEP-0045 §7.2.2, §7.6).
+ *  @param last the address that it had last; that may be of an earlier visit, which the room has answered late */
+export function moveWithin(kernel: Kernel, resource: Resource, last: string, occupant: Jid): void {
+  const before = resource.directed?.get(last)?.value === 'told' ? last : toldInRoom(resource, occupant)?.full;
+  const after = occupant.full;
+  if (before === undefined || after === undefined || before === after) return;
   forget(kernel, resource, before);
   note(kernel, resource, after, { type: 'directed.available' });
 }
