@@ -5,6 +5,11 @@ import { lostStreams } from './links/losses.ts';
 import { linkSetup } from './links/setup.ts';
 import { idleLinks, silentLinks } from './links/time.ts';
 import type { Model } from './model.ts';
+import { presenceOnArrival } from './presence/arrival.ts';
+import { contactsElsewhere } from './presence/contacts.ts';
+import { groupMembers } from './presence/groups.ts';
+import { limitedPlaces } from './presence/places.ts';
+import { lateRooms } from './presence/visits.ts';
 import { worthwhile } from './push/contents.ts';
 import { addressed } from './push/devices.ts';
 import { refusals } from './push/refusals.ts';
@@ -56,6 +61,11 @@ export const models: readonly Model[] = [
   // Delivery
 
   // Presence
+  lateRooms,
+  limitedPlaces,
+  contactsElsewhere,
+  presenceOnArrival,
+  groupMembers,
 
   // Sessions
   placesOfResources,

@@ -1,0 +1,193 @@
+/** Shared groups while accounts come and go. Spec: RFC 6121 §2.1.6, §2.6, XEP-0077 §3.2. Not here: the order of what
+ *  clients read (../../presence/). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { AnyOrder } from '../../../src/core/input.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import { StoreFaults } from '../store-faults.ts';
+import { Stage, presencesIn } from './stage.ts';
+
+/** One of the three users, with one client. */
+interface Member {
+  readonly jid: string;
+  readonly number: number;
+  /** `unnoticed`: the account was made without a word to the server, which has not looked since. */
+  account: 'there' | 'unnoticed' | 'none';
+  /** Its own items. */
+  readonly contacts: Map<string, 'both' | 'none'>;
+  session: Session | undefined;
+  /** Of whom its client has last read that they are available. */
+  readonly believed: Set<string>;
+}
+
+class Members {
+  readonly all: readonly Member[];
+  #groups: Readonly<Record<string, readonly string[]>> = {};
+  readonly #stage: Stage;
+  readonly #faults: StoreFaults;
+
+  constructor(stage: Stage, faults: StoreFaults) {
+    const { accounts, settings } = stage.world;
+    this.#stage = stage;
+    this.#faults = faults;
+    this.all = accounts.map((jid, index) => {
+      const friends = accounts.filter((other) => other !== jid && settings.contacts === 'both');
+      const contacts = new Map(friends.map((other) => [other, 'both'] as const));
+      return { jid, number: 2 * index, account: 'there', contacts, session: undefined, believed: new Set() };
+    });
+  }
+
+  async regroup(random: Random): Promise<void> {
+    const some = (): string[] =>
+      random.chance(0.3) ? ['@all'] : this.all.flatMap(({ jid }) => (random.chance(0.7) ? jid : []));
+    this.#groups = Object.fromEntries(
+      ['House', 'Town'].flatMap((name) => (random.chance(0.6) ? [[name, some()]] : [])),
+    );
+    await this.#feed({ type: 'groups.changed', groups: this.#groups });
+    this.#notice();
+  }
+
+  async logIn(member: Member): Promise<void> {
+    if (member.session !== undefined) await this.logOut(member);
+    member.believed.clear();
+    member.session = await this.#stage.logIn(member.number);
+    if (member.account === 'unnoticed') this.#notice();
+  }
+
+  async logOut(member: Member): Promise<void> {
+    await this.#stage.act(`${member.jid} logs out`, () => member.session?.stream.close());
+    member.session = undefined;
+  }
+
+  async create(member: Member): Promise<void> {
+    this.#stage.run.say(`${member.jid} is made anew`);
+    await this.#stage.site.addAccount(member.jid);
+    member.account = 'unnoticed';
+    // The roster that a client has kept is that of the former account.
+    for (const { account, view } of this.#stage.world.sessions) if (account === member.jid) view.version = undefined;
+  }
+
+  /** The operator or the user asks for it. A removal that has failed can be asked for again. */
+  async remove(member: Member, random: Random): Promise<void> {
+    const { run } = this.#stage;
+    const { session } = member;
+    const asker = random.chance(0.5) ? session : undefined;
+    if (random.chance(0.4)) {
+      this.#faults.fail('account.remove');
+      await this.#askRemoval(member, asker);
+      await this.#expectAccount(member, true);
+      if (asker !== undefined) await this.#stage.send(asker, { type: 'unavailable' });
+      for (const other of this.all) if (other.contacts.has(member.jid)) other.contacts.set(member.jid, 'none');
+      member.session = undefined;
+      this.#notice();
+      this.judge();
+      run.expect('the session goes on', session?.stream.state === 'open', asker !== undefined);
+    }
+    // The store lists the account until it is removed, and that must not bring it back into a group.
+    this.#faults.hold('account.remove');
+    await this.#askRemoval(member, asker);
+    if (random.chance(0.5)) await this.regroup(random);
+    await this.#stage.act('the store removes it', () => this.#faults.release());
+    await this.#expectAccount(member, false);
+    this.#forget(member);
+  }
+
+  /** A write for a contact fails the removal of an account, unless that contact has been removed meanwhile. */
+  async removeBoth(member: Member, contact: Member, isOvertaken: boolean): Promise<void> {
+    this.#faults.hold('roster.write', { account: contact.jid });
+    await this.#askRemoval(member);
+    if (isOvertaken) await this.#askRemoval(contact);
+    await this.#stage.act(`the write for ${contact.jid} fails`, () => this.#faults.release('fail'));
+    await this.#expectAccount(member, !isOvertaken);
+    for (const each of isOvertaken ? [] : [member, contact]) await this.#askRemoval(each);
+    for (const each of [member, contact]) {
+      await this.#expectAccount(each, false);
+      this.#forget(each);
+    }
+    if (!isOvertaken) this.#notice();
+  }
+
+  /** Each client has its own items with those of its groups laid over them, and believes in those contacts who are
+   *  there. */
+  judge(): void {
+    const { run } = this.#stage;
+    for (const member of this.all) {
+      const { session, believed, contacts } = member;
+      if (session === undefined) continue;
+      for (const { from, type } of presencesIn(run.take(session)))
+        if (type === 'available' || type === 'unavailable') believed[type === 'available' ? 'add' : 'delete'](from);
+      const [items, seen]: [string[], string[]] = [[], [session.jid]];
+      for (const other of this.all.filter((each) => each !== member)) {
+        const shared = this.#groupsOf(member).filter((name) => this.#groupsOf(other).includes(name));
+        const subscription = shared.length > 0 ? 'both' : contacts.get(other.jid);
+        if (subscription !== undefined) items.push([other.jid, '', subscription, '', '', ...shared].join(' | '));
+        if (subscription === 'both' && other.session !== undefined) seen.push(other.session.jid);
+      }
+      run.expect(`the roster of ${session.name}`, [...session.view.roster.values()].sort(), items.sort());
+      run.expect(`${session.name} believes in`, [...believed].sort(), seen.sort());
+    }
+  }
+
+  #groupsOf({ jid, account }: Member): string[] {
+    const has = (members: readonly string[]): boolean => members.includes(jid) || members.includes('@all');
+    return Object.entries(this.#groups).flatMap(([name, members]) => (account === 'there' && has(members) ? name : []));
+  }
+
+  #notice(): void {
+    for (const member of this.all) if (member.account === 'unnoticed') member.account = 'there';
+  }
+
+  #forget(member: Member): void {
+    Object.assign(member, { account: 'none', session: undefined });
+    member.contacts.clear();
+    for (const { contacts } of this.all) if (contacts.has(member.jid)) contacts.set(member.jid, 'none');
+  }
+
+  async #askRemoval({ jid }: Member, asker?: Session): Promise<void> {
+    if (asker !== undefined) await this.#stage.set(asker, `<query xmlns="${NS.register}"><remove/></query>`);
+    else await this.#feed({ type: 'account.removing', account: jid as BareJid });
+  }
+
+  async #feed(order: AnyOrder): Promise<void> {
+    await this.#stage.act(`the operator: ${JSON.stringify(order)}`, () => this.#stage.site.server.driver.feed(order));
+  }
+
+  async #expectAccount({ jid }: Member, isOwed: boolean): Promise<void> {
+    const { exists } = await this.#stage.site.disk.direct.perform({ op: 'account.read', account: jid as BareJid });
+    this.#stage.run.expect(`${jid} is in the store`, exists, isOwed);
+  }
+}
+
+export const groupMembers: Model = {
+  number: 'T7',
+  name: 'rosters and presence follow the shared groups while accounts come and go',
+  statement:
+    'At each rest a client has its own roster items and those of its groups, also with a cached roster, '
+    + 'and believes in exactly those contacts who are there. An account is in its groups from its first login until '
+    + 'it is removed. A removal that fails leaves it in them, and can be asked for again.',
+  spec: ['RFC 6121 §2.1.6', 'RFC 6121 §2.6', 'RFC 6121 §3.2.2', 'XEP-0077 §3.2'],
+  histories: 70,
+  async play(run) {
+    const faults = new StoreFaults();
+    const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true, presence: 0 }));
+    const settings = { contacts: run.random.pick(['none', 'both'] as const), config: { registration: true }, profiles };
+    const stage = await Stage.of(run, await run.start(settings, { wrapStore: faults.wrapStore }));
+    const members = new Members(stage, faults);
+    for (const random of run.steps(14)) {
+      const [member, other] = [random.pick(members.all), random.pick(members.all)];
+      const [isThere, areFriends] = [member.account !== 'none', member.contacts.get(other.jid) === 'both'];
+      await random.weighted<() => Promise<void>>([
+        [4, () => members.regroup(random)],
+        [isThere ? (member.session ? 1 : 12) : 0, () => members.logIn(member)],
+        [member.session ? 1 : 0, () => members.logOut(member)],
+        [isThere ? 0 : 12, () => members.create(member)],
+        [isThere ? 1.5 : 0, () => members.remove(member, random)],
+        [areFriends ? 1 : 0, () => members.removeBoth(member, other, random.chance(0.5))],
+      ])();
+      members.judge();
+    }
+  },
+};
