@@ -97,13 +97,13 @@ export const addressed: Model = {
     + 'and can be fetched later, if its privacy list admits that. A device that reads is woken only for the calls that '
     + 'it reads.',
   spec: ['XEP-0357 §7', 'XEP-0280 §6', 'XEP-0016 §2.2'],
-  histories: 55,
+  histories: 85,
   async play(run) {
     const { random } = run;
     const profiles = [0, 1].map(() => {
       return { ...resumingProfile, presence: random.pick([0, 0, 1, -1, -1]), carbons: random.chance(0.4) };
     });
-    const byDefault = random.pick<List | 'none'>(['none', 'none', 'none', 'allow', 'deny']);
+    const byDefault = random.pick<List | 'none'>(['none', 'none', 'none', 'allow', 'deny', 'deny']);
     const list = byDefault === 'none' ? undefined : byDefault;
     const stage = await Stage.start(run, { profiles });
     run.say(

@@ -68,7 +68,7 @@ class Sleeper {
 
   #limit(): void {
     const isLimited = this.#isQueueSmall || this.now >= USUAL_SECONDS;
-    this.isOverflowed ||= this.hasPush && isLimited && this.#longLines > MOST_LONG_LINES;
+    this.isOverflowed ||= this.hasPush && !this.hasEnded && isLimited && this.#longLines > MOST_LONG_LINES;
   }
 }
 
@@ -161,11 +161,12 @@ export const sleeping: Model = {
     + 'client has received, or has lost its push. It resumes with all that was said, unless that was too much: then it '
     + 'stays in its rooms and is woken, but must begin anew. A restart that saves sessions changes none of this.',
   spec: ['XEP-0198 §5', 'XEP-0357 §7'],
-  histories: 40,
+  histories: 55,
   async play(run) {
     const { random } = run;
-    const pushSeconds = random.pick([5, 65, 205, 205, 205]);
-    const { bytes, line } = random.chance(0.75) ? queues.small : queues.usual;
+    const { bytes, line } = random.chance(0.65) ? queues.small : queues.usual;
+    // Otherwise the session would end at the moment at which its queue is limited.
+    const pushSeconds = random.pick([bytes === undefined ? 65 : 5, 65, 205, 205, 205]);
     const restarts = random.chance(0.3);
     const config = {
       'resumption.seconds': USUAL_SECONDS,
@@ -180,11 +181,18 @@ export const sleeping: Model = {
     await stage.online(desk);
     await stage.openRoom();
     await stage.enter(phone);
+    if (random.chance(0.15)) {
+      run.say(`${phone.jid}: stops reading`);
+      phone.session?.stream.readAt(0);
+      sleeper.queue(stage.write(phone.jid, 'chat', TEXT), { isHidden: true });
+      await run.rest();
+    }
     run.say(`${phone.jid}: loses its connection`);
     phone.session?.stream.cut('reset');
     const start = world.loop.now;
     await world.loop.pass(100);
-    for (const each of run.steps(random.between(3, 8))) {
+    stage.take();
+    for (const each of run.steps(random.pick([2, 2, 4, 6, 8, 8]))) {
       if (sleeper.hasEnded) break;
       const wakes = perform(stage, sleeper, each, line);
       // By then the desk has acknowledged.
@@ -197,7 +205,7 @@ export const sleeping: Model = {
       run.expect(`at ${sleeper.now} s the phone has left the room`, hasLeft, sleeper.hasEnded);
       checkExplanations(run, stage, sleeper, start);
     }
-    if (restarts && sleeper.endsAt > sleeper.now + 3 * STEP_SECONDS) {
+    if (restarts && sleeper.now > USUAL_SECONDS && sleeper.endsAt > sleeper.now + 3 * STEP_SECONDS) {
       await stage.restart();
       stage.take();
       sleeper.queue(stage.write(phone.jid, 'normal', TEXT), {});

@@ -10,6 +10,9 @@ import type { Message, State } from './app.ts';
 import { CALL, JULIET, SERVICE, Stage, enabling, resumingProfile } from './stage.ts';
 
 const STEP_SECONDS = 10;
+/** Two messages with this padding are more than one page of stored messages, which is no longer than a queue. */
+const PADDING = `<pad xmlns="urn:example:other">${'x'.repeat(16_000)}</pad>`;
+const config = { 'resumption.queueBytes': 30_000 };
 
 type Act =
   | 'write'
@@ -95,7 +98,7 @@ class History {
         device.logIn(true);
         return phone.readAll();
       case 'log in and freeze':
-        this.#send('chat', '<body>stored</body>', 'stored');
+        for (const text of ['first', 'second']) this.#send('chat', `<body>${text}</body>${PADDING}`, text);
         device.online(({ stream }) => stream.readAt(0));
         phone.state = 'behind';
     }
@@ -144,9 +147,9 @@ export const timely: Model = {
     + 'acknowledged is woken after 15 s, or when its connection ends, once for all such messages: also for those that '
     + 'are held back for it, or were under way when it enabled push.',
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
-  histories: 65,
+  histories: 80,
   async play(run) {
-    const stage = await Stage.start(run, { profiles: [resumingProfile] });
+    const stage = await Stage.start(run, { config, profiles: [resumingProfile] });
     const history = new History(stage);
     const { phone, desk } = history;
     const { loop } = stage.world;
