@@ -36,6 +36,7 @@ import { offlineMessages } from './stored/offline.ts';
 import { pagesOfMessages } from './stored/pages.ts';
 import { returnedErrors } from './stored/returned.ts';
 import { unreceivedMessages } from './stored/unreceived.ts';
+import { waitingInAll } from './sessions/waiting.ts';
 
 export const models: readonly Model[] = [
   // Stored messages
@@ -72,6 +73,7 @@ export const models: readonly Model[] = [
   answerToBinding,
   replacedInOrder,
   resumedOnce,
+  waitingInAll,
   rememberedCounts,
   drainsInTime,
   accountsEnd,

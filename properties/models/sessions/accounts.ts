@@ -97,7 +97,7 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
   const failure = random.pick(['none', 'none', 'at the contacts', 'at the store'] as const);
   const isDisabled = random.chance(0.5);
   return [
-    act(model.admits ? 7 : 1.5, 'a client comes', async () => {
+    act(model.exists ? 6 : 1.5, 'a client comes', async () => {
       const name = `device${stage.now}`;
       const connection = stage.connect(`binds ${name}`).logIn(bindXml(name) + enableXml('resume="true"'));
       connection.due.push(model.admits ? 'bound' : 'failure not-authorized');
@@ -170,7 +170,8 @@ export const accountsEnd: Model = {
   spec: ['XEP-0077 §3.2', 'XEP-0077 §3.3'],
   histories: 45,
   async play(run) {
-    const stage = await Stage.start(run, { registration: true });
+    // Logins to the removed account fail, and the delay for too many failures is not the subject.
+    const stage = await Stage.start(run, { registration: true, 'auth.freeFailures': 100 });
     const { core, driver } = stage.site.server;
     const model = new Account();
     const outcomes: string[] = [];

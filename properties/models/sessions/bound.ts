@@ -1,6 +1,7 @@
 /** The answer to a request to bind. Spec: RFC 6120 §7.6, §7.7, §8.2.3, XEP-0386 §3. Not here: other sessions
  *  (places.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { contents } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
 import { JULIET, ROMEO, Stage, bind2Xml, bindXml, enableXml } from './stage.ts';
@@ -56,7 +57,7 @@ async function bindWithLogin(
     (hasAcks ? enableXml(attributes) : '')
     + (isInactive ? `<inactive xmlns="${NS.clientState}"/>` : '')
     + (hasCarbons ? `<enable xmlns="${NS.carbons}"/>` : '');
-  const deed = `binds "${tag.slice(0, 5)}" with its login, ${isFailing ? 'while the store fails, ' : ''}with ${features}`;
+  const deed = `binds "${tag.slice(0, 5)}" with its login${isFailing ? ' while the store fails' : ''}: ${features}`;
   const client = stage.connect(deed).logInWith(bind2Xml(tag, features), random.pick([1, 2]));
   if (isFailing) faults.fail('archive.read', { skip: random.below(2) });
   client.due.push('bound', ...(hasAcks ? [enabled] : []));
@@ -82,7 +83,7 @@ async function bindWithLogin(
   await stage.step(/^asked/);
   archived?.push(client.elements.find(({ name }) => name === 'message')?.getChild('stanza-id')?.attrs.id ?? '');
 
-  const message = `<message to="${ROMEO}/desk" type="chat" id="m"><body>x</body><no-store xmlns="${NS.hints}"/></message>`;
+  const message = `<message to="${ROMEO}/desk" type="chat" id="m">${contents['no-store'].xml}</message>`;
   const sibling = stage.connect('binds, writes to romeo, and leaves').logIn(`${bindXml()}${message}</stream:stream>`);
   sibling.due.push('bound', 'closing tag');
   romeo.due.push('message m');

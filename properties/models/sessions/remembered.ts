@@ -1,13 +1,20 @@
-/** What the server remembers of sessions that have ended without their clients' knowledge. Spec: XEP-0198 §5. @module */
+/** What the server remembers of sessions that have ended without their clients' knowledge. Spec: XEP-0198 §5.
+ *  @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { JULIET, Stage, bindXml, enableXml, resumeXml } from './stage.ts';
+import { JULIET, NURSE, Stage, bindXml, enableXml, resumeXml } from './stage.ts';
 import type { Connection } from './stage.ts';
 
 /** How many sessions of an account are remembered, and for how many hours. */
 const MOST = 10;
 const HOURS = 48;
+
+const MESSAGE = `<message to="${NURSE}" type="chat" id="same"><body>x</body></message>`;
+
+const storedFor = async ({ site }: Stage, account: string): Promise<number> =>
+  (await site.disk.direct.perform({ op: 'account.read', account: account as BareJid })).offline;
 
 interface Ended {
   readonly connection: Connection;
@@ -18,12 +25,13 @@ interface Ended {
 /** Sessions begin, and their time is over at the same moment. A stop ends only one, since it has no fixed order. */
 async function endSome(stage: Stage, random: Random, hour: number, isStop: boolean): Promise<Ended[]> {
   const ended: Ended[] = [];
+  const message = isStop ? `<message to="${JULIET}/phone" type="chat"><body>x</body></message>` : '';
   for (let count = isStop ? 1 : random.between(1, 5); count > 0; count -= 1) {
     const handled = random.below(4);
     const requests = `<iq type="get" id="ping">${ping}</iq>`.repeat(handled);
-    const connection = stage.connect(`binds, and sends ${handled} requests`);
-    connection.logIn(bindXml() + enableXml('resume="true" max="1"') + requests);
-    ended.push({ connection, handled, hour });
+    const connection = stage.connect(`binds, and sends ${handled} requests${isStop ? ' and a message to itself' : ''}`);
+    connection.logIn(bindXml(isStop ? 'phone' : '') + enableXml('resume="true" max="1"') + requests + message);
+    ended.push({ connection, handled: handled + Number(isStop), hour });
     await stage.world.loop.pass(100);
   }
   stage.run.say(isStop ? 'the server is restarted' : 'they lose their connections');
@@ -31,6 +39,8 @@ async function endSome(stage: Stage, random: Random, hour: number, isStop: boole
   else for (const { connection } of ended) connection.stream.cut('reset');
   await stage.run.rest(1_100);
   stage.judge(/./);
+  // A stop asks for the acknowledgement of what has been read, and waits for it.
+  stage.run.expect("juliet's stored messages", await storedFor(stage, JULIET), 0);
   return ended;
 }
 
@@ -39,13 +49,15 @@ export const rememberedCounts: Model = {
   name: 'the counts of the last ended sessions are remembered',
   statement:
     'A client that asks for an ended session learns how many of its stanzas were handled, also after a restart, if '
-    + 'the session is among the last ten of its account, has ended in the last two days, and the store can be read.',
+    + 'the session is among the last ten of its account, has ended in the last two days, and the store can be read. '
+    + 'Only a client that learns no count is taken to repeat itself when it sends a message that the archive has.',
   spec: ['XEP-0198 §5'],
-  histories: 18,
+  histories: 15,
   async play(run) {
     const stage = await Stage.start(run);
     const ended: Ended[] = [];
     let hour = 0;
+    let accepted = 0;
     let isInMemory = run.random.chance(0.5);
     if (isInMemory) stage.connect('binds, and stays').logIn(bindXml('desk'));
     for (const random of run.steps(5)) {
@@ -70,7 +82,12 @@ export const rememberedCounts: Model = {
       asker.logIn(resumeXml(session.connection.id, 0));
       asker.due.push(`failed item-not-found${isKnown ? ` ${session.handled}` : ''}`);
       await stage.step();
-      asker.stream.cut('reset');
+      run.say(`${asker.name} binds, sends the same message as all before it, and leaves`);
+      asker.stream.send(`${bindXml()}${MESSAGE}</stream:stream>`);
+      asker.due.push('bound', 'closing tag');
+      await stage.step();
+      if (isKnown || accepted === 0) accepted += 1;
+      run.expect("the nurse's stored messages", await storedFor(stage, NURSE), accepted);
       run.expect('accounts in memory', stage.site.server.core.census().accounts, Number(isInMemory));
     }
     await run.rest();

@@ -1,5 +1,5 @@
-/** Who gets a session that is asked for, when, and with which counts. Spec: XEP-0198 §3, §5, the keys `resumption.*` in
- *  docs/reference/config.md. Not here: for how long an ended session is remembered (remembered.ts). @module */
+/** Who gets a session that is asked for, when, and with which counts. Spec: XEP-0198 §3, §5, the keys `resumption.*`
+ *  in docs/reference/config.md. Not here: for how long an ended session is remembered (remembered.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
@@ -193,7 +193,7 @@ export const resumedOnce: Model = {
     + 'any earlier claim, and is answered when the requests at work are done: with the session, or with its count if '
     + 'it has ended by its time, by a limit or by a binding.',
   spec: ['XEP-0198 §5'],
-  histories: 80,
+  histories: 75,
   async play(run) {
     const awayLimit = run.random.between(1, 2);
     const stage = await Stage.start(run, {

@@ -14,7 +14,7 @@ import { StoreFaults } from '../store-faults.ts';
 export const DOMAIN = 'verona.test';
 export const [JULIET, ROMEO, NURSE] = [`juliet@${DOMAIN}`, `romeo@${DOMAIN}`, `nurse@${DOMAIN}`];
 
-/** The length of a step. No timer of fewer than ten whole seconds but seven fires near the end of a slot. */
+/** The length of a step. The models' timers have whole seconds, and none of them fires near the end of a slot. */
 export const SLOT_MS = 700;
 
 /** A request that holds up its stream for as long as `Stage.holdSlowRequests` is in force. */
@@ -76,8 +76,8 @@ export class Connection {
     this.stream.send(`<response xmlns="${NS.sasl}">${this.#response}</response>`);
   }
 
-  acknowledge(): void {
-    this.stream.send(`<a xmlns="${NS.streamManagement}" h="${this.#stanzas}"/>`);
+  acknowledge(count = this.#stanzas): void {
+    this.stream.send(`<a xmlns="${NS.streamManagement}" h="${count}"/>`);
   }
 
   #open(): void {

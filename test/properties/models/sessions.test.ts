@@ -8,6 +8,7 @@ import { placesOfResources } from '../../../properties/models/sessions/places.ts
 import { rememberedCounts } from '../../../properties/models/sessions/remembered.ts';
 import { replacedInOrder } from '../../../properties/models/sessions/replacement.ts';
 import { resumedOnce } from '../../../properties/models/sessions/resumption.ts';
+import { waitingInAll } from '../../../properties/models/sessions/waiting.ts';
 import { without, wrongStore } from '../wrong-servers.ts';
 
 describe.each([
@@ -15,6 +16,7 @@ describe.each([
   { model: answerToBinding, wrong: wrongStore('archive.read', () => null), fault: /the ends of the archive/ },
   { model: replacedInOrder, wrong: without(/^<message [^>]*id="m"/), fault: /"message m"/ },
   { model: resumedOnce, wrong: without(/<conflict /), fault: /"error conflict"/ },
+  { model: waitingInAll, wrong: without(/type="headline"/), fault: /"message"/ },
   { model: rememberedCounts, wrong: wrongStore('document.write', () => null), fault: /item-not-found \d/ },
   { model: drainsInTime, wrong: without(/code="333"/), fault: /"unavailable device/ },
   { model: accountsEnd, wrong: wrongStore('account.remove', () => true), fault: /juliet|observer/ },
