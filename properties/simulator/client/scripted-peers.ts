@@ -41,6 +41,7 @@ export const stages = {
   'a new server': ['server', () => {}],
   'a server with TLS': ['server', opened],
   'a server that claims a domain by dialback': ['server', claimedByDialback],
+  'a server that confirms its own key': ['server', confirmedByItself],
   'a server that claims a domain by certificate': ['server', claimedByCertificate],
   'a server of its own domain': ['server', authenticatedServer],
   'a new component': ['component', () => {}],
@@ -119,6 +120,17 @@ function opened(stream: ClientStream, target: Target): Promise<unknown> {
 async function claimedByDialback(stream: ClientStream, target: Target): Promise<void> {
   await opened(stream, target);
   await ask(stream, `<db:result from="${target.otherDomain}" to="${target.domain}">${'0'.repeat(64)}</db:result>`);
+}
+
+/** Only the authoritative server of a domain may say that a key is valid (XEP-0220 §2.1.2). */
+async function confirmedByItself(stream: ClientStream, target: Target): Promise<void> {
+  await opened(stream, target);
+  const pair = `from="${target.otherDomain}" to="${target.domain}"`;
+  const confirm = (): void => stream.send(`<db:verify ${pair} id="${stream.id}" type="valid"/>`);
+  // A verdict counts only between the server's question and the true answer, and the peer can't see when that is.
+  for (let ms = 1; ms <= 40; ms += 1) stream.line.loop.io(ms, confirm);
+  const answer = await ask(stream, `<db:result ${pair}>${'0'.repeat(64)}</db:result>`);
+  if (answer.attrs.type === 'valid') throw new Granted('a domain to a server that has confirmed its own key');
 }
 
 async function claimedByCertificate(stream: ClientStream, target: Target): Promise<void> {

@@ -71,7 +71,7 @@ export const continuity: Theorem = {
   statement:
     'A login succeeds, and a client that reads and answers stays connected. A second login with the same resource, a '
     + 'new password from the operator and a removal end the sessions that they concern. A wrong password and a '
-    + 'malformed request to bind begin no session.',
+    + 'malformed request to bind begin no session, and no server proves a domain by confirming its own key.',
   unless:
     'a limit is lowered, or the account has a part in a flood: a login may then be refused, and a stream may end '
     + 'with the error of a limit',
