@@ -5,6 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bounds } from '../../properties/simulator/bounds.ts';
 import { knownFaults } from '../../properties/simulator/known-faults.ts';
+import { models } from '../../properties/models/all.ts';
+import type { Model } from '../../properties/models/model.ts';
 import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
 import { controls } from '../../properties/cluster/controls.ts';
 import { listOf } from '../../properties/cluster/plan.ts';
@@ -59,6 +61,9 @@ export function theoremsPage(data: TheoremsSheet): string {
     table(['Bound', 'Value', 'Meaning'], Object.entries(bounds).map(([name, { value, about }]) => [`\`${name}\``, String(value), about])), '',
     'The judges find these faults of the server, which are not mended yet. A run counts them apart, and goes on:', '',
     table(['Known fault', 'What goes wrong'], Object.entries(knownFaults).map(([name, about]) => [`\`${name}\``, about])), '',
+    '## Models of single subjects', '',
+    '`npm run properties`: short histories in which a model predicts what each client and peer reads.', '',
+    table(['Theorem', 'In words', 'Exempt', 'Histories', 'Sections'], models.map(modelCells)), '',
     '## A cluster', '',
     ...clusterRows(), '',
     '## The event loop', '',
@@ -68,6 +73,10 @@ export function theoremsPage(data: TheoremsSheet): string {
     '## Wrong machines', '',
     ...mutantRows(data),
   ].join('\n')}\n`;
+}
+
+function modelCells({ number: theorem, name, statement, unless = '', histories, spec }: Model): string[] {
+  return [`${theorem} ${name}`, statement, unless, number(histories), spec.join(', ')];
 }
 
 function checkRows({ name, about, theorems, scopes, seen }: GroupSheet): string[] {
