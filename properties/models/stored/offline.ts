@@ -29,7 +29,7 @@ export const offlineMessages: Model = {
   async play(run) {
     const limit = run.random.pick([0, 1, 2, 2, 3, 3, 1_000, 1_000]);
     const asideDays = run.random.pick([0, 1, 1, 1, 30, 30]);
-    const hasArchive = run.random.chance(0.75);
+    const hasArchive = run.random.chance(0.6);
     const hasLists = run.random.chance(0.4);
     const config = { 'offline.limit': limit, 'offline.asideDays': asideDays, 'archive.accounts': hasArchive };
     const scene = await new Scene(run).start({ config });
@@ -91,11 +91,15 @@ export const offlineMessages: Model = {
       await scene.logOut(client.session);
     }
 
+    function block(session: Session, isOn: boolean): void {
+      run.say(`${session.name} ${isOn ? 'blocks' : 'unblocks'} the nurse`);
+      world.blocks.command(session, NURSE, isOn);
+      rules.deniesNurse = isOn;
+    }
+
     function changeLists(random: Random, client: Connected): void {
       const { session } = client;
-      rules.deniesNurse = random.chance(0.4);
-      run.say(`${session.name} ${rules.deniesNurse ? 'blocks' : 'unblocks'} the nurse`);
-      world.blocks.command(session, NURSE, rules.deniesNurse);
+      block(session, random.chance(0.4));
       if (random.chance(0.4)) return;
       client.deniesNurse = !rules.deniesNurse;
       const item = `<item type="jid" value="${NURSE}" action="${client.deniesNurse ? 'deny' : 'allow'}" order="1"/>`;
@@ -120,6 +124,11 @@ export const offlineMessages: Model = {
       send(random);
       await judge();
     }
+    if (hasLists && run.random.chance(0.5)) {
+      const session = await scene.logIn(scene.device(`${JULIET}/earlier`));
+      block(session, true);
+      await scene.logOut(session);
+    }
     for (const random of run.steps(18)) {
       const name = random.pick(NAMES);
       const client = clients.get(name);
@@ -140,6 +149,13 @@ export const offlineMessages: Model = {
     for (const client of clients.values()) {
       show(client, 0);
       await judge();
+    }
+    if (run.random.chance(0.3)) {
+      // Once one client has emptied the store, the next doesn't wait for it.
+      await scene.logIn(scene.device(`${JULIET}/first`, { presence: 0 }));
+      scene.faults.hold('offline.read');
+      await scene.logIn(scene.device(`${JULIET}/second`, { presence: 0 }));
+      run.expect('the store is asked for', scene.faults.held, []);
     }
     await scene.end();
   },

@@ -32,11 +32,15 @@ export const unreceivedMessages: Model = {
     let isAsleep = false;
     const [stored, unreceived, reads]: [string[], string[], string[]] = [[], [], []];
 
-    async function judge(): Promise<void> {
-      await run.rest();
+    function judgeReads(): void {
       // What a dead socket gives back is stamped with that time: the server has kept no record of it.
       const read = scene.read(phone).map((each) => (content === 'long' ? each.replace(/stamped .*/, 'delayed') : each));
       run.expect('the phone reads', read, reads.splice(0));
+    }
+
+    async function judge(): Promise<void> {
+      await run.rest();
+      judgeReads();
       run.expect('stored are', await scene.stored(), stored);
     }
 
@@ -61,16 +65,19 @@ export const unreceivedMessages: Model = {
       if (priority === 0) reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
     }
 
-    async function fallAsleep(random: Random, { stream, counts }: Session): Promise<void> {
+    async function fallAsleep(random: Random, { stream, counts }: Session, mayStall = true): Promise<void> {
       const isLate = counts !== undefined && scene.romeo.session !== undefined && random.chance(0.5);
       if (isLate) send(false);
       await world.loop.pass(NOTED_MS);
       run.say('the phone stops reading');
       stream.readAt(0);
       isAsleep = true;
-      if (random.chance(0.4)) site.disk.stall(2 * NOTED_MS);
-      send(false);
-      await world.loop.pass(100);
+      for (let count = random.between(1, 2); count > 0; count -= 1) {
+        // The server asks who has received what, while the last message is still on its way to the archive.
+        if (mayStall && count === 1 && random.chance(0.6)) site.disk.stall(2 * NOTED_MS);
+        send(false);
+        await world.loop.pass(100);
+      }
       // It acknowledges one message while the next is on its way.
       if (isLate) stream.send(counts.ackXml);
     }
@@ -109,7 +116,9 @@ export const unreceivedMessages: Model = {
       // The route closes, while its socket may still hold messages.
       const leaving =
         phone?.stream.state === 'open' && random.chance(management === 'none' ? 0.5 : 0.1) ? phone : undefined;
+      if (leaving !== undefined && !isAsleep) await fallAsleep(random, leaving, false);
       if (leaving !== undefined) await scene.logOut(leaving);
+      judgeReads();
       const refused = random.chance(0.5) ? random.pick(RECOVERY) : undefined;
       const isPrompt = refused !== undefined && leaving === undefined && stored.length === 0;
       if (refused !== undefined) faults.fail(refused, { count: Infinity });
@@ -134,6 +143,17 @@ export const unreceivedMessages: Model = {
       reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
     }
 
+    /** A client confirms all that it was sent, but a message has not been sent yet. */
+    async function crashWhileHeld(): Promise<void> {
+      await scene.logIn(device);
+      faults.hold('offline.read');
+      stored.push(scene.send(JULIET, { content }));
+      await world.loop.pass(3 * NOTED_MS);
+      site.restart('SIGKILL', () => run.say('the server crashes while the message waits behind the stored ones'));
+      faults.heal();
+      device.session?.stream.cut('reset');
+    }
+
     for (const random of run.steps(12)) {
       const session = phone;
       await random.weighted<() => unknown>([
@@ -143,7 +163,8 @@ export const unreceivedMessages: Model = {
         [session !== undefined && !isAsleep ? 6 : 0, () => fallAsleep(random, session as Session)],
         [isAsleep ? 1 : 0, () => wake(session as Session)],
         [session?.stream.state === 'open' ? 0.7 : 0, () => end(session as Session)],
-        [isAsleep ? 2.5 : 1, () => crash(random)],
+        [isAsleep ? 3 : session === undefined ? 0.5 : 2, () => crash(random)],
+        [session === undefined && stored.length > 0 ? 2 : 0, crashWhileHeld],
         [session === undefined ? 0 : 0.7, stop],
       ])();
       await judge();
