@@ -15,7 +15,7 @@ export const setAside: Model = {
     'However late each client acknowledges, a message stays in the store until an available client has had it, and no '
     + 'longer. No session reads it twice.',
   spec: ['DESIGN D10', 'XEP-0198 §4'],
-  histories: 40,
+  histories: 70,
   async play(run) {
     const hasArchive = run.random.chance(0.6);
     const settings = { config: { 'archive.accounts': hasArchive }, bufferBytes: 4_096 };

@@ -25,7 +25,7 @@ export const offlineMessages: Model = {
     'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What only '
     + 'clients without presence have had is set aside. A client is spared what it has had, and what its lists deny.',
   spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10'],
-  histories: 55,
+  histories: 85,
   async play(run) {
     const limit = run.random.pick([0, 1, 2, 2, 3, 3, 1_000, 1_000]);
     const asideDays = run.random.pick([0, 1, 1, 1, 30, 30]);

@@ -175,7 +175,7 @@ export const pagesOfMessages: Model = {
     'Newer messages wait until the last page has gone out. A page stays in the store until its client has it. When a '
     + 'read or a removal fails, newer messages go on, and the server tries again after ten seconds.',
   spec: ['XEP-0160 §2', 'RFC 6120 §10.1', 'DESIGN D8'],
-  histories: 55,
+  histories: 100,
   async play(run) {
     const keepsAside = run.random.chance(0.7);
     const config = {

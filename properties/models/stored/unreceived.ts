@@ -16,7 +16,7 @@ export const unreceivedMessages: Model = {
     'After the end of a session, a stop or a crash, the store has exactly the archived messages that no client has '
     + 'received, in order and beyond its limit. A recovery that the store refuses is made up for.',
   spec: ['XEP-0198 §4', 'XEP-0359 §3'],
-  histories: 40,
+  histories: 75,
   async play(run) {
     const management = run.random.pick(['none', 'acks', 'resumption'] as const);
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
