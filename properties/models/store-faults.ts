@@ -1,9 +1,12 @@
 /** Makes chosen requests to the store fail, or holds them back, so that a model can stage a race or a failure exactly.
  *  Spec: src/core/store/store.ts. Not here: a whole disk that stalls or fails (simulator/environment/disk.ts).
  *  @module */
+import type { NoteOperations } from '../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../src/core/store/operations.ts';
 import { DiskFailure } from '../simulator/environment/disk.ts';
 import { accountsOf } from '../world/contents.ts';
+
+type Operation = AnyRequest['op'] | keyof NoteOperations;
 
 /** Which requests of an operation are meant. */
 export interface Choice {
@@ -19,7 +22,7 @@ export interface Choice {
 
 interface Rule {
   readonly action: 'fail' | 'hold';
-  readonly op: AnyRequest['op'];
+  readonly op: Operation;
   readonly account: string | undefined;
   readonly where: Choice['where'];
   skip: number;
@@ -69,12 +72,12 @@ export class StoreFaults {
   }
 
   /** The next requests of this operation fail, and nothing of them is kept. */
-  fail(op: AnyRequest['op'], { account, where, skip = 0, count = 1 }: Choice = {}): void {
+  fail(op: Operation, { account, where, skip = 0, count = 1 }: Choice = {}): void {
     this.#rules.push({ action: 'fail', op, account, where, skip, count });
   }
 
   /** The next requests of this operation are not carried out before `release`. */
-  hold(op: AnyRequest['op'], { account, where, skip = 0, count = 1 }: Choice = {}): void {
+  hold(op: Operation, { account, where, skip = 0, count = 1 }: Choice = {}): void {
     this.#rules.push({ action: 'hold', op, account, where, skip, count });
   }
 

@@ -22,8 +22,8 @@ export const offlineMessages: Model = {
   number: 'T3',
   name: 'offline messages wait for an available client',
   statement:
-    'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What only '
-    + 'clients without presence have had is set aside. A client is spared what it has had, and what its lists deny.',
+    'Up to the limit, messages for an absent user are stored, and go out once, stamped and before newer ones. What '
+    + 'only clients without presence have had is set aside. A client is spared what it has had or its lists deny.',
   spec: ['XEP-0160 §2', 'XEP-0203', 'XEP-0016 §2.2', 'DESIGN D10'],
   histories: 85,
   async play(run) {

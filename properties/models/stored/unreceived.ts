@@ -1,4 +1,5 @@
 /** A phone stops reading, and then its session ends, or its server stops or crashes. Spec: decision 0033. @module */
+import type { NoteStore } from '../../../src/core/shards.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
@@ -172,6 +173,7 @@ export const unreceivedMessages: Model = {
     if (phone !== undefined && isAsleep) await wake(phone);
     await judge();
     await scene.end();
-    run.expect('notes are', await scene.store.perform({ op: 'note.list', shard: 0 }), []);
+    const store = scene.store as unknown as NoteStore;
+    run.expect('notes are', await store.perform({ op: 'note.list', shard: 0 }), []);
   },
 };
