@@ -225,6 +225,8 @@ function decideOwed(kernel: Kernel, { xml, to, at, notice }: OwedMessage, how: t
 export function wait(kernel: Kernel, account: Account, message: Element, to: Jid, behind?: number, complete = (held: Element): Element => held): undefined {
   const xml = detached(serialize(message));
   const copy = parse(xml);
+  const copies = kernel.copied.get(message);
+  if (copies !== undefined) kernel.copied.set(copy, copies);
   const decided = kernel.push?.held(message, copy, to);
   const decideInTurn = (): void => {
     run(kernel, decide(kernel, complete(copy), to));

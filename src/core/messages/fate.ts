@@ -13,7 +13,7 @@ import type { Fate } from '../kernel/observer.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { StanzaError, bounceOf, conditionOf } from '../stanzas/error.ts';
 import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
-import { deliver, returnError } from '../kernel/destination.ts';
+import { deliver, isOfDomain, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 /** What the code that decides says about the end of a message. */
@@ -62,6 +62,8 @@ export function bounce(
   settle(kernel, message, to, refusalOf(message, condition, reason));
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
   if (answer === undefined || sender === undefined) return;
+  // A message without `to` was for the sender's own account, and nothing is routed without `from` (RFC 6120 §10.3.1).
+  answer.attrs.from ??= to.bare;
   signError(kernel, answer, message, sender);
   deliver(kernel, answer, sender);
 }
@@ -82,7 +84,8 @@ export function reportRefusal(
   const to = jid?.full ?? jid?.bare ?? address;
   if (stanza.name === 'message') {
     if (kernel.onMessage !== undefined) kernel.refused.add(stanza);
-    kernel.onFate?.({ ...aboutOf(kernel, stanza, jid), to, ...refusalOf(stanza, condition, reason) });
+    // No archive has it, whichever identifier its sender has put into it.
+    kernel.onFate?.({ ...aboutOf(kernel, stanza, undefined), to, ...refusalOf(stanza, condition, reason) });
   } else if (stanza.name === 'iq' && (type === 'get' || type === 'set')) {
     const namespace = childElements(stanza)[0]?.attrs.xmlns;
     kernel.onRefusal?.({ type, id, from, to, namespace, condition, reason });
@@ -124,7 +127,7 @@ export function fateOf(about: About, to: Jid, { fate, reason, routes, rule, cond
 export function aboutOf(kernel: Kernel, message: Element, to: Jid | undefined): About {
   const about: Writable<About> = { type: messageTypeOf(message), id: message.attrs.id, from: message.attrs.from };
   if (kernel.onFate === undefined) return about;
-  const archived = to && idIn(message, to.bare);
+  const archived = to?.local !== undefined && isOfDomain(kernel, to) ? idIn(message, to.bare) : undefined;
   const copies = kernel.copied.get(message);
   if (archived !== undefined) about.archived = archived;
   if (copies !== undefined) about.copies = copies;

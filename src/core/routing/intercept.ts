@@ -2,6 +2,7 @@
  *  it. Unavailable presence is not asked about: nobody but who leaves decides whether others are told that it has left.
  *  Not here: what becomes of a stanza that goes on (streams/receive.ts, arrive.ts). @module */
 import { Element } from 'ltx';
+import { dropClaims } from '../archive/marked.ts';
 import { reject, reportRefusal, settle } from '../messages/fate.ts';
 import type { EnteringStanza, StanzaVerdict } from '../kernel/feature.ts';
 import { invariant } from '../invariant.ts';
@@ -76,12 +77,16 @@ function refuse(kernel: Kernel, entering: EnteringStanza, error: StanzaError, na
   const { condition, text } = error;
   reportRefusal(kernel, entering.stanza, condition, { code: 'extension', name, ...(text !== undefined && { text }) });
   const answer = bounceOf(entering.stanza, error);
-  if (answer !== undefined) deliver(kernel, answer, entering.from);
+  if (answer === undefined) return;
+  // A stanza without `to` was for the sender's own account, and nothing is routed without `from` (RFC 6120 §10.3).
+  answer.attrs.from ??= entering.from.bare;
+  deliver(kernel, answer, entering.from);
 }
 
 /** An extension has taken a stanza: nothing more is done with it, and who watches is told why. */
 function end(kernel: Kernel, { stanza, to }: EnteringStanza, name: string): undefined {
   if (stanza.name !== 'message' || to === undefined) return;
+  dropClaims(stanza, to.bare);
   const rule = `the extension ${name} has taken it`;
   settle(kernel, stanza, to, { fate: 'dropped', rule, reason: { code: 'extension', name } });
 }

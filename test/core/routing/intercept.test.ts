@@ -90,6 +90,24 @@ describe('an extension that is asked about stanzas', () => {
     await isNext(juliet);
   });
 
+  test.each(['message', 'presence'])('refuses a %s without `to`, and its sender is told', async (name) => {
+    const { romeo } = await begin(asking(({ stanza }) => stanza.attrs.id === 'a' ? new StanzaError('not-allowed') : undefined));
+    romeo.send(`<${name} id="a"/>`);
+    expect(await romeo.next()).toMatchObject({ name, attrs: { id: 'a', type: 'error', from: 'romeo@localhost' } });
+  });
+
+  test.each([
+    ['refuses', new StanzaError('not-allowed')],
+    ['takes', null],
+  ])('%s a message that claims an identifier, and its fate names no archive', async (_, verdict) => {
+    const { romeo, fates } = await begin(asking(({ stanza }) => (stanza.attrs.id === 'a' ? verdict : undefined)));
+    const claim = '<stanza-id xmlns="urn:xmpp:sid:0" by="juliet@localhost" id="x"/>';
+    romeo.send(`<message to="juliet@localhost" id="a">${claim}</message>`);
+    await world.settle();
+    expect(fates[0]).toMatchObject({ id: 'a', reason: { code: 'extension' } });
+    expect(fates[0]).not.toHaveProperty('archived');
+  });
+
   test('takes it: nobody gets it, and whoever watches is told by whom', async () => {
     const taken: string[] = [];
     const { romeo, juliet, fates } = await begin(asking(({ stanza }) => (taken.push(stanza.attrs.id ?? ''), stanza.attrs.id === 'a' ? null : undefined), 'commands'));
