@@ -189,7 +189,7 @@ function* archive(
     if (!(failure instanceof StoreFailure)) throw failure;
   }
   const [first, second] = outcomes;
-  const ownId = own === undefined ? (author?.account === to.bare ? first : undefined) : first;
+  const ownId = own && first;
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
   const outcome = theirs && (own === undefined ? first : second);
   watched?.(outcome);
