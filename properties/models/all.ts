@@ -4,6 +4,10 @@ import { inputOfLinks } from './links/input.ts';
 import { lostStreams } from './links/losses.ts';
 import { linkSetup } from './links/setup.ts';
 import { idleLinks, silentLinks } from './links/time.ts';
+import { slowStoreChangesNothing } from './delivery/bursts.ts';
+import { decidedAgain, decidedWhenArchived } from './delivery/changes.ts';
+import { archivedOnce } from './delivery/rooms.ts';
+import { followsTheTables } from './delivery/tables.ts';
 import type { Model } from './model.ts';
 import { presenceOnArrival } from './presence/arrival.ts';
 import { contactsElsewhere } from './presence/contacts.ts';
@@ -60,6 +64,11 @@ export const models: readonly Model[] = [
   asideAndUnread,
 
   // Delivery
+  followsTheTables,
+  slowStoreChangesNothing,
+  decidedWhenArchived,
+  decidedAgain,
+  archivedOnce,
 
   // Presence
   lateRooms,

@@ -1,0 +1,69 @@
+/** Messages of rooms, for a user with several clients in them. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Model } from '../model.ts';
+import { JULIET, ROMEO } from './message.ts';
+import type { Part } from './message.ts';
+import { GATEWAY, RESOURCES, Scene } from './scene.ts';
+import type { Client } from './verdict.ts';
+
+const OWN_ROOM = 'hall@rooms.verona.test';
+/** A room elsewhere sends one stanza for each client. */
+const OTHER_ROOM = `hall@${GATEWAY}`;
+
+export const archivedOnce: Model = {
+  number: 'T13',
+  name: 'a private message in a room is archived once for all clients',
+  statement:
+    'Each client in a room reads what an occupant says, to all or in private, once and in order. A private message is '
+    + 'once in the archive, and has the same identifier for each client. What a blocked occupant says to all is '
+    + 'dropped without an error.',
+  spec: ['XEP-0045 §7.4', 'XEP-0045 §7.5', 'XEP-0191 §3.3', 'XEP-0313 §6.1.1'],
+  histories: 25,
+  async play(run) {
+    const config = run.random.pick([{}, {}, {}, { 'archive.accounts': false }]);
+    const scene = await Scene.start(run, { config, storeLatencyMs: run.random.pick([0, 5, 40]) });
+    const juliet = scene.account(JULIET);
+    const enter = async (jid: string, nick: string): Promise<Client> => {
+      const client = await scene.logIn(jid, run.random);
+      client.session.send(`<presence to="${OWN_ROOM}/${nick}"><x xmlns="${NS.muc}"/></presence>`);
+      await run.rest();
+      return client;
+    };
+    const romeo = await enter(`${ROMEO}/desk`, 'romeo');
+    for (const resource of RESOURCES.slice(run.random.below(3))) await enter(`${JULIET}/${resource}`, 'juliet');
+    await scene.connectGateway();
+    for (const random of run.steps(6)) {
+      const isOwn = random.chance(0.5);
+      const from = `${isOwn ? OWN_ROOM : OTHER_ROOM}/romeo`;
+      if (random.chance(0.25)) await scene.toggleBlock(random.pick(juliet.clients), from);
+      const isBlocked = juliet.blocked.has(from);
+      await scene.begin();
+      const { predicted } = scene;
+      if (random.chance(0.5)) scene.faults.hold('archive.append', { account: JULIET, skip: random.below(2) });
+      for (let left = random.between(1, 4); left > 0; left -= 1) {
+        const isToAll = random.chance(0.4);
+        const parts: Part[] = [
+          random.pick(['text', 'text', 'chat state']),
+          ...(isToAll ? [] : ['mark of a room' as const]),
+        ];
+        const type = isToAll ? 'groupchat' : 'chat';
+        const said = scene.draw(random, { origin: 'component', from, to: JULIET, type, parts });
+        // An occupant may say the same twice, even under one `id`.
+        for (let times = random.chance(0.2) && !isOwn ? 2 : 1; times > 0; times -= 1) {
+          if (isOwn)
+            scene.submit({ ...said, origin: 'client', from: romeo.jid, to: isToAll ? OWN_ROOM : `${OWN_ROOM}/juliet` });
+          if (predicted.isForArchive(said) && !isBlocked) predicted.archive(juliet, said);
+          for (const client of juliet.clients) {
+            const message = { ...said, to: client.jid };
+            if (!isOwn) scene.submit(message);
+            if (!(isBlocked && isOwn && isToAll)) predicted.deliver(juliet, message, 'none');
+            else predicted.refuse(message, { reach: 'drop', reasons: ['blocked-by-recipient'] });
+          }
+        }
+      }
+      await run.rest();
+      scene.faults.heal();
+      await scene.judge(/^(romeo|hall|decision|extensions|routes)/);
+    }
+  },
+};

@@ -1,0 +1,239 @@
+/** The world of a model of delivery: it changes clients and accounts, both really and in the model, sends messages,
+ *  and compares what has happened with the prediction. @module */
+import { parse } from 'ltx';
+import type { BareJid, MessageType } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bareOf } from '../../../src/judges/presence.ts';
+import { Device } from '../../simulator/client/device.ts';
+import { shakeHands } from '../../simulator/client/scripted-peers.ts';
+import type { ClientStream } from '../../simulator/client/stream.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import type { Settings } from '../../simulator/generator/settings.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+import type { ModelRun } from '../run.ts';
+import { StoreFaults } from '../store-faults.ts';
+import { JULIET, ROMEO, drawParts, xmlOf } from './message.ts';
+import type { Message } from './message.ts';
+import { Prediction } from './prediction.ts';
+import type { Premises } from './prediction.ts';
+import { Account, LISTS } from './verdict.ts';
+import type { Client } from './verdict.ts';
+import { Witness, filter } from './witness.ts';
+
+export const GATEWAY = 'gateway.verona.test';
+export const NOBODY = 'nobody@verona.test';
+export const RESOURCES = ['phone', 'desk', 'tablet'];
+
+export interface SceneOptions extends Partial<Settings> {
+  readonly hasAcks?: boolean;
+  /** The embedding program filters messages. */
+  readonly hasFilter?: boolean;
+}
+
+export class Scene {
+  readonly faults = new StoreFaults();
+  readonly witness = new Witness();
+  readonly accounts = new Map<string, Account>();
+  world!: World;
+  /** Of the present step. */
+  predicted!: Prediction;
+  readonly #run: ModelRun;
+  #premises!: Premises;
+  #gateway: ClientStream | undefined;
+  #sent: Message[] = [];
+  #count = 0;
+
+  private constructor(run: ModelRun) {
+    this.#run = run;
+  }
+
+  static async start(run: ModelRun, { hasAcks = false, hasFilter, ...settings }: SceneOptions): Promise<Scene> {
+    const scene = new Scene(run);
+    const { faults, witness, accounts } = scene;
+    scene.world = await run.start(settings, {
+      wrapStore: (store) => witness.wrapStore(faults.wrapStore(store)),
+      extensions: hasFilter === true ? [witness.extension, filter] : [witness.extension],
+    });
+    for (const { server } of scene.world.sites) server.core.observe(witness.observer);
+    for (const jid of [...scene.world.accounts, NOBODY])
+      accounts.set(jid, Object.assign(new Account(jid, jid === ROMEO ? JULIET : ROMEO), { exists: jid !== NOBODY }));
+    const hasArchive = settings.config?.['archive.accounts'] !== false;
+    scene.#premises = { accounts, hasAcks, hasArchive, offlineLimit: scene.world.config.offline.limit };
+    scene.predicted = new Prediction(scene.#premises);
+    return scene;
+  }
+
+  account(jid: string): Account {
+    return this.accounts.get(bareOf(jid)) as Account;
+  }
+
+  /** One of the connected clients of an account; if there is none, one logs in. */
+  async clientOf(jid: string, random: Random): Promise<Client> {
+    const { clients } = this.account(jid);
+    return clients.length > 0 ? random.pick(clients) : this.logIn(`${jid}/${random.pick(RESOURCES)}`, random);
+  }
+
+  async logIn(jid: string, random: Random): Promise<Client> {
+    const account = this.account(jid);
+    const presence = random.pick([null, null, 0, 0, 1, -1]);
+    const carbons = random.chance(0.6);
+    const management = this.#premises.hasAcks ? 'acks' : 'none';
+    const profile = { ...plainProfile, presence, carbons, management } as const;
+    const device = new Device(this.world, account.jid, jid.slice(jid.indexOf('/') + 1), profile);
+    this.#run.say(`${jid} logs in (priority ${presence}, carbons ${carbons}, acknowledgements: ${management})`);
+    device.logIn(false);
+    await this.#run.rest();
+    const { session } = device;
+    this.#run.check(session === undefined && `${jid} can't log in`);
+    const client = { jid, account, session, priority: presence ?? undefined, hasCarbons: carbons } as Client;
+    account.clients.push(client);
+    return client;
+  }
+
+  /** A client of the account comes, goes, or changes something; or the account blocks its foe, or lifts that. */
+  async changeAccount(jid: string, random: Random): Promise<void> {
+    const account = this.account(jid);
+    const address = `${jid}/${random.pick(RESOURCES)}`;
+    const client = account.clients.find((each) => each.jid === address);
+    if (client === undefined) await this.logIn(address, random);
+    else if (random.chance(0.25)) await this.toggleBlock(client, account.foe);
+    else await this.changeClient(client, random);
+  }
+
+  /** Needs nothing of the store, once the account has its lists. */
+  async changeClient(client: Client, random: Random, mayWriteLists = true): Promise<void> {
+    const { account, session, jid } = client;
+    const change = random.pick(['leaves', 'presence', 'presence', 'carbons', 'list', 'list'] as const);
+    if (change === 'presence') session.broadcast((client.priority = random.pick([null, -1, -1, 0, 1]) ?? undefined));
+    else if (change === 'carbons') {
+      client.hasCarbons = !client.hasCarbons;
+      session.request(['set', `<${client.hasCarbons ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
+    } else if (change === 'list' && (account.hasLists || mayWriteLists))
+      activate(client, random.pick([...LISTS, 'none']));
+    else return this.leave(client);
+    this.#run.say(`${jid}: priority ${client.priority}, carbons ${client.hasCarbons}, list denies ${client.list}`);
+    await this.#run.rest();
+  }
+
+  async toggleBlock({ account, session }: Client, jid: string): Promise<void> {
+    const verb = account.blocked.delete(jid) ? 'unblock' : 'block';
+    if (verb === 'block') account.blocked.add(jid);
+    this.#run.say(`${account.jid} ${verb}s ${jid}`);
+    session.request(['set', `<${verb} xmlns="${NS.blocking}"><item jid="${jid}"/></${verb}>`]);
+    await this.#run.rest();
+  }
+
+  async leave(client: Client, how: 'closes' | 'loses' = 'closes'): Promise<void> {
+    const { account, session, jid } = client;
+    this.#run.say(`${jid} ${how} its stream`);
+    if (how === 'closes') session.stream.close();
+    else session.stream.cut('reset');
+    account.clients = account.clients.filter((each) => each !== client);
+    if (account.clients.length === 0) account.copied.clear();
+    await this.#run.rest();
+  }
+
+  /** A message with a new `id`, and by chance its type and content unless they are given. */
+  draw(random: Random, given: Pick<Message, 'origin' | 'from' | 'to'> & Partial<Message>): Message {
+    const types: MessageType[] = ['chat', 'chat', 'chat', 'normal', 'normal', 'normal', 'headline', 'groupchat'];
+    const { type = random.pick(types) } = given;
+    return { id: `m${(this.#count += 1)}`, type, parts: drawParts(random, type), ...given };
+  }
+
+  /** The bare JID of an account, or one of its full JIDs. */
+  addressOf(account: string, random: Random): string {
+    return random.chance(0.5) ? account : `${account}/${random.pick(RESOURCES)}`;
+  }
+
+  /** Forgets what the changes have caused; what follows is judged. */
+  async begin(): Promise<void> {
+    for (const session of this.world.sessions) this.#run.take(session);
+    this.witness.take();
+    this.#sent = [];
+    this.predicted = new Prediction(this.#premises);
+    for (const account of this.accounts.values()) account.stored = await this.#storedFor(account);
+  }
+
+  /** Until the step is judged. */
+  fail(operation: NonNullable<Prediction['failing']>): void {
+    this.#run.say(`the store fails at ${operation}`);
+    this.predicted.failing = operation;
+    this.faults.fail(operation, { count: Infinity });
+  }
+
+  async connectGateway(): Promise<void> {
+    if (this.#gateway !== undefined) return;
+    this.#gateway = this.world.connect('verona.test', { kind: 'component', transport: 'starttls' });
+    void shakeHands(this.#gateway as ClientStream, GATEWAY);
+    await this.#run.rest();
+  }
+
+  /** Hands a message to the server, and predicts nothing. */
+  submit(message: Message): void {
+    const { origin, from, to, type, id, parts, filter: verdict = '' } = message;
+    const xml = xmlOf(message);
+    this.#sent.push(message);
+    this.#run.say(
+      `${from} (${origin}) → ${message.isUnaddressed ? '' : to}: ${type} ${id} [${parts.join(', ')}] ${verdict}`,
+    );
+    if (origin === 'component') this.#gateway?.send(xml);
+    else if (origin === 'client')
+      this.account(from)
+        .clients.find(({ jid }) => jid === from)
+        ?.session.send(xml);
+    else this.world.siteOf(from)?.server.driver.feed({ type: 'stanza.submitted', element: parse(xml) });
+  }
+
+  send(message: Message): void {
+    this.submit(message);
+    this.predicted.send(message);
+  }
+
+  /** Comes to rest, where all must be as predicted, and the server must have let go of all else.
+   *  @param unless the subjects of which the model says nothing */
+  async judge(unless?: RegExp): Promise<void> {
+    const run = this.#run;
+    await run.rest();
+    for (const session of this.world.sessions)
+      for (const heard of run.take(session))
+        if (typeof heard !== 'string') this.witness.noteRead(session, heard, this.#sent);
+    this.faults.heal();
+    for (const account of this.accounts.values()) {
+      this.predicted.facts.add(`stored messages of ${account.jid}`, String(account.stored));
+      this.witness.facts.add(`stored messages of ${account.jid}`, String(await this.#storedFor(account)));
+    }
+    // The server's own errors are judged by where they end up.
+    const isOwnError = (subject: string): boolean =>
+      / (of|about) error/.test(subject) && !this.#sent.some(({ type, id }) => subject.endsWith(` ${type} ${id}`));
+    this.predicted.facts.judge(
+      run,
+      this.witness.take(),
+      (subject) => isOwnError(subject) || unless?.test(subject) === true,
+    );
+    for (const { domain, server } of this.world.sites) {
+      const { accounts, held } = server.core.census();
+      const present = [...this.accounts.values()].filter(({ jid, clients }) => jid.endsWith(domain) && clients[0]);
+      run.expect(`in the memory of ${domain}`, { accounts, held }, { accounts: present.length, held: 0 });
+    }
+  }
+
+  async #storedFor({ jid }: Account): Promise<number> {
+    const { direct } = (this.world.siteOf(jid) as Site).disk;
+    return (await direct.perform({ op: 'account.read', account: jid as BareJid })).offline;
+  }
+}
+
+/** Writes the lists of the account if it has none yet, and makes one the active list of a client. */
+function activate(client: Client, list: Client['list'] | 'none'): void {
+  const { account, session } = client;
+  const request = (child: string): void => session.request(['set', `<query xmlns="${NS.privacy}">${child}</query>`]);
+  for (const name of account.hasLists ? [] : LISTS) {
+    const attributes = `type="jid" value="${account.foe}" order="1" action="${name === 'nothing' ? 'allow' : 'deny'}"`;
+    request(`<list name="${name}"><item ${attributes}>${name === 'messages' ? '<message/>' : ''}</item></list>`);
+  }
+  account.hasLists = true;
+  client.list = list === 'none' ? undefined : list;
+  request(list === 'none' ? '<active/>' : `<active name="${list}"/>`);
+}

@@ -1,0 +1,105 @@
+/** Where a message for an account goes as things stand. Spec: RFC 6121 §8.5, XEP-0016 §2.2, the first table of
+ *  docs/explanation/delivery.md, docs/explanation/privacy.md. Not here: what follows from that (prediction.ts).
+ *  @module */
+import { bareOf } from '../../../src/judges/presence.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import { isStorable, relayedFor } from './message.ts';
+import type { Message } from './message.ts';
+
+/** The privacy lists that a client can activate: what each denies the foe of its account. */
+export const LISTS = ['nothing', 'messages', 'everything'] as const;
+
+export interface Client {
+  readonly jid: string;
+  readonly account: Account;
+  readonly session: Session;
+  /** Undefined while it is not available. */
+  priority?: number | undefined;
+  hasCarbons: boolean;
+  list?: (typeof LISTS)[number] | undefined;
+}
+
+export class Account {
+  readonly jid: string;
+  /** The one whom its lists are about. */
+  readonly foe: string;
+  exists = true;
+  /** In the order of their logins. */
+  clients: Client[] = [];
+  readonly blocked = new Set<string>();
+  hasLists = false;
+  /** How many messages are stored, and whether any has ever been stored or set aside. */
+  stored = 0;
+  hasStored = false;
+  /** The messages of which its clients have had copies, by direction, other side and `id`. */
+  readonly copied = new Set<string>();
+  /** Its own messages in its archive that no error has returned, by other side and `id`. */
+  readonly unreturned = new Set<string>();
+
+  constructor(jid: string, foe: string) {
+    this.jid = jid;
+    this.foe = foe;
+  }
+}
+
+export interface Verdict {
+  readonly reach: 'route' | 'eligible' | 'store' | 'bounce' | 'drop';
+  readonly eligible: readonly Client[];
+  /** Of a refusal, each reason that is true. */
+  readonly reasons: readonly string[];
+}
+
+export const hasOptedOut = ({ priority = 0 }: Client): boolean => priority < 0;
+export const isAvailable = ({ priority }: Client): boolean => priority !== undefined;
+export const isRefusal = ({ reach }: Verdict): boolean => reach === 'bounce' || reach === 'drop';
+
+/** A client goes by its active list, or else by the block list of its account; never by both. */
+export function denies(who: Client | Account, what: 'messages' | 'everything', peer: string): boolean {
+  if (who instanceof Account) return who.blocked.has(peer) || who.blocked.has(bareOf(peer));
+  if (who.list === undefined) return denies(who.account, what, peer);
+  return bareOf(peer) === who.account.foe && (who.list === what || who.list === 'everything');
+}
+
+export const admits = (who: Client | Account, message: Message): boolean =>
+  ![message.from, relayedFor(message)].some((peer) => peer !== undefined && denies(who, 'messages', peer));
+
+/** Nobody answers a headline or an error. */
+export function refusal({ type }: Message, ...reasons: string[]): Verdict {
+  return { reach: type === 'headline' || type === 'error' ? 'drop' : 'bounce', eligible: [], reasons };
+}
+
+/** @param isArchived the account has it, so it is for the user, whichever client it names */
+export function withoutLists(clients: readonly Client[], message: Message, isArchived = false): Verdict {
+  const { to, type } = message;
+  const named = clients.filter(({ jid }) => jid === to);
+  if (named.length > 0) return { reach: 'route', eligible: named, reasons: [] };
+  if (!isArchived && to.includes('/') && type !== 'chat') return refusal(message, 'no-such-session');
+  if (!isArchived && (type === 'groupchat' || type === 'error')) return refusal(message, 'needs-full-jid');
+  const eligible = clients.filter((client) => !hasOptedOut(client));
+  if (eligible.length > 0) return { reach: 'eligible', eligible, reasons: [] };
+  return type === 'headline' ? refusal(message, 'not-storable headline') : { reach: 'store', eligible, reasons: [] };
+}
+
+export function verdictOf(account: Account, message: Message, isArchived = false): Verdict {
+  const open = withoutLists(account.clients, message, isArchived);
+  const eligible = open.eligible.filter((client) => admits(client, message));
+  if (eligible.length > 0) return { ...open, eligible };
+  const [asked = account] = open.eligible;
+  if (admits(asked, message)) return open;
+  // The lists of an absent user are read only for a message that would be stored.
+  const reasons = ['blocked-by-recipient'];
+  const isLost = open.reach !== 'store' || !isStorable(message);
+  if (account.clients.length === 0 && isLost) return { ...open, reasons: [...open.reasons, ...reasons] };
+  // Who is denied gets the answer of an account that does not exist. A room that relays for somebody gets none.
+  const isUnstorable = withoutLists([], message).reach === 'store' && !isStorable(message);
+  const isSilent = isUnstorable || !denies(asked, 'messages', message.from);
+  return isSilent ? { reach: 'drop', eligible: [], reasons } : refusal(message, ...reasons);
+}
+
+/** The available clients of the highest priority, or for a headline all available ones; if there is none, all. */
+export function chosenOf({ eligible }: Verdict, { type }: Message): readonly Client[] {
+  const available = eligible.filter(isAvailable);
+  const highest = Math.max(...available.map(({ priority = 0 }) => priority));
+  if (available.length === 0) return eligible;
+  return type === 'headline' ? available : available.filter(({ priority }) => priority === highest);
+}
