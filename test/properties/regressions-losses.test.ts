@@ -268,3 +268,15 @@ test('a chat state has one fate when a stop saves two sessions with it (DESIGN D
   );
   expect(fault).toBeUndefined();
 });
+
+test('a crash loses no message that was set aside while it was still in the process (T15)', async () => {
+  const fault = await faultOf({ seed: 245362383 }, { [JULIET]: { presence: 0 } }, [
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'restart', server: 1, signal: 'SIGKILL', step: 1, isAtStore: false, then: 'rest' },
+    { do: 'join', by: JULIET, room: 3, nick: 'own', then: 'rest' },
+    { do: 'join', by: JULIET, room: 0, nick: 'other', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

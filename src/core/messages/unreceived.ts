@@ -144,12 +144,13 @@ export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: Unrece
   } while (last !== undefined);
 }
 
-/** The numbers in the archive of the messages that are stored already. */
+/** The numbers in the archive of the messages that are stored already. One that is set aside doesn't count: it names
+ *  the clients that it was written to, though it may never have left the process. */
 function* storedFor({ config }: Kernel, account: BareJid): Task<ReadonlySet<number | undefined>> {
   const numbers = new Set<number | undefined>();
   for (let after = 0, more = true; more;) {
     const page = yield* ask({ op: 'offline.read', account, after, maxBytes: pageLengthOf(config) });
-    for (const { archived } of page.messages) numbers.add(archived);
+    for (const { archived, aside } of page.messages) if (aside === undefined) numbers.add(archived);
     [after, more] = [page.messages.at(-1)?.sequence ?? after, page.more];
   }
   return numbers;
