@@ -8,6 +8,9 @@ export const knownFaults = {
     'A message waits in the session of a client that does not read, and one that logs in meanwhile does not get it.',
   'repeated-behind-a-sleeping-session':
     'A message that one client has confirmed comes again, after a crash or when a session that did not read it ends.',
+  'not-set-aside-by-a-saved-session':
+    'A message that only a client without presence has received is not set aside, if a stop saves a '
+    + 'session that has a copy.',
   'stale-presence':
     'After a restart or a failed link, a client believes what is no longer true of a contact on another server.',
   'stale-room': 'After a restart or a failed link, a client and a room on another server disagree about who is in it.',

@@ -86,6 +86,12 @@ export const promptness: Theorem = {
   }),
 };
 
+/** The stop that may have saved a session of the recipient with a copy of a message that was read at a time. */
+function savingStopOf({ config, failures }: World, { to, sentAt }: Message, readAt: number): Failure | undefined {
+  if (config.resumption?.acrossRestarts !== true) return undefined;
+  return failures.find(['stop'], [to], sentAt, failures.settledAfter([to], readAt));
+}
+
 export const setAside: Theorem = {
   number: 'T3',
   name: 'a client without presence takes nothing away',
@@ -93,7 +99,7 @@ export const setAside: Theorem = {
     'A message to a bare JID that only clients without available presence have read waits for one with it, or for one '
     + 'of them under the same name.',
   unless: 'the store keeps less than by default, or is flooded; the recipient blocks the sender, or is removed',
-  excuses: [...LOSSES, 'dead-socket', 'expired'],
+  excuses: [...LOSSES, 'dead-socket', 'expired', 'not-set-aside-by-a-saved-session'],
   spec: ['DESIGN D10'],
   judge: (world, ledger) => ({
     rested(phase) {
@@ -114,7 +120,8 @@ export const setAside: Theorem = {
           () =>
             citing('dead-socket', deadSocketOf(world, id))
             ?? citing('expired', failures.find(['clock'], [to], sentAt))
-            ?? lostIn(failures.find(['crash', 'store'], [to], sentAt, failures.settledAfter([to], first.at))),
+            ?? lostIn(failures.find(['crash', 'store'], [to], sentAt, failures.settledAfter([to], first.at)))
+            ?? citing('not-set-aside-by-a-saved-session', savingStopOf(world, message, first.at)),
         );
       }
     },
