@@ -79,7 +79,7 @@ export class StanzaUnpacker {
       copies,
     } of this.#messages) {
       const [element, to, holders] = [parse(xml), unpackJid(address), [...copies.keys()]];
-      const setAside = isForAside ? copyFor(kernel, account, element, holders) : undefined;
+      const setAside = isForAside ? copyFor(kernel, account, element, holders, at) : undefined;
       const underWay = { xml, to, at, about: aboutOf(kernel, element, to) };
       const recipients = recipientsOf(kernel, holders, underWay, { setAside, isAcknowledged: true });
       for (const [resource, unacknowledged] of copies)

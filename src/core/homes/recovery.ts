@@ -151,10 +151,13 @@ function* settle(kernel: Kernel, owner: BareJid, contents: readonly RecoveryNote
   };
   for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
     yield* storeUnreceived(kernel, owner, content, until);
+  // The store is asked first, so that an attempt that fails has said no goodbye which the next would repeat.
+  const seers = new Map<RecoveryNote, readonly Jid[]>();
+  for (const content of contents.filter((each) => each.type === 'shown'))
+    seers.set(content, yield* subscribersSeeing(kernel, owner, content.list));
   for (const content of contents) {
     const to = 'to' in content ? parseJid(content.to) : undefined;
-    if (content.type === 'shown')
-      for (const subscriber of yield* subscribersSeeing(kernel, owner, content.list)) sayGone(content.from, subscriber);
+    if (content.type === 'shown') for (const subscriber of seers.get(content) ?? []) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);

@@ -84,10 +84,10 @@ export function offerStored(kernel: Kernel, account: BareJid): void {
     if (resource.isAvailable && !resource.hasOptedOut) flush(kernel, resource);
 }
 
-function stamped(kernel: Kernel, message: Element): string {
+function stamped(kernel: Kernel, message: Element, at = kernel.at): string {
   const copy = new Element(message.name, message.attrs);
   copy.children = [...message.children];
-  stamp(kernel, copy, kernel.at, 'Offline Storage');
+  stamp(kernel, copy, at, 'Offline Storage');
   return serialize(copy);
 }
 
@@ -99,23 +99,24 @@ export function stamp({ config: { domain } }: Kernel, message: Element, at: numb
 }
 
 /** Since when a message has been on its way: this server has said so when somebody else was to have it before. */
-function sinceOf({ at, config: { domain } }: Kernel, message: Element): number {
+function sinceOf({ at: now, config: { domain } }: Kernel, message: Element, at = now): number {
   return timeOf(message.getChildren('delay', NS.delay).find(({ attrs: { from } }) => from === domain)?.attrs.stamp) ?? at;
 }
 
 /** What sets aside a message that goes out on these routes, once it is received; undefined when it need not be: it would not be stored without
- *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes of this. */
-export function copyFor(kernel: Kernel, account: Account, message: Element, routes: readonly Resource[]): SetAside | undefined {
+ *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes of this.
+ *  @param at when the message has arrived */
+export function copyFor(kernel: Kernel, account: Account, message: Element, routes: readonly Resource[], at = kernel.at): SetAside | undefined {
   if (!account.canSetAside || routes.every(({ isAvailable }) => isAvailable)) return undefined;
   if (whetherToBare(messageTypeOf(message), []).reach !== 'store' || passesBy(message) !== undefined) return undefined;
   if (account.privacy !== undefined && !admits(kernel, account, message)) return undefined;
   // Whom a privacy list has kept it from is not to have it later.
   const denied = account.privacy === undefined ? [] : [...account.resources.values()].filter((resource) => !admits(kernel, resource, message));
   const archived = numberIn(kernel, message, account.jid);
-  const xml = archived === undefined ? stamped(kernel, message) : '';
+  const xml = archived === undefined ? stamped(kernel, message, at) : '';
   const name = nameOf({ xml, archived });
   // It may take a while until somebody has received it.
-  const since = sinceOf(kernel, message);
+  const since = sinceOf(kernel, message, at);
   const shown = new Map(routes.map((route) => [route, watchAvailability(route)]));
   return (by, open) => {
     const isShown = [...by, ...open].some((route) => shown.get(route)?.());

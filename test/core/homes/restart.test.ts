@@ -43,8 +43,8 @@ const chat = (id: string, more = '') =>
   `<message id="${id}" to="juliet@localhost" type="chat"><body>${id}</body>${more}</message>`;
 const enter = (nick: string) =>
   `<presence to="tomb@rooms.localhost/${nick}"><x xmlns="http://jabber.org/protocol/muc"/></presence>`;
-const goodbyes = () =>
-  world.effects.flatMap((effect) => (effect.type === 'send' && effect.xml.includes('"unavailable"') ? effect.xml : []));
+const written = () => world.effects.flatMap((effect) => (effect.type === 'send' ? effect.xml : []));
+const goodbyes = () => written().filter((xml) => xml.includes('"unavailable"'));
 
 beforeEach(async () => {
   [store, failing] = [memoryStore(), undefined];
@@ -106,6 +106,35 @@ test('the pause doubles from a second to a minute', async () => {
     await retry();
   }
   expect(seconds).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+});
+
+test('a message that is set aside after a restart has the time of its arrival', async () => {
+  const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+  const phone = await logIn('juliet', enable);
+  const id = /<enabled[^>]* id="([^"]*)"/.exec(written().join(''))?.[1];
+  phone.drop();
+  const arrivedAt = world.now;
+  await logIn('romeo', chat('early'));
+  await order('server.stopping');
+  await order('server.stopped');
+  await start(2);
+  const resume = `<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`;
+  await send(await send(await world.logIn('juliet'), resume), '<a xmlns="urn:xmpp:sm:3" h="1"/>');
+  const page = await store.perform({ op: 'offline.read', account: 'juliet@localhost' as never, after: 0, maxBytes: 1 });
+  expect(page.messages.map(({ at }) => at)).toEqual([arrivedAt]);
+});
+
+test('an attempt that fails at a roster has sent no goodbye that the next would repeat', async () => {
+  await logIn('juliet', '<presence to="romeo@localhost"/><presence/>');
+  failing = /./;
+  await start(2);
+  failing = undefined;
+  await logIn('romeo');
+  failing = /roster.read/;
+  await retry();
+  failing = undefined;
+  await retry();
+  expect(goodbyes()).toHaveLength(1);
 });
 
 describe('goodbyes', () => {
