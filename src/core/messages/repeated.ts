@@ -101,10 +101,8 @@ export const isRepeating = (kernel: Kernel, { stream }: Resource): boolean => ke
 /** Takes a message of such a client. It repeats in order, so behind the first new message all are new. */
 export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource: Resource): Task {
   const account = resource.account.jid;
-  if (isForRoom(kernel, message, to)) {
-    dropClaims(message, account);
-    return yield* routeAgain(kernel, message, to, kernel.at - LOST_FOR);
-  }
+  dropClaims(message, account);
+  if (isForRoom(kernel, message, to)) return yield* routeAgain(kernel, message, to, kernel.at - LOST_FOR);
   if (isKnowable(kernel, message)) {
     const began = kernel.at;
     const at = yield* archivedAt(kernel, message, { owner: account, with: to.bare });
