@@ -1,4 +1,8 @@
 /** Every model that `npm run properties` plays. @module */
+import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
+import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
+import { repeatedOnce } from './homes/repeated.ts';
+import { requestsInOrder } from './homes/requests.ts';
 import { adoptedStreams } from './links/adoption.ts';
 import { inputOfLinks } from './links/input.ts';
 import { lostStreams } from './links/losses.ts';
@@ -104,4 +108,10 @@ export const models: readonly Model[] = [
   silentLinks,
 
   // Homes
+  restartChangesNothing,
+  homesLookLikeOneCore,
+  goodbyesAfterRestart,
+  outboundAfterRestart,
+  repeatedOnce,
+  requestsInOrder,
 ];

@@ -1,0 +1,58 @@
+/** Where a session is served, and that this changes, makes no difference to anybody. Not here: how the two runs are
+ *  compared (twins.ts). @module */
+import type { World } from '../../simulator/world.ts';
+import type { Model } from '../model.ts';
+import { HALL } from './hall.ts';
+import { SingleNode } from './single-node.ts';
+import { compareTwins } from './twins.ts';
+import type { Interruption } from './twins.ts';
+
+const restart: Interruption = {
+  words: 'the server restarts',
+  concerns: () => true,
+  happen: ({ sites: [site] }) => site?.restart('SIGTERM', () => {}),
+};
+
+export const restartChangesNothing: Model = {
+  number: 'T15',
+  name: 'a restart that saves sessions is no more than a lost connection',
+  statement:
+    'With `resumption.acrossRestarts`, clients and push services read after a restart what they would read if only '
+    + 'the connections had been lost, whatever state the sessions were in.',
+  spec: ['XEP-0198 §5'],
+  histories: 26,
+  play: (run) => compareTwins(run, { start: (...all) => run.start(...all), interruptionOf: () => restart }),
+};
+
+export const homesLookLikeOneCore: Model = {
+  number: 'T11',
+  name: 'homes that move look like one core',
+  statement:
+    'Clients read the same from accounts and rooms that are spread over homes as from one core. When a home moves, or '
+    + 'the node with the sockets stops, its clients only lose their connections, and nobody else notices.',
+  spec: ['XEP-0198 §5', 'RFC 6121 §4'],
+  histories: 26,
+  play(run) {
+    const node = new SingleNode(run.random.pick([2, 3, 3, 6]));
+    const eviction: Interruption = {
+      words: 'the node with the sockets stops',
+      concerns: () => true,
+      happen: ({ sites: [site] }) => site?.server.driver.feed({ type: 'server.stopping' }),
+    };
+    const moveOf = (owner: string): Interruption => ({
+      words: `the home of ${owner} moves`,
+      concerns: (account) => node.shardOf(account) === node.shardOf(owner),
+      happen: (world: World) => node.move(world, node.shardOf(owner)),
+    });
+    const moves = ['juliet@verona.test', 'juliet@verona.test', 'romeo@verona.test', HALL].map(moveOf);
+    return compareTwins(run, {
+      async start(settings, wrappers) {
+        const world = await run.start(settings, { ...wrappers, wrapCore: node.wrapCore });
+        run.say(`${node.shards} shards`);
+        node.join(world);
+        return world;
+      },
+      interruptionOf: (random) => random.pick([...moves, eviction]),
+    });
+  },
+};

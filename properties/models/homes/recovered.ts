@@ -1,0 +1,209 @@
+/** What a server still owes after its end, as somebody on another server sees it. Spec: RFC 6121 §4.5.2, §4.6.3,
+ *  XEP-0045 §7.14, docs/explanation/failure-model.md. Not here: the ways to end (restarts.ts). @module */
+import type { Element } from 'ltx';
+import { defaultDelays } from '../../../src/core/config.ts';
+import type { Device } from '../../simulator/client/device.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';
+import { close, enter, messageOf } from '../../simulator/perform/clients.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+import { HALL, createRoom } from './hall.ts';
+import { Restarts } from './restarts.ts';
+import type { Restart } from './restarts.ts';
+
+const CRYPT = 'crypt@rooms.mantua.test';
+const resuming = { ...plainProfile, management: 'resumption' } as const;
+const profiles = [resuming, resuming, { ...resuming, presence: 0 }, plainProfile, { ...plainProfile, presence: 0 }];
+
+function stanzasOf(run: ModelRun, { sessions }: Device, name: string): Element[] {
+  const heard = sessions.flatMap((session) => run.take(session));
+  return heard.flatMap((each) => (typeof each !== 'string' && each.name === name ? each : []));
+}
+
+function restartOf(random: Random): Restart {
+  const listing = ['note.list', random.between(1, 3)] as const;
+  const settling = [random.pick(['roster.read', 'archive.read', 'offline.append'] as const), 1] as const;
+  return random.weighted<Restart>([
+    [3, { signal: 'SIGTERM' }],
+    [2, { signal: 'SIGTERM', fails: listing }],
+    [1, { signal: 'SIGTERM', fails: ['note.remove', 1] }],
+    [1, { signal: 'SIGTERM', downMs: 700_000 }],
+    [1, { signal: 'SIGTERM', damage: random.pick([{ version: 0 }, { shards: 2 }, { at: 'then' }]) }],
+    [1, { signal: 'SIGKILL' }],
+    [3, { signal: 'SIGKILL', fails: listing }],
+    [2, { signal: 'SIGKILL', fails: settling }],
+  ]);
+}
+
+/** Juliet's devices show themselves to the nurse, who lives on the other server and writes to Romeo. */
+class History {
+  readonly #run: ModelRun;
+  readonly #world: World;
+  readonly #restarts: Restarts;
+  readonly #nurse: Device;
+  /** The address at which the nurse is sent directed presence. */
+  readonly #target: string;
+  /** The addresses that the nurse should take for available, and those that she does. */
+  readonly #truth = new Set<string>();
+  readonly #beliefs = new Set<string>();
+
+  constructor(run: ModelRun, world: World, restarts: Restarts) {
+    [this.#run, this.#world, this.#restarts] = [run, world, restarts];
+    this.#nurse = deviceOf(world, 4);
+    this.#target = world.settings.contacts === 'none' && run.random.chance(0.5) ? this.#nurse.jid : this.#nurse.account;
+  }
+
+  /** A device of Juliet's begins a session and shows itself in some ways, or ends the one that it has. */
+  async comeOrGo(random: Random, device = deviceOf(this.#world, random.below(2))): Promise<void> {
+    const occupant = `${CRYPT}/${nickOf(device)}`;
+    if (device.session !== undefined) {
+      this.#run.say(`${device.jid} leaves`);
+      for (const address of [device.jid, occupant]) this.#truth.delete(address);
+      return close(this.#world, device.session, 'tag');
+    }
+    const denies = random.chance(0.2);
+    const [shows, tells, enters] = [random.chance(0.7), !denies && random.chance(0.4), random.chance(0.4)];
+    this.#run.say(`${device.jid} comes: ${JSON.stringify({ denies, shows, tells, enters })}`);
+    if (tells || (shows && !denies && this.#world.settings.contacts === 'both')) this.#truth.add(device.jid);
+    if (enters) this.#truth.add(occupant);
+    device.online((session) => {
+      if (denies) this.#world.blocks.list(session, this.#nurse.account, true);
+      if (shows) session.broadcast(0);
+      if (tells) session.send(`<presence to="${this.#target}"/>`);
+      if (enters) enter(session, CRYPT, nickOf(device));
+    });
+    await this.#world.loop.pass(100);
+  }
+
+  visit(room: string): void {
+    this.#run.say(`${this.#nurse.jid} enters ${room}`);
+    if (room === HALL) this.#truth.add(`${HALL}/nurse`);
+    this.#nurse.online((session) => enter(session, room, 'nurse'));
+  }
+
+  /** Sessions and rooms go on only after an orderly stop, if the next start comes soon and can read them. */
+  async restart(random: Random): Promise<void> {
+    const restart = restartOf(random);
+    const { signal, fails, damage, downMs } = restart;
+    const isRestored = signal === 'SIGTERM' && (fails ?? damage ?? downMs) === undefined;
+    const devices = this.#world.devices.slice(0, 2);
+    const online = devices.filter(({ session }) => session !== undefined);
+    const romeo = deviceOf(this.#world, 2);
+    const sent = random.chance(0.5) ? await this.#writeToSleeper(random, romeo) : [];
+    // What is not archived is only in memory, or in what a stop has saved.
+    const owed = sent.filter((id) => id.startsWith('archived') || (signal === 'SIGTERM' && damage === undefined));
+    if (!isRestored) this.#truth.clear();
+    await this.#restarts.restart(this.#world, restart, async () => {
+      if (sent.length > 0 && random.chance(0.5)) romeo.logIn(true);
+      if (isRestored) return online.forEach((device) => device.logIn(true));
+      if (random.chance(0.4)) this.visit(HALL);
+      for (const device of devices) if (random.chance(0.5)) await this.comeOrGo(random, device);
+    });
+    if (sent.length > 0) await this.#judgeMessages(romeo, owed);
+    // The other server waits so long for this one to resume their streams.
+    await this.#run.rest(defaultDelays.returnTimeout);
+  }
+
+  judge(): void {
+    const stanzas = stanzasOf(this.#run, this.#nurse, 'presence');
+    const [before, goodbyes] = [new Set(this.#beliefs), new Set<string>()];
+    for (const { from = '', to, type } of stanzas.map(({ attrs }) => attrs)) {
+      if (!/^juliet.*\/|\/juliet|^hall/.test(from)) continue;
+      if (type === undefined) this.#beliefs.add(from);
+      else this.#beliefs.delete(from);
+      if (type === undefined) continue;
+      this.#run.check(!before.has(from) && `the nurse reads that ${from} has left, whom she has not seen`);
+      this.#run.check(goodbyes.has(`${from} ${to}`) && `the nurse reads twice that ${from} has left`);
+      goodbyes.add(`${from} ${to}`);
+    }
+    this.#run.expect('the nurse sees', [...this.#beliefs].sort(), [...this.#truth].sort());
+  }
+
+  async #judgeMessages(romeo: Device, owed: readonly string[]): Promise<void> {
+    romeo.online(() => {});
+    await this.#world.loop.pass(100);
+    const read = stanzasOf(this.#run, romeo, 'message').map(({ attrs: { id } }) => id);
+    this.#run.expect('romeo reads', read.sort(), owed.toSorted());
+    if (romeo.session !== undefined) close(this.#world, romeo.session, 'tag');
+  }
+
+  async #writeToSleeper(random: Random, romeo: Device): Promise<string[]> {
+    const ids = ['archived', random.pick(['archived', 'other'])].map((kind) => `${kind}${this.#world.nextNumber()}`);
+    this.#run.say(`${romeo.jid} loses its connection, and is sent ${ids.join(', ')}`);
+    romeo.online(() => {});
+    await this.#world.loop.pass(100);
+    romeo.session?.stream.cut('reset');
+    this.#nurse.online((from) => {
+      const contentOf = (id: string) => (id.startsWith('archived') ? 'text' : 'no-permanent-store');
+      from.write(ids.map((id) => messageOf(this.#world, id, from, romeo.account, 'chat', contentOf(id))));
+    });
+    await this.#run.rest();
+    return ids;
+  }
+}
+
+export const goodbyesAfterRestart: Model = {
+  number: 'T15',
+  name: 'a recovery says each goodbye that is owed, and no other',
+  statement:
+    'With `resumption.acrossRestarts`, whoever has seen a session or has been in a room that does not go on after a '
+    + 'restart is told so once, and its messages are delivered. That holds when the store fails during the recovery, '
+    + 'and a late goodbye never hits who is back by then.',
+  spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0045 §7.14'],
+  histories: 26,
+  async play(run) {
+    const restarts = new Restarts(run);
+    const contacts = run.random.pick(['both', 'none'] as const);
+    const config = { 'resumption.acrossRestarts': true };
+    const world = await run.start({ servers: 2, contacts, config, profiles }, { wrapStore: restarts.wrapStore });
+    const history = new History(run, world, restarts);
+    for (const room of [HALL, CRYPT]) await createRoom(world, room);
+    history.visit(CRYPT);
+    await run.rest();
+    for (const random of run.steps(6)) {
+      if (run.stepCount === 3 || (run.stepCount > 3 && random.chance(0.4))) await history.restart(random);
+      else await history.comeOrGo(random);
+      await world.loop.pass(100);
+      history.judge();
+      if (random.chance(0.4)) history.visit(HALL);
+      await run.rest();
+      history.judge();
+    }
+    for (const session of world.connected) close(world, session, 'tag');
+    await run.rest();
+    const shards: unknown = await world.sites[0]?.disk.direct.perform({ op: 'note.shards' } as never);
+    run.expect('the shards with notes', shards, []);
+  },
+};
+
+export const outboundAfterRestart: Model = {
+  number: 'T15',
+  name: 'messages for another server go on in order after a restart',
+  statement:
+    'The messages that wait for a link at the end of a server are sent after its start: once, in order, stamped.',
+  spec: ['RFC 6120 §10.1', 'XEP-0203'],
+  histories: 8,
+  async play(run) {
+    const restarts = new Restarts(run);
+    const world = await run.start({ servers: 2, profiles }, { wrapStore: restarts.wrapStore });
+    const [juliet, nurse] = [deviceOf(world, 0), deviceOf(world, 4)];
+    const ids = Array.from({ length: run.random.between(2, 12) }, (_, index) => `m${index}`);
+    for (const device of [juliet, nurse]) device.online(() => {});
+    await run.rest();
+    run.say(`${juliet.jid} writes ${ids.length} messages, and the link for them is being set up`);
+    juliet.online((from) => from.write(ids.map((id) => messageOf(world, id, from, nurse.account, 'chat'))));
+    await world.loop.pass(3);
+    for (const random of run.steps(2)) {
+      await restarts.restart(world, {
+        signal: 'SIGKILL',
+        ...(random.chance(0.5) && { fails: ['note.list', 1] as const }),
+      });
+      await run.rest();
+      const read = stanzasOf(run, nurse, 'message').map((each) => each.getChild('delay') && each.attrs.id);
+      run.expect('the nurse reads, with a stamp', read, ids.splice(0));
+    }
+  },
+};

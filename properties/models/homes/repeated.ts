@@ -1,0 +1,234 @@
+/** After the death of a home, clients and other homes send again what it had not acknowledged. Spec: XEP-0198 §4, §5,
+ *  docs/explanation/cluster.md. @module */
+import { parse } from 'ltx';
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import type { Device } from '../../simulator/client/device.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import { deviceOf, nickOf } from '../../simulator/perform/cast.ts';
+import { enter } from '../../simulator/perform/clients.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+import { HALL, createRoom } from './hall.ts';
+import { SingleNode } from './single-node.ts';
+
+const [JULIET, ROMEO] = ['juliet@verona.test', 'romeo@verona.test'];
+
+/** How long a client's messages may be repetitions after a failed resumption, and how far back a room looks. */
+const REPEATING_MS = 60_000;
+const ROOM_MEMORY_MS = 660_000;
+/** Long enough for anything here to be over. All pauses of a history together are far below the times above. */
+const PAUSE_MS = 100;
+
+interface Message {
+  readonly from: string;
+  readonly to: string;
+  readonly id: string | undefined;
+  readonly text: string;
+  readonly isArchived: boolean;
+}
+
+const nameOf = ({ id, text }: Pick<Message, 'id' | 'text'>): string => `${id}:${text}`;
+const nameIn = (message: Element): string => nameOf({ id: message.attrs.id, text: message.getChildText('body') ?? '' });
+
+/** Which messages the server accepts as new. */
+class Acceptance {
+  readonly accepted: (Message & { readonly at: number })[] = [];
+  /** Only the jumps of the clock count. */
+  now = 0;
+  repeatsUntil = 0;
+
+  take(message: Message): void {
+    const { from, to, id, isArchived } = message;
+    if (from === JULIET && this.now < this.repeatsUntil && id !== undefined && isArchived) {
+      const since = to === HALL ? this.now - ROOM_MEMORY_MS : 0;
+      const known = this.accepted.filter((each) => each.from === from && each.to === to && each.at >= since);
+      if (known.some((each) => each.isArchived && nameOf(each) === nameOf(message))) return;
+      // A client repeats in order, so behind a new message all are new. A room may just have refused this one before.
+      if (to !== HALL) this.repeatsUntil = 0;
+    }
+    this.accepted.push({ ...message, at: this.now });
+  }
+
+  namesOf(isMeant: (message: Message) => boolean): string[] {
+    return this.accepted.filter(isMeant).map(nameOf);
+  }
+}
+
+class History {
+  readonly model = new Acceptance();
+  readonly #run: ModelRun;
+  readonly #world: World;
+  readonly #node: SingleNode;
+  readonly #juliet: Device;
+  readonly #nurse: Device;
+
+  constructor(run: ModelRun, world: World, node: SingleNode) {
+    [this.#run, this.#world, this.#node] = [run, world, node];
+    [this.#juliet, this.#nurse] = [deviceOf(world, 0), deviceOf(world, 4)];
+  }
+
+  /** Those who write are online and in the room. Romeo is away. */
+  async gather(): Promise<void> {
+    for (const device of [this.#juliet, this.#nurse])
+      device.online((session) => void (session.view.rooms.has(HALL) || enter(session, HALL, nickOf(device))));
+    await this.#pause();
+  }
+
+  /** Messages from a small set, so that ids and texts come again, together and apart. */
+  async writeAlike(random: Random): Promise<void> {
+    const to = random.pick([ROMEO, ROMEO, HALL]);
+    for (let count = random.between(1, 4); count > 0; count -= 1) {
+      const earlier = this.model.accepted.filter((each) => each.to === to && each.text.length === 1);
+      const other = {
+        // A room makes up an id.
+        id: to === HALL || random.chance(0.8) ? random.pick(['m1', 'm1', 'm&2']) : undefined,
+        text: random.pick(['a', 'b']),
+        isArchived: to === HALL || random.chance(0.85),
+      };
+      const like = earlier.length > 0 && random.chance(0.6) ? random.pick(earlier) : other;
+      await this.#write([{ ...like, to, from: random.chance(0.8) ? JULIET : this.#nurse.account }]);
+    }
+  }
+
+  /** More than the first page of the search. */
+  async writeMany(random: Random): Promise<void> {
+    await this.#write(this.#fresh(random.pick([ROMEO, HALL]), random.between(18, 22)));
+  }
+
+  wait(random: Random): void {
+    const ms = random.pick([45_000, 45_000, 700_000]);
+    this.#run.say(`the clock jumps by ${ms} ms`);
+    this.model.now += ms;
+    for (const site of this.#world.sites) site.clockSkewMs += ms;
+  }
+
+  /** @returns whether Juliet has lost her session */
+  async replaceHome(owner: string): Promise<boolean> {
+    this.#run.say(`the home of ${owner} dies`);
+    this.#node.open(this.#world, this.#node.shardOf(owner));
+    await this.#pause();
+    const isLost = this.#juliet.session === undefined;
+    if (isLost) this.model.repeatsUntil = this.model.now + REPEATING_MS;
+    await this.gather();
+    return isLost;
+  }
+
+  /** Wherever the home stops, each message is accepted once, unless a room that has lost its occupants refuses it. */
+  async dieMidway(random: Random): Promise<void> {
+    const to = random.pick([ROMEO, ROMEO, HALL]);
+    const [owner, steps] = [random.pick([JULIET, to]), random.below(8)];
+    const messages = this.#fresh(to, random.between(1, 3));
+    const { session } = this.#juliet;
+    this.#run.say(`the home of ${owner} hangs after ${steps} steps`);
+    this.#node.hang(this.#node.shardOf(owner), steps);
+    await this.#send(messages);
+    if (await this.replaceHome(owner)) await this.#send(messages);
+    const heard = session === undefined || owner !== HALL ? [] : this.#run.take(session);
+    const refused = heard.flatMap((each) =>
+      typeof each !== 'string' && each.attrs.type === 'error' ? each.attrs.id : [],
+    );
+    for (const message of messages) if (!refused.includes(message.id)) this.model.take(message);
+    // Whether the last of them was new to the server is unknown, and this one is.
+    await this.#write(this.#fresh(ROMEO, 1));
+  }
+
+  async judgeArchives(): Promise<void> {
+    const owners: readonly (readonly [string, (message: Message) => boolean])[] = [
+      [JULIET, ({ from, to }) => from === JULIET && to === ROMEO],
+      [ROMEO, ({ to }) => to === ROMEO],
+      [HALL, ({ to }) => to === HALL],
+    ];
+    for (const [owner, isMeant] of owners) {
+      const request = { owner: owner as BareJid, isLast: false, limit: 1_000, maxLength: 1_000_000 };
+      const page = await this.#world.sites[0]?.disk.direct.perform({ op: 'archive.read', ...request });
+      const names = (page?.messages ?? []).map(({ xml }) => nameIn(parse(xml)));
+      const isClaimed = page?.messages.some(({ xml }) => xml.includes('"claimed"')) === true;
+      this.#run.check(isClaimed && `the archive of ${owner} has a stanza id that a client has made up (XEP-0359 §5)`);
+      this.#run.expect(
+        `the archive of ${owner}`,
+        names,
+        this.model.namesOf((each) => each.isArchived && isMeant(each)),
+      );
+    }
+  }
+
+  async judgeRomeo(): Promise<void> {
+    const romeo = deviceOf(this.#world, 2);
+    romeo.online((session) => session.broadcast(0));
+    await this.#run.rest();
+    const heard = romeo.sessions.flatMap((session) => this.#run.take(session));
+    const names = heard.flatMap((each) => (typeof each !== 'string' && each.name === 'message' ? nameIn(each) : []));
+    this.#run.expect(
+      'romeo reads',
+      names,
+      this.model.namesOf(({ to }) => to === ROMEO),
+    );
+  }
+
+  #fresh(to: string, length: number): Message[] {
+    const idOf = (): string => `n${this.#world.nextNumber()}`;
+    return Array.from({ length }, () => ({ from: JULIET, to, id: idOf(), text: 'new', isArchived: true }));
+  }
+
+  async #write(messages: readonly Message[]): Promise<void> {
+    for (const message of messages) this.model.take(message);
+    await this.#send(messages);
+  }
+
+  async #send(messages: readonly Message[]): Promise<void> {
+    for (const { from, to, id, text, isArchived } of messages) {
+      const attributes = `to="${to}" type="${to === HALL ? 'groupchat' : 'chat'}"`;
+      const named = id === undefined ? '' : ` id="${id.replace('&', '&amp;')}"`;
+      const hint = isArchived ? '' : `<no-permanent-store xmlns="${NS.hints}"/>`;
+      const claim = `<stanza-id xmlns="${NS.stanzaIds}" by="${from}" id="claimed"/>`;
+      const { session } = from === JULIET ? this.#juliet : this.#nurse;
+      this.#run.say(`${from}: ${nameOf({ id, text })} to ${to}${isArchived ? '' : ', not for the archive'}`);
+      session?.send(`<message ${attributes}${named}><body>${text}</body>${hint}${claim}</message>`);
+    }
+    await this.#pause();
+  }
+
+  #pause(): Promise<void> {
+    return this.#world.loop.pass(PAUSE_MS);
+  }
+}
+
+export const repeatedOnce: Model = {
+  number: 'T11',
+  name: 'a message that is sent again after a death is accepted once',
+  statement:
+    'Whenever a home dies, a message that a client or another home sends again is archived and delivered once. Only '
+    + 'one with the same sender, id and text counts as a repetition, and only right after a failed resumption.',
+  spec: ['XEP-0198 §5'],
+  histories: 24,
+  async play(run) {
+    // With five shards Juliet and Romeo have one home.
+    const node = new SingleNode(run.random.pick([5, 6, 6]));
+    const profiles = [{ ...plainProfile, management: 'resumption' } as const];
+    const world = await run.start({ profiles }, { wrapCore: node.wrapCore });
+    const history = new History(run, world, node);
+    await createRoom(world);
+    node.join(world);
+    await history.gather();
+    for (const random of run.steps(10)) {
+      const kind = random.weighted([
+        [3, 'write'],
+        [3, 'return'],
+        [2, 'midway'],
+        [1, 'many'],
+        [1, 'wait'],
+      ] as const);
+      if (kind === 'return') await history.replaceHome(JULIET);
+      if (kind === 'wait' || (kind === 'return' && random.chance(0.2))) history.wait(random);
+      if (kind === 'midway') await history.dieMidway(random);
+      else if (kind === 'many') await history.writeMany(random);
+      else await history.writeAlike(random);
+      await history.judgeArchives();
+    }
+    await history.judgeRomeo();
+  },
+};

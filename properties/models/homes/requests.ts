@@ -1,0 +1,207 @@
+/** One home by itself, and the requests that other homes send it. Spec: RFC 6120 §10.1, docs/explanation/cluster.md,
+ *  src/core/kernel/shard-request.ts. @module */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { defaultConfig } from '../../../src/core/config.ts';
+import { standardFeatures } from '../../../src/core/features/all.ts';
+import type { AnyOrder, Input } from '../../../src/core/input.ts';
+import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
+import { createCore } from '../../../src/core/server.ts';
+import type { Core } from '../../../src/core/server.ts';
+import type { FullStore } from '../../../src/core/store/operations.ts';
+import type { StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
+import { tell } from '../../../src/core/traces/recording.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { pack } from '../../../src/core/xml/packed.ts';
+import { operationOf } from '../../cluster/tap.ts';
+import { EPOCH } from '../../simulator/environment/server.ts';
+import { serverOf } from '../../simulator/perform/cast.ts';
+import { accountsOf } from '../../world/contents.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+
+/** Of two shards, Juliet has the second and all others the first. The store fails for Tybalt. */
+const jidOf = (name: string): BareJid => `${name}@verona.test` as BareJid;
+const [JULIET, ROMEO, NURSE, TYBALT] = [jidOf('juliet'), jidOf('romeo'), jidOf('nurse'), jidOf('tybalt')];
+
+/** A home whose store can stall for one account. */
+class Home {
+  readonly store: FullStore;
+  readonly answers: (readonly [id: number, reply: unknown])[] = [];
+  reports = 0;
+  stalled: BareJid | undefined;
+  readonly waiting: (readonly [number, StoreRequest])[] = [];
+  readonly #core: Core;
+
+  constructor(store: FullStore, backlogLimit: number) {
+    this.store = store;
+    const config = { ...defaultConfig, domain: 'verona.test', archive: {}, secret: 'x'.repeat(32), backlogLimit };
+    this.#core = createCore({ ...config, home: { shards: 2, shard: 0, epoch: 1 } }, standardFeatures);
+  }
+
+  feed(told: Input | AnyOrder): void {
+    for (const effect of tell(this.#core, told, EPOCH)) {
+      const operation = operationOf(effect);
+      if (effect.type === 'report') this.reports += 1;
+      if (effect.type !== 'store' || operation === undefined || operation.op === 'home.bar') continue;
+      if (operation.op === 'home.answer') this.answers.push([operation.errand, operation.reply]);
+      else if (accountsOf(effect.operation).includes(this.stalled ?? '?'))
+        this.waiting.push([effect.request, effect.operation]);
+      else void this.#perform(effect.request, effect.operation);
+    }
+  }
+
+  async release(): Promise<void> {
+    this.stalled = undefined;
+    for (const [request, operation] of this.waiting.splice(0)) void this.#perform(request, operation);
+    await nextTurn();
+  }
+
+  async #perform(request: number, operation: StoreRequest): Promise<void> {
+    const isFailed = accountsOf(operation).includes(TYBALT);
+    const reply = await (isFailed || operation.op.startsWith('home.') ? null : this.store.perform(operation));
+    this.feed(
+      isFailed ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply },
+    );
+  }
+}
+
+/** A request, and what is to come of it. */
+interface Asked {
+  readonly request: ShardRequest;
+  /** The accounts in whose order it has a place. */
+  readonly accounts: readonly BareJid[];
+  /** Undefined where it fails. */
+  readonly reply: unknown;
+  /** Whether each of the accounts gets the message. */
+  readonly isStored?: true;
+  /** Whether it may overlap with its like. */
+  readonly overlaps?: true;
+  readonly isReported?: true;
+}
+
+const messageOf = (id: number, to: string, more = ''): string =>
+  `<message from="${JULIET}/phone" to="${to}" type="chat" id="${id}"><body>x</body>${more}</message>`;
+
+function askedOf(random: Random, id: number): Asked {
+  const to = random.pick([ROMEO, ROMEO, NURSE]);
+  const address = random.pick([to, `${to}/phone`]);
+  const route = { type: 'stanza.route', to: address, stanza: pack(parse(messageOf(id, address))) } as const;
+  const stored = { accounts: [to], reply: null, isStored: true } as const;
+  const recipients = [`${ROMEO}/phone`, NURSE, `${ROMEO}/desk`];
+  return random.weighted<Asked>([
+    [10, { ...stored, request: route, overlaps: true }],
+    [2, { ...stored, request: { ...route, doubtedSince: EPOCH } }],
+    [2, { ...stored, request: { type: 'stanza.copy', stanza: route.stanza, recipients }, accounts: [ROMEO, NURSE] }],
+    [1, { request: { type: 'stanza.copy', stanza: route.stanza, recipients: [] }, accounts: [], reply: null }],
+    [2, { request: { type: 'account.exists', to }, accounts: [to], reply: true }],
+    [1, { request: { type: 'account.exists', to: TYBALT }, accounts: [TYBALT], reply: undefined }],
+    [1, { request: { ...route, to: JULIET }, accounts: [JULIET], reply: undefined, isReported: true }],
+    [1, { request: { type: 'of a later release', recipients } as never, accounts: [], reply: undefined }],
+  ]);
+}
+
+/** Sends some requests while the store stalls for one account.
+ *  @returns the requests by their ids */
+async function burst(run: ModelRun, home: Home, random: Random, limit: number): Promise<ReadonlyMap<number, Asked>> {
+  const ids = Array.from({ length: random.between(2, 8) }, (_, index) => 10 * run.stepCount + index);
+  const all = new Map(ids.map((id) => [id, askedOf(random, id)]));
+  const stalled = (home.stalled = random.pick([ROMEO, ROMEO, NURSE]));
+  const idsFor = (account: BareJid): number[] => ids.filter((id) => all.get(id)?.accounts.includes(account));
+  const answered = (): number[] => home.answers.map(([id]) => id).sort((a, b) => a - b);
+  run.say(`the store stalls for ${stalled}`);
+  for (const [id, { request, accounts }] of all) {
+    run.say(`${id}: ${request.type} for ${accounts.join(', ')}${'doubtedSince' in request ? ', in doubt' : ''}`);
+    home.feed({ type: 'errand.arrived', id, errand: request });
+  }
+  await nextTurn();
+  run.expect(
+    'answered meanwhile',
+    answered(),
+    ids.filter((id) => !idsFor(stalled).includes(id)),
+  );
+  const others = idsFor(stalled).map((id) => all.get(id)?.overlaps !== true);
+  const overlapping = Math.min(limit, [...others, true].indexOf(true));
+  const appends = home.waiting.filter(({ 1: { op } }) => op.endsWith('.append')).length;
+  if (overlapping > 0) run.expect('messages that wait for the store', appends, overlapping);
+  await home.release();
+  const replies = home.answers.splice(0).sort(([a], [b]) => a - b);
+  run.expect(
+    'the answers',
+    replies,
+    [...all].map(([id, { reply }]) => [id, reply] as const),
+  );
+  run.expect('errors in the log', home.reports, [...all.values()].filter(({ isReported }) => isReported).length);
+  home.reports = 0;
+  return all;
+}
+
+/** A socket of a former home gives stanzas back. Only live messages have no other copy.
+ *  @returns the ids of these */
+async function giveBack(run: ModelRun, home: Home, random: Random): Promise<number[]> {
+  const kinds = {
+    live: (id: number) => messageOf(id, ROMEO),
+    stored: (id: number) =>
+      messageOf(id, ROMEO, `<delay xmlns="${NS.delay}" from="verona.test">Offline Storage</delay>`),
+    copy: (id: number) => `<message from="${ROMEO}" type="chat" id="${id}"><sent xmlns="${NS.carbons}"/></message>`,
+    request: (id: number) => `<iq from="${JULIET}/phone" to="${ROMEO}" type="set" id="${id}"><body>x</body></iq>`,
+  };
+  const names = Object.keys(kinds) as (keyof typeof kinds)[];
+  const picked = [0, 1, 2].map((index) => [10 * run.stepCount + index, random.pick(names)] as const);
+  run.say(`a socket gives back ${picked.join(' ')}`);
+  await ask(
+    run,
+    home,
+    { type: 'messages.unsent', account: ROMEO, stanzas: picked.map(([id, kind]) => kinds[kind](id)) },
+    null,
+  );
+  return picked.flatMap(([id, kind]) => (kind === 'live' ? id : []));
+}
+
+async function ask(run: ModelRun, home: Home, request: ShardRequest, reply: unknown): Promise<void> {
+  home.feed({ type: 'errand.arrived', id: 0, errand: request });
+  await nextTurn();
+  run.expect(`the answers to ${request.type}`, home.answers.splice(0), [[0, reply]]);
+}
+
+/** A removal that is in doubt has succeeded if the account is gone. */
+async function removeTwice(run: ModelRun, home: Home): Promise<void> {
+  for (const isThere of [true, false]) {
+    const doubt = run.random.chance(0.5) && { doubtedSince: EPOCH };
+    run.say(`the removal of romeo${doubt ? ', in doubt' : ''}`);
+    await ask(run, home, { type: 'account.remove', account: ROMEO, ...doubt }, isThere || doubt !== false);
+    await ask(run, home, { type: 'account.exists', to: ROMEO }, false);
+  }
+}
+
+export const requestsInOrder: Model = {
+  number: 'T11',
+  name: 'a home answers each request once, in the order of its account',
+  statement:
+    'A home answers each request of another home once, also one that fails or that it does not know. It carries out '
+    + 'those for one account in order, up to `accounts.backlogLimit` messages at a time, and no account waits for '
+    + 'another.',
+  spec: ['RFC 6120 §10.1'],
+  histories: 40,
+  async play(run) {
+    const limit = run.random.between(1, 4);
+    // The world only lends its store, with the accounts.
+    const { disk } = serverOf(await run.start(), 0);
+    const home = new Home(disk.direct, limit);
+    const stored = new Map<BareJid, number[]>([ROMEO, NURSE].map((account) => [account, []]));
+    run.say(`accounts.backlogLimit is ${limit}`);
+    for (const random of run.steps(5)) {
+      if (random.chance(0.2)) stored.get(ROMEO)?.push(...(await giveBack(run, home, random)));
+      else
+        for (const [id, { accounts, isStored }] of await burst(run, home, random, limit))
+          for (const account of isStored ? accounts : []) stored.get(account)?.push(id);
+      for (const [account, ids] of stored) {
+        const { messages } = await home.store.perform({ op: 'offline.read', account, after: 0, maxBytes: 1_000_000 });
+        run.expect(`stored for ${account}`, [...new Set(messages.map(({ xml }) => Number(parse(xml).attrs.id)))], ids);
+      }
+    }
+    await removeTwice(run, home);
+  },
+};

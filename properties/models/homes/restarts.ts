@@ -1,0 +1,64 @@
+/** The ways in which the first server of a world ends and starts again, with a store that fails during the recovery.
+ *  Spec: docs/explanation/failure-model.md. @module */
+import { HANDOFF_KEY } from '../../../src/core/shards.ts';
+import type { Note, NoteRequest } from '../../../src/core/shards.ts';
+import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import type { World } from '../../simulator/world.ts';
+import type { ModelRun } from '../run.ts';
+import { StoreFaults } from '../store-faults.ts';
+
+export interface Restart {
+  readonly signal: 'SIGTERM' | 'SIGKILL';
+  /** The operation that fails when the recovery asks for it, and how many times. */
+  readonly fails?: readonly [(AnyRequest | NoteRequest)['op'], number];
+  /** Overwrites fields of what the stop has saved. */
+  readonly damage?: object;
+  /** How long the server is down, beside the half second of each restart. */
+  readonly downMs?: number;
+}
+
+export class Restarts {
+  readonly #run: ModelRun;
+  readonly #faults = new StoreFaults();
+  #damage: object | undefined;
+
+  constructor(run: ModelRun) {
+    this.#run = run;
+  }
+
+  /** The store lists notes in reverse, since it may list them in any order. */
+  readonly wrapStore = (store: FullStore): FullStore => {
+    const damaged = (note: Note): Note =>
+      note.key === HANDOFF_KEY
+        ? { ...note, text: JSON.stringify({ ...JSON.parse(note.text), ...this.#damage }) }
+        : note;
+    const perform = async (request: AnyRequest | NoteRequest): Promise<unknown> => {
+      const reply: unknown = await store.perform(request as never);
+      return request.op === 'note.list' ? (reply as readonly Note[]).map(damaged).toReversed() : reply;
+    };
+    return this.#faults.wrapStore({ ...store, perform } as FullStore);
+  };
+
+  /** @param meanwhile is done as soon as the server serves, and takes less than half a second
+   *  @returns when the recovery is due: a server tries again after a second, and doubles the pause each time */
+  async restart(world: World, restart: Restart, meanwhile?: () => Promise<void>): Promise<void> {
+    const { signal, fails: [op, count = 0] = [], damage, downMs = 0 } = restart;
+    const site = world.sites[0] as Site;
+    const { server } = site;
+    this.#run.say(`the server restarts: ${JSON.stringify(restart).replaceAll('"', '')}`);
+    site.restart(signal, () => {});
+    while (server.state !== 'ended') await world.loop.pass(50);
+    site.clockSkewMs += downMs;
+    this.#damage = damage;
+    if (op !== undefined) this.#faults.fail(op, { count });
+    while (site.server.state !== 'running') await world.loop.pass(50);
+    // Clients are served with the other operations.
+    if (op !== 'note.list') this.#faults.heal();
+    await meanwhile?.();
+    await world.loop.pass(1_000 * (2 ** count - 1) + 500);
+    const reports = world.errors.log.filter((sentence) => sentence.includes("can't be taken to its next home"));
+    this.#run.expect('the log tells of notes that are unusable', reports.length > 0, damage !== undefined);
+    world.errors.log.splice(0, reports.length);
+  }
+}

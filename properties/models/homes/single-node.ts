@@ -1,0 +1,72 @@
+/** Puts a real node with a home for each shard in the place of a world's core, and moves and kills these homes.
+ *  Spec: src/cluster/node/cluster.ts. Not here: several nodes, frames and leases (../../cluster). @module */
+import { Node } from '../../../src/cluster/node/node.ts';
+import type { NodeOrder } from '../../../src/cluster/node/node.ts';
+import { featuresOf } from '../../../src/cli/serve/start-core.ts';
+import type { Input } from '../../../src/core/input.ts';
+import { createCore } from '../../../src/core/server.ts';
+import type { Core } from '../../../src/core/server.ts';
+import { shardOf } from '../../../src/core/shards.ts';
+import type { HomeConfig } from '../../../src/core/shards.ts';
+import { wrapped } from '../../cluster/tap.ts';
+import type { CoreWrapper } from '../../simulator/environment/server.ts';
+import type { World } from '../../simulator/world.ts';
+
+/** How long each phase of a move is given, in milliseconds: longer than a home waits for other servers. */
+const PHASE_MS = 1_500;
+
+export class SingleNode {
+  readonly shards: number;
+  #epoch = 0;
+  /** By shard, how many more steps its home makes before it hangs. */
+  readonly #stepsLeft = new Map<number, number>();
+
+  constructor(shards: number) {
+    this.shards = shards;
+  }
+
+  readonly wrapCore: CoreWrapper = (_core, config, settings) => {
+    const coreOf = (home: HomeConfig): Core =>
+      wrapped(createCore({ ...config, home }, featuresOf(settings)), (told, step) => {
+        const left = this.#stepsLeft.get(home.shard) ?? Infinity;
+        this.#stepsLeft.set(home.shard, left - 1);
+        return left > 0 ? step(told) : [];
+      });
+    return new Node({ shards: this.shards, coreOf });
+  };
+
+  shardOf(bare: string): number {
+    return shardOf(bare, this.shards);
+  }
+
+  /** Opens all homes. */
+  join(world: World): void {
+    tell(world, { type: 'node.joined', name: 'a' });
+    for (let shard = 0; shard < this.shards; shard += 1) this.open(world, shard);
+  }
+
+  /** Gives a shard a new home. One that it still has ends without a word. */
+  open(world: World, shard: number): void {
+    this.#stepsLeft.delete(shard);
+    tell(world, { type: 'shard.taken', shard, epoch: (this.#epoch += 1) });
+  }
+
+  /** The home of a shard does nothing more after so many steps. */
+  hang(shard: number, steps: number): void {
+    this.#stepsLeft.set(shard, steps);
+  }
+
+  /** Moves a shard in order. It has its next home after three seconds. */
+  async move(world: World, shard: number): Promise<void> {
+    tell(world, { type: 'shard.draining', shard, isMoving: true });
+    await world.loop.pass(PHASE_MS);
+    tell(world, { type: 'shard.closing', shard });
+    await world.loop.pass(PHASE_MS);
+    this.open(world, shard);
+  }
+}
+
+/** A driver passes on whatever it is fed. */
+function tell({ sites: [site] }: World, order: NodeOrder): void {
+  site?.server.driver.feed(order as unknown as Input);
+}
