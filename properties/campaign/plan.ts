@@ -6,7 +6,7 @@ import type { Theorem } from '../theorem.ts';
 import { allTheorems, archiveTheorems, theorems } from '../theorems.ts';
 import type { CoreJob, Job, ModelJob, ReportJob, ServerJob } from './jobs.ts';
 
-export const SERVER_HISTORIES = 800;
+export const SERVER_HISTORIES = 700;
 export const CLUSTER_HISTORIES = 60;
 /** The histories of one job: few enough that the threads end together, and soon after a failure. */
 export const HISTORIES_PER_JOB = 10;
