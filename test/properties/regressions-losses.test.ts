@@ -280,3 +280,17 @@ test('a crash loses no message that was set aside while it was still in the proc
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a chat state that an ending session writes is not called acknowledged (DESIGN D7)', async () => {
+  const fault = await faultOf(
+    { seed: 1515045555, isPushDiscreet: true },
+    { [ROMEO]: { management: 'acks', presence: 0, inactive: true } },
+    [
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'invitation', then: 'rest' },
+      { do: 'assortment', by: JULIET_DESK, to: JULIET, isFull: true, type: 'normal', then: 'rest' },
+      { do: 'cut', by: ROMEO, how: 'silence', step: 4, isAtStore: false, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -144,8 +144,13 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
     const isGivenUp = (): boolean =>
       world.conditions.happened(['removal'], message.to, message.sentAt) !== undefined
       && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && (stream.wasDeaf || stream.wasSlow));
+    // A chat state that was deferred until its session ended is written without a count.
+    const isUncounted = (): boolean =>
+      message.content.endsWith('chat state')
+      && world.sessions.some(({ jid, stream }) => fate.routes?.includes(jid) && stream.wasDeaf);
     const mayBeUnread = (): boolean =>
-      fate.reason?.code === 'written' && (deadSocketOf(world, message.id) !== undefined || isGivenUp());
+      fate.reason?.code === 'written'
+      && (deadSocketOf(world, message.id) !== undefined || isGivenUp() || isUncounted());
     return isRead || mayBeUnread() ? undefined : `${fate.routes?.join(', ')} has not read it`;
   }
   // A client that acknowledges may read a message and go before it has said so.

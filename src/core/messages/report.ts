@@ -9,6 +9,7 @@ import { parseJid } from '../stanzas/jid.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import type { OwedMessage } from '../state/outbox.ts';
 import type { Resource } from '../state/resources.ts';
+import { NS } from '../xml/namespaces.ts';
 import type { Ending } from './fate.ts';
 
 /** A start tag without its closing bracket. */
@@ -26,7 +27,10 @@ export function writtenTo(routes: readonly Resource[], xml: string): Ending {
 
 /** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */
 export function deliveredTo(route: Resource, xml: string): Ending {
-  const reason = route.deferred?.mayReplace(xml) ? deferred : route.outbox === undefined ? written : acknowledged;
+  // A session that has ended counts no more: a chat state that it was deferring is only written.
+  const isCounted =
+    route.outbox !== undefined && !(route.outbox.state.value === 'released' && xml.includes(NS.chatStates));
+  const reason = route.deferred?.mayReplace(xml) ? deferred : isCounted ? acknowledged : written;
   return { fate: 'delivered', routes: [route.jid], reason };
 }
 
