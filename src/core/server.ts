@@ -282,6 +282,7 @@ function dispatch(
       return kernel.notes && finish(kernel, kernel.notes);
     case 'server.stopping':
       retryRecovery(kernel);
+      kernel.notes?.retry();
       // A home moves when its node says so; here it stops for good.
       if (kernel.home === undefined && kernel.notes?.handsOver === true) {
         kernel.isStopping = true;

@@ -108,3 +108,16 @@ test('a client whose presence the store has refused is not available once it is 
   ];
   expect(await faultOf({ seed: 116285871 }, {}, acts)).toBeUndefined();
 });
+
+test('a note that the store has refused to remove does not repeat later messages (T15)', async () => {
+  const fault = await faultOf({ seed: 168861813, store: 'sqlite' }, { [JULIET]: { presence: 0 } }, [
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+    { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+    { do: 'disk', server: 0, how: 'flaky', forMs: 100, step: 6, isAtStore: false, then: 'none' },
+    { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'chat', content: 'stored chat state', then: 700 },
+    { do: 'presence', by: JULIET, priority: 0, content: 'picture', then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 11, isAtStore: true, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -34,6 +34,18 @@ export interface Unreceived {
 
 type NoteName = Omit<Note, 'text'>;
 
+interface Timers {
+  startTimer(timer: string, delay: string, fired: () => void, delayMs: number): void;
+  hasTimer(timer: string): boolean;
+  fire(timer: string): void;
+}
+
+const TIMER = 'notes';
+/** Milliseconds before the store is asked again to remove a note. */
+const RETRY_AFTER = 10_000;
+/** How many refused removals are remembered; a disk can stay full for long. */
+const MOST_REFUSED = 100_000;
+
 /** Asks the store about notes, inside a task. */
 export function* askNotes<O extends keyof NoteOperations>(
   request: { readonly op: O } & NoteOperations[O]['request'],
@@ -51,15 +63,17 @@ export class Notes {
   isMoving = false;
   /** The core has ended its links, and leaves the messages that still wait for them to the next one. */
   hasLeftLinks = false;
-  readonly #runner: TaskRunner;
+  readonly #runner: TaskRunner & Timers;
   readonly #home: Home | undefined;
   #lastNote = 0;
   readonly #owed = new WeakMap<object, Map<string, Note>>();
   /** Notes that were settled in this step; below, those of earlier steps, each with the last request of its step. */
   #settled: NoteName[] = [];
   readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
+  /** Settled notes that the store has refused to remove. */
+  readonly #refused: NoteName[] = [];
 
-  constructor(runner: TaskRunner, config: HomeConfig, handsOver: boolean, home?: Home) {
+  constructor(runner: TaskRunner & Timers, config: HomeConfig, handsOver: boolean, home?: Home) {
     this.#runner = runner;
     this.config = config;
     this.handsOver = handsOver;
@@ -82,7 +96,8 @@ export class Notes {
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
     const mayLag = content.type === 'unreceived' || content.type === 'outbound';
-    this.#keep({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) });
+    // A failure is in the log, and changes nothing here: on a full disk people go on talking.
+    this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
   }
 
   /** Settles a debtor's note, if it has one: what was owed is done in this step. */
@@ -125,13 +140,31 @@ export class Notes {
     for (const step of this.#underWay) {
       if (step.behind >= oldest) return;
       this.#underWay.delete(step);
-      for (const { owner, key } of step.notes) this.#keep({ op: 'note.remove', shard: this.config.shard, owner, key });
+      for (const note of step.notes) this.#remove(note);
     }
   }
 
-  /** A failure is in the log, and changes nothing here: on a full disk people go on talking. */
-  #keep(request: NoteRequest): void {
-    this.#runner.ask(request as unknown as StoreRequest, ignore, ignore);
+  /** Tries refused removals again at once, for a stop. */
+  retry(): void {
+    this.#runner.fire(TIMER);
+  }
+
+  /** A note that stays would have the next core do it all again, such as deliver every message since. */
+  #remove({ owner, key }: NoteName, removed = ignore): void {
+    this.#ask({ op: 'note.remove', shard: this.config.shard, owner, key }, removed, () => {
+      if (this.#refused.length < MOST_REFUSED) this.#refused.push({ owner, key });
+      if (!this.#runner.hasTimer(TIMER)) this.#runner.startTimer(TIMER, '', () => this.#removeRefused(), RETRY_AFTER);
+    });
+  }
+
+  /** One request shows whether the store works again, so a full disk is not asked for all of them each time. */
+  #removeRefused(): void {
+    const first = this.#refused.shift();
+    if (first !== undefined) this.#remove(first, () => this.#refused.splice(0).forEach((note) => this.#remove(note)));
+  }
+
+  #ask(request: NoteRequest, replied: () => void, failed: () => void): void {
+    this.#runner.ask(request as unknown as StoreRequest, replied, failed);
   }
 }
 
