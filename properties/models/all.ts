@@ -37,9 +37,11 @@ import { reportedFates } from './slow-readers/fates.ts';
 import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
 import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
+import { copiesUnderWay, overflowInRelease } from './slow-readers/overflow.ts';
 import { asideAndUnread, storedWhileFull } from './slow-readers/with-store.ts';
 import { setAside } from './stored/aside.ts';
 import { expiry } from './stored/expiry.ts';
+import { guests } from './stored/guests.ts';
 import { offlineMessages } from './stored/offline.ts';
 import { pagesOfMessages } from './stored/pages.ts';
 import { returnedErrors } from './stored/returned.ts';
@@ -54,6 +56,7 @@ export const models: readonly Model[] = [
   unreceivedMessages,
   expiry,
   returnedErrors,
+  guests,
 
   // Slow readers
   fullSocket,
@@ -66,6 +69,8 @@ export const models: readonly Model[] = [
   reportedFates,
   storedWhileFull,
   asideAndUnread,
+  overflowInRelease,
+  copiesUnderWay,
 
   // Delivery
   followsTheTables,

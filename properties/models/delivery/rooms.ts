@@ -15,8 +15,8 @@ export const archivedOnce: Model = {
   name: 'a private message in a room is archived once for all clients',
   statement:
     'Each client in a room reads what an occupant says, to all or in private, once and in order. A private message is '
-    + 'once in the archive, and has the same identifier for each client. What a blocked occupant says to all is '
-    + 'dropped without an error.',
+    + 'once in the archive, and has the same identifier for each client; none if the archive fails. What a '
+    + 'blocked occupant says to all is dropped without an error.',
   spec: ['XEP-0045 §7.4', 'XEP-0045 §7.5', 'XEP-0191 §3.3', 'XEP-0313 §6.1.1'],
   histories: 25,
   async play(run) {
@@ -39,7 +39,11 @@ export const archivedOnce: Model = {
       const isBlocked = juliet.blocked.has(from);
       await scene.begin();
       const { predicted } = scene;
-      if (random.chance(0.5)) scene.faults.hold('archive.append', { account: JULIET, skip: random.below(2) });
+      const isFailing = random.chance(0.2);
+      if (isFailing) {
+        run.say('the archive fails');
+        scene.faults.fail('archive.append', { account: JULIET, count: Infinity });
+      } else if (random.chance(0.5)) scene.faults.hold('archive.append', { account: JULIET, skip: random.below(2) });
       for (let left = random.between(1, 4); left > 0; left -= 1) {
         const isToAll = random.chance(0.4);
         const parts: Part[] = [
@@ -52,7 +56,7 @@ export const archivedOnce: Model = {
         for (let times = random.chance(0.2) && !isOwn ? 2 : 1; times > 0; times -= 1) {
           if (isOwn)
             scene.submit({ ...said, origin: 'client', from: romeo.jid, to: isToAll ? OWN_ROOM : `${OWN_ROOM}/juliet` });
-          if (predicted.isForArchive(said) && !isBlocked) predicted.archive(juliet, said);
+          if (predicted.isForArchive(said) && !isBlocked && !isFailing) predicted.archive(juliet, said);
           for (const client of juliet.clients) {
             const message = { ...said, to: client.jid };
             if (!isOwn) scene.submit(message);

@@ -163,7 +163,23 @@ export function resets({ run, link }: Scene): void {
 
 export function closes(scene: Scene): void {
   scene.say(CLOSING_TAG);
-  scene.link.endInOrder();
+  scene.link.hearClosingTag();
+  scene.link.rest();
+}
+
+/** Its connection outlasts its closing tag. What is sent meanwhile waits for the next stream. */
+export async function closesSlowly(scene: Scene, random: Random): Promise<void> {
+  const { link } = scene;
+  const { wire } = link.stream as LinkedStream;
+  wire.lingers = true;
+  scene.say(CLOSING_TAG);
+  link.hearClosingTag();
+  await scene.check();
+  await sends('message', 'request')(scene, random);
+  await scene.check();
+  scene.run.say('rome hangs up');
+  wire.close();
+  link.rest();
 }
 
 /** The other server sends a stream error. The link closes, or hangs up if it has closed already. */

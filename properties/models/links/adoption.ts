@@ -2,7 +2,8 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { JULIET, TYBALT, acknowledges, closes, hurries, refuses, resets, sends, stalls, writes } from './acts.ts';
+import { JULIET, TYBALT, acknowledges, closes, closesSlowly, hurries } from './acts.ts';
+import { refuses, resets, sends, stalls, writes } from './acts.ts';
 import type { ExpectedLink, LinkedStream } from './expected-link.ts';
 import { keyChoicesOf } from './keys.ts';
 import { soundOffer } from './negotiation.ts';
@@ -39,7 +40,8 @@ function choicesOf(link: ExpectedLink): Choice[] {
     [isAdopted && 1, writes],
     [isUp && stream?.counts !== undefined && 1, acknowledges],
     [isUp && 4, resets],
-    [isUp && (isAdopted ? 1.5 : 10), closes],
+    [isUp && (isAdopted ? 1 : 10), closes],
+    [isAdopted && 1.5, closesSlowly],
     [state === 'suspended' && 6, returns],
     [state === 'suspended' && hasTime && 1.5, stalls],
     [isAdopted && hasTime && 1, staysUnused],

@@ -127,12 +127,12 @@ export class ExpectedLink {
   }
 
   /** The other server has sent its closing tag. If it is not at fault, it reads everything. */
-  endInOrder(): void {
+  hearClosingTag(): void {
     if (this.state !== 'closing') this.close('stream.ended');
     if (this.stream?.isHeard === true) this.outbox.acknowledge(Infinity);
     if (this.stream?.isHeard === true) this.#hasUncountedMessage = false;
     this.send('hang-up');
-    this.rest();
+    this.#enter('leaving');
   }
 
   /** The connection is gone. A stream is resumed if either side may have something to send again. */

@@ -1,7 +1,7 @@
 /** What becomes of the stanzas that are on their way when the stream of a link ends, in whatever way. @module */
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { JULIET, acknowledges, answers, closes, complains, hurries, receive } from './acts.ts';
+import { JULIET, acknowledges, answers, closes, closesSlowly, complains, hurries, receive } from './acts.ts';
 import { refuses, resets, sends, submit, writes } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
@@ -50,10 +50,11 @@ function choicesOf({ state, isOpening, stream, lost, outbox }: ExpectedLink, sen
     [mayWrite && outbox.answered.size > 0 && 2, asksAgain],
     [stream !== undefined && (isUp ? 6 : 1), resets],
     [state === 'opening.connecting' && 2, refuses],
-    [isUp && 1, closes],
+    [isUp && 0.6, closes],
+    [isUp && 0.4, closesSlowly],
     [(isUp || state === 'closing') && 1, complains],
     [isUp && isCounted && 1, miscounts],
-    [state === 'opening.managing' && (lost === undefined ? 1 : 6), resumesWrongly],
+    [state === 'opening.managing' && (lost === undefined ? 2 : 14), resumesWrongly],
     [isNegotiating && lost !== undefined ? 6 : isUp && 0.7, answersUnasked],
   ];
 }
@@ -85,7 +86,8 @@ function miscounts(scene: Scene, random: Random): void {
 function resumesWrongly(scene: Scene, random: Random): void {
   const { lost, outbox } = scene.link;
   const tooHigh = `h="${(lost?.acknowledged ?? 0) + outbox.unacknowledged.length + 1}"`;
-  if (lost !== undefined && random.chance(0.3)) scene.say(managementXml('enabled', `h="${lost.acknowledged}"`));
+  const name = random.pick([lost === undefined ? 'resume' : 'enabled', 'other']);
+  if (random.chance(0.5)) scene.say(managementXml(name, `h="${lost?.acknowledged ?? 0}"`));
   else scene.say(managementXml('resumed', random.pick([tooHigh, tooHigh, ''])));
   scene.link.abort();
 }

@@ -39,6 +39,8 @@ export class Wire {
   readonly read: string[] = [];
   readonly due: string[] = [];
   isOpen = true;
+  /** It keeps its half of the connection open when the server hangs up. */
+  lingers = false;
   /** When the server asks for acknowledgements is its own choice, so `<r/>` is left out unless this is set. */
   readsRequests = false;
   /** The `id` of the server's last header, by which it also lets a stream be resumed, and its dialback key. */
@@ -57,6 +59,10 @@ export class Wire {
     if (/^<(proceed|success) /.test(xml)) this.#reader.restart();
   }
 
+  close(): void {
+    close(this.#end);
+  }
+
   reset(): void {
     this.isOpen = false;
     this.#end.line.reset();
@@ -65,7 +71,7 @@ export class Wire {
   #hangUp(): void {
     if (this.isOpen) this.read.push('hang-up');
     this.isOpen = false;
-    close(this.#end);
+    if (!this.lingers) this.close();
   }
 
   #take(bytes: Buffer): void {

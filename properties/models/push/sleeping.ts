@@ -1,5 +1,6 @@
 /** How long the session of a device with push lasts without a connection, and what it keeps. Something happens every
  *  ten seconds, and each time limit ends between two acts. @module */
+import type { Feature } from '../../../src/core/index.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
@@ -174,7 +175,10 @@ export const sleeping: Model = {
       'resumption.acrossRestarts': restarts,
       ...(bytes && { 'resumption.queueBytes': bytes }),
     };
-    const stage = await Stage.start(run, { config, profiles: [resumingProfile, resumingProfile] });
+    const reached = new Set<string | undefined>();
+    const witness: Feature = { name: 'witness', reached: (_host, { message }) => void reached.add(message.attrs.id) };
+    const profiles = [resumingProfile, resumingProfile];
+    const stage = await Stage.start(run, { config, profiles }, { extensions: [witness] });
     const { phone, desk, romeo, world } = stage;
     const sleeper = new Sleeper(pushSeconds, bytes !== undefined);
     await stage.register(phone);
@@ -198,6 +202,8 @@ export const sleeping: Model = {
       // By then the desk has acknowledged.
       await world.loop.pass(3_000);
       if (!sleeper.hasEnded) run.expect('the phone is woken', stage.take().length > 0, wakes);
+      const unheard = sleeper.queued.filter((id) => !reached.has(id));
+      run.expect('extensions have not heard of', unheard, []);
       checkExplanations(run, stage, sleeper, start);
       await world.loop.pass(STEP_SECONDS * 1_000 - 3_000);
       sleeper.pass();

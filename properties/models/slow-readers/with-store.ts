@@ -19,8 +19,11 @@ export const storedWhileFull: Model = {
     const held: { readonly id: string; readonly to: string }[] = [];
     let isFull = false;
 
+    // Chance alone seldom has a client opt in behind a full socket, with something stored and nothing held back.
+    const opening = run.random.chance(0.3) ? ['write', 'write', 'reading', 'priority', 'reading'] : [];
+
     for (const random of run.steps(12)) {
-      const act = random.pick(['write', 'write', 'priority', 'reading']);
+      const act = opening[run.stepCount - 1] ?? random.pick(['write', 'write', 'priority', 'reading']);
       if (act === 'write') {
         const message = { id: `m${world.nextNumber()}`, to: random.chance(0.7) ? JULIET : phone.jid };
         run.say(`${ROMEO}: ${message.id} to ${message.to}`);

@@ -68,6 +68,9 @@ export const setAside: Model = {
         run.expect(`${jid} has not read`, missing, []);
       }
       const stored = await storedIds();
+      // Only a message that a socket gives back needs a second copy.
+      const copies = (await scene.stored()).filter((each) => !stuck.has(each.replace(' aside', '')));
+      run.expect('the store has', copies, [...new Set(copies)]);
       // A client that comes back under its name is taken to have what it had.
       const mayBeGone = (id: string, index: number): boolean =>
         [...names.values()].some(({ read, sentWhenAvailable }) => read.has(id) && index < sentWhenAvailable);

@@ -6,6 +6,8 @@ export interface Client {
   readonly name: string;
   /** Undefined without available presence. While it is negative, the client asks for copies (XEP-0280). */
   priority: number | undefined;
+  /** It asks for copies whatever its presence is. */
+  readonly wantsCopies: boolean;
   /** Whether its active privacy list denies the nurse; undefined while the default list applies. */
   deniesNurse: boolean | undefined;
   /** The archived messages that it has had as a copy or from the archive. */
@@ -92,8 +94,10 @@ export class OfflineRules {
 
   #copy(message: Message, recipients: readonly Client[]): Client[] {
     const others = [...this.clients].filter((each) => {
-      return message.isCopied && hasOptedOut(each) && !recipients.includes(each) && !this.#denies(each, message);
+      const asks = each.wantsCopies || hasOptedOut(each);
+      return message.isCopied && asks && !recipients.includes(each) && !this.#denies(each, message);
     });
+    this.#sendStored(others.filter((each) => !hasOptedOut(each)));
     for (const client of others) this.reads.push([client, `${message.id} copied`]);
     return others;
   }

@@ -69,16 +69,27 @@ export const offlineMessages: Model = {
 
     function show(client: Connected, priority: number | undefined): void {
       if (priority === client.priority) return;
-      client.session.request(['set', `<${priority === -1 ? 'enable' : 'disable'} xmlns="${NS.carbons}"/>`]);
+      const verb = priority === -1 || client.wantsCopies ? 'enable' : 'disable';
+      client.session.request(['set', `<${verb} xmlns="${NS.carbons}"/>`]);
       scene.broadcast(client.session, priority);
       rules.setPriority(client, priority);
     }
 
     async function logIn(random: Random, name: string): Promise<void> {
+      // With lists, an available client and one that gets a copy could race for what is stored.
+      const wantsCopies = !hasLists && random.chance(0.5);
+      if (wantsCopies) run.say(`${name} is to ask for copies`);
       const session = await scene.logIn(
-        scene.device(`${JULIET}/${name}`, { management: random.pick(['none', 'acks']) }),
+        scene.device(`${JULIET}/${name}`, { management: random.pick(['none', 'acks']), carbons: wantsCopies }),
       );
-      const client = { name, session, priority: undefined, deniesNurse: undefined, has: new Set<string>() };
+      const client = {
+        name,
+        session,
+        wantsCopies,
+        priority: undefined,
+        deniesNurse: undefined,
+        has: new Set<string>(),
+      };
       clients.set(name, client);
       rules.clients.add(client);
       if (hasLists && random.chance(0.6)) changeLists(random, client);
@@ -139,7 +150,7 @@ export const offlineMessages: Model = {
         await random.weighted<() => unknown>([
           [3, () => show(client, random.chance(0.25) ? undefined : random.pick([0, 0, -1]))],
           [3, () => logOut(client)],
-          [1, () => send(random, client)],
+          [clients.size > 1 ? 3 : 1, () => send(random, client)],
           [1, () => readArchive(client)],
           [hasLists ? 2 : 0, () => changeLists(random, client)],
         ])();

@@ -9,13 +9,17 @@ import { JULIET, Scene } from './scene.ts';
 const RECOVERY = ['note.list', 'offline.read', 'archive.read', 'offline.append'] as const;
 /** Longer than the server waits before it asks who has received a message, and shorter than before it sends `<r/>`. */
 const NOTED_MS = 700;
+/** What a client has received so long before a crash does not come again, however much has followed it. */
+const LAG_MS = 2_500;
+const CHAT_PAUSE_MS = 400;
 
 export const unreceivedMessages: Model = {
   number: 'T15',
   name: 'what no client has received is stored',
   statement:
     'After the end of a session, a stop or a crash, the store has exactly the archived messages that no client has '
-    + 'received, in order and beyond its limit. A recovery that the store refuses is made up for.',
+    + 'received, in order and beyond its limit. A recovery that the store refuses is made up for. In a steady '
+    + 'chat, a crash repeats only the last seconds.',
   spec: ['XEP-0198 §4', 'XEP-0359 §3'],
   histories: 75,
   async play(run) {
@@ -144,6 +148,21 @@ export const unreceivedMessages: Model = {
       reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
     }
 
+    async function crashInChat(random: Random, session: Session): Promise<void> {
+      const ids: string[] = [];
+      for (let count = random.between(8, 12); count > 0; count -= 1) {
+        ids.push(scene.send(device.jid, { content }));
+        await world.loop.pass(CHAT_PAUSE_MS);
+      }
+      run.expect('the phone reads', scene.readIds(session), ids);
+      site.restart('SIGKILL', () => run.say('the server crashes'));
+      session.stream.cut('reset');
+      lose();
+      await run.rest();
+      const repeated = Math.min((await scene.stored()).length - stored.length, Math.floor(LAG_MS / CHAT_PAUSE_MS));
+      stored.push(...ids.slice(ids.length - repeated));
+    }
+
     /** A client confirms all that it was sent, but a message has not been sent yet. */
     async function crashWhileHeld(): Promise<void> {
       await scene.logIn(device);
@@ -153,6 +172,23 @@ export const unreceivedMessages: Model = {
       site.restart('SIGKILL', () => run.say('the server crashes while the message waits behind the stored ones'));
       faults.heal();
       device.session?.stream.cut('reset');
+    }
+
+    /** Pages that a dead socket gives back are still in the store, and are not stored once more. */
+    async function losePages(random: Random): Promise<void> {
+      const session = await scene.logIn(device);
+      run.say('the phone stops reading');
+      session.stream.readAt(0);
+      for (let count = random.between(2, 4); count > 0; count -= 1) {
+        scene.broadcast(session, -1);
+        await run.rest();
+        send(true);
+        await run.rest();
+        scene.broadcast(session, 0);
+        await run.rest();
+      }
+      run.say('the phone loses its connection');
+      session.stream.cut('reset');
     }
 
     for (const random of run.steps(12)) {
@@ -166,6 +202,8 @@ export const unreceivedMessages: Model = {
         [session?.stream.state === 'open' ? 0.7 : 0, () => end(session as Session)],
         [isAsleep ? 3 : session === undefined ? 0.5 : 2, () => crash(random)],
         [session === undefined && stored.length > 0 ? 2 : 0, crashWhileHeld],
+        [session !== undefined && !isAsleep ? 1 : 0, () => crashInChat(random, session as Session)],
+        [session === undefined && management === 'none' ? 2 : 0, () => losePages(random)],
         [session === undefined ? 0 : 0.7, stop],
       ])();
       await judge();

@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
+import { copiesUnderWay, overflowInRelease } from '../../../properties/models/slow-readers/overflow.ts';
 import { setAside } from '../../../properties/models/stored/aside.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
+import { guests } from '../../../properties/models/stored/guests.ts';
 import { offlineMessages } from '../../../properties/models/stored/offline.ts';
 import { pagesOfMessages } from '../../../properties/models/stored/pages.ts';
 import { returnedErrors } from '../../../properties/models/stored/returned.ts';
@@ -20,6 +22,9 @@ const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
   [setAside, 'removes nothing', changing('offline.remove', { upTo: 0 })],
   [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
+  [guests, 'archives nothing', changing('archive.append', { entries: [] })],
+  [overflowInRelease, 'removes nothing', changing('offline.remove', { upTo: 0 })],
+  [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],
   [returnedErrors, 'archives nothing', changing('archive.append', { entries: [] })],
 ];
 

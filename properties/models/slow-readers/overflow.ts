@@ -1,0 +1,98 @@
+/** Limits that are reached while messages go out: a session's queue, and the copies to be set aside. @module */
+import type { Model } from '../model.ts';
+import { Scene } from '../stored/scene.ts';
+import { Clients, FULL_SOCKET, JULIET, ROMEO, patient, text } from './clients.ts';
+
+/** The queue of a detached session takes two such texts and all short stanzas of a history, but not three. */
+const [QUEUE, LONG] = [20_000, 7_000];
+
+export const overflowInRelease: Model = {
+  number: 'T3',
+  name: 'a queue that overflows while messages are released loses none',
+  statement:
+    'When stored or held messages are too much for a detached session, it ends, and they go to the next client once '
+    + 'and in order. Other clients learn that it has gone after all that it has said.',
+  spec: ['XEP-0198 §5', 'RFC 6120 §10.1'],
+  histories: 24,
+  async play(run) {
+    const scene = await new Scene(run).start({ config: { ...patient, 'resumption.queueBytes': QUEUE } });
+    const clients = new Clients(run, scene.world);
+    const device = scene.device(`${JULIET}/phone`, { management: 'resumption' });
+    const [isStored, count] = [run.random.chance(0.5), run.random.between(2, 4)];
+    const ids = Array.from({ length: count }, (_, index) => `m${index}`);
+    const write = (id: string, to: string, type = 'chat'): void => {
+      run.say(`${ROMEO}: ${id} (${type}) to ${to}`);
+      clients.submit('message', { id, type, from: ROMEO, to }, text('body', LONG));
+    };
+    for (const id of isStored ? ids : []) write(id, JULIET);
+    await run.rest();
+    const [desk] = await clients.logIn([`${JULIET}/desk`, { presence: -1 }]);
+    const phone = await scene.logIn(device);
+    // A page alone always fits, and the next is read only when that one is acknowledged.
+    const hasUnread = isStored && run.random.chance(0.7);
+    if (hasUnread) clients.stall(phone, LONG);
+    if (isStored) scene.faults.hold('offline.read');
+    else clients.stall(desk, FULL_SOCKET);
+    phone.broadcast(0);
+    await run.rest();
+    // The messages for the phone wait behind one for the desk, and what the phone says waits behind them.
+    if (!isStored) write('first', desk.jid);
+    for (const id of isStored ? [] : ids) write(id, JULIET);
+    await run.rest();
+    const said = ['one', 'two'].slice(run.random.below(3));
+    for (const id of said) phone.send(`<presence id="${id}"/>`);
+    await run.rest();
+    run.say(`${phone.name} says [${said.join()}], and loses its connection`);
+    phone.stream.cut('reset');
+    await run.rest();
+    scene.faults.heal();
+    clients.readOn(desk);
+    await run.rest();
+
+    const presence = clients.stanzas(desk, 'presence').filter(({ attrs }) => attrs.from === phone.jid);
+    const hasEnded = isStored ? hasUnread : count > 2;
+    const heard = presence.slice(1).map(({ attrs }) => attrs.type ?? attrs.id);
+    run.expect('the desk hears of the phone', heard, hasEnded ? [...said, 'unavailable'] : said);
+    const next = await scene.logIn(device);
+    run.expect('the phone resumes', next === phone, !hasEnded);
+    next.broadcast(0);
+    await run.rest();
+    run.expect('the phone reads', scene.readIds(next), ids);
+    run.expect('stored are', await scene.stored(), []);
+    await scene.end();
+  },
+};
+
+/** So many messages of this length make up the 4 MiB of copies that may be on their way to the store. */
+const [MOST_COPIES, HUGE] = [4, 1_000_000];
+
+export const copiesUnderWay: Model = {
+  number: 'T14',
+  name: 'only so many copies wait for a slow store',
+  statement:
+    'A client without presence gets its messages however slow the store is. Their copies are set aside while no more '
+    + 'than 4 MiB of them wait for the store, and again once that has answered or failed.',
+  spec: ['DESIGN D10', 'RFC 6120 §13.12'],
+  histories: 1,
+  async play(run) {
+    const scene = await new Scene(run).start({ config: { 'archive.accounts': false }, bufferBytes: 2 * HUGE });
+    const clients = new Clients(run, scene.world);
+    const [script] = await clients.logIn([`${JULIET}/script`]);
+    const aside: string[] = [];
+    for (const [round, count] of [MOST_COPIES + 1, 1].entries()) {
+      const ids = Array.from({ length: count }, (_, index) => `m${round}${index}`);
+      scene.faults.hold('offline.append');
+      for (const id of ids) {
+        run.say(`${ROMEO}: ${id}, while the store is slow`);
+        clients.submit('message', { id, type: 'chat', from: ROMEO, to: JULIET }, text('body', HUGE));
+        await run.rest();
+      }
+      run.expect('the script reads', scene.readIds(script), ids);
+      const isFailed = round === 0 && run.random.chance(0.5);
+      scene.faults.release(isFailed ? 'fail' : 'perform');
+      await run.rest();
+      aside.push(...ids.slice(Number(isFailed), MOST_COPIES).map((id) => `${id} aside`));
+      run.expect('stored are', await scene.stored(), aside);
+    }
+  },
+};

@@ -1,0 +1,81 @@
+/** A guest has a session, and no account in the store. @module */
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { openSecurely } from '../../simulator/client/login.ts';
+import { Session } from '../../simulator/client/session.ts';
+import type { ClientStream } from '../../simulator/client/stream.ts';
+import { View } from '../../simulator/client/view.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Model } from '../model.ts';
+import { JULIET, Scene } from './scene.ts';
+
+async function logInAnonymously(world: World): Promise<void> {
+  const stream = world.connect('verona.test', { kind: 'client', transport: 'tls' }) as ClientStream;
+  const header = "to='verona.test' version='1.0'";
+  await openSecurely(stream, header);
+  stream.send(`<auth xmlns="${NS.sasl}" mechanism="ANONYMOUS"/>`);
+  await stream.next();
+  await openSecurely(stream, header);
+  stream.send(`<iq type="set" id="bind"><bind xmlns="${NS.bind}"/></iq>`);
+  const jid = (await stream.next()).getChild('bind')?.getChildText('jid') ?? '';
+  const session = new Session(jid, 1, stream, new View(undefined), world);
+  world.sessions.push(session);
+  session.listen();
+}
+
+export const guests: Model = {
+  number: 'T3',
+  name: 'a guest gets messages, and nothing is kept for it',
+  statement:
+    'A guest reads its messages without a stanza id. What would be stored for it is returned, and it can’t enable '
+    + 'push. What it exchanges with a user is in the archive of that user.',
+  spec: ['XEP-0175 §3', 'RFC 6121 §8.5.1', 'XEP-0313 §6.1'],
+  histories: 12,
+  async play(run) {
+    const hasArchive = run.random.chance(0.8);
+    const scene = await new Scene(run).start({ config: { 'auth.anonymous': true, 'archive.accounts': hasArchive } });
+    const device = scene.device(`${JULIET}/desk`, { presence: 0 });
+    const juliet = await scene.logIn(device);
+    void logInAnonymously(scene.world);
+    await run.rest();
+    const guest = scene.world.sessions.at(-1) as Session;
+    run.check(guest === juliet && "the guest can't log in");
+    const archived: string[] = [];
+    for (const random of run.steps(10)) {
+      const isHere = guest.stream.state === 'open';
+      const act = isHere ? random.pick(['gets', 'gets', 'gets', 'writes', 'shows', 'shows', 'push', 'leaves']) : 'gets';
+      const due = { guest: [] as string[], juliet: [] as string[] };
+      if (act === 'gets') {
+        const [to, content] = [
+          random.pick([guest.account, guest.jid]),
+          random.pick(['text', 'no-permanent-store'] as const),
+        ];
+        const id = scene.send(to, { from: device, content });
+        if (isHere && (to === guest.jid || !guest.hasOptedOut)) due.guest.push(id);
+        else due.juliet.push(`${id} service-unavailable`);
+        if (hasArchive && content === 'text') archived.push(id);
+      } else if (act === 'writes') {
+        const id = `g${scene.world.nextNumber()}`;
+        run.say(`the guest sends ${id}`);
+        guest.send(`<message to="${JULIET}" type="chat" id="${id}"><body>x</body></message>`);
+        due.juliet.push(hasArchive ? `${id} identified` : id);
+        if (hasArchive) archived.push(id);
+      } else if (act === 'push') {
+        let condition: string | undefined;
+        guest.request(['set', `<enable xmlns="${NS.push}" jid="push.verona.test"/>`], (answer) => {
+          condition = answer.getChild('error')?.getChildElements()[0]?.name;
+        });
+        await run.rest();
+        run.expect('a request for push is answered with', condition, 'not-allowed');
+      } else if (act === 'shows') scene.broadcast(guest, random.pick([0, -1]));
+      else await scene.logOut(guest);
+      await run.rest();
+      run.expect('they read', { guest: scene.read(guest), juliet: scene.read(juliet) }, due);
+      run.expect(
+        'her archive has',
+        (await scene.archived()).map(({ id }) => id),
+        archived,
+      );
+    }
+    await scene.end();
+  },
+};
