@@ -91,6 +91,11 @@ describe('each excuse and each known fault', () => {
     ),
     'kept-by-a-sleeping-session': historyOf([login(JULIET), cut(JULIET), chat, login(DESK)], resumable),
     'repeated-behind-a-sleeping-session': historyOf([login(JULIET), cut(JULIET), login(DESK), chat, crash], resumable),
+    'not-set-aside-by-a-saved-session': historyOf(
+      [login(JULIET), login(DESK), cut(JULIET, 'silence'), chat, { ...crash, signal: 'SIGTERM', then: 700 }],
+      { management: 'resumption' },
+      { config: { 'resumption.acrossRestarts': true } },
+    ),
     'stale-presence': historyOf([login(JULIET), login(NURSE), { ...crash, then: 130 }], available, {
       contacts: 'both',
     }),
