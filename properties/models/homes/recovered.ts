@@ -32,6 +32,7 @@ function restartOf(random: Random): Restart {
     [1, { signal: 'SIGTERM', fails: ['note.remove', 1] }],
     [1, { signal: 'SIGTERM', downMs: 700_000 }],
     [1, { signal: 'SIGTERM', damage: random.pick([{ version: 0 }, { shards: 2 }, { at: 'then' }]) }],
+    [1, { signal: 'SIGTERM', isBusy: true }],
     [1, { signal: 'SIGKILL' }],
     [3, { signal: 'SIGKILL', fails: listing }],
     [2, { signal: 'SIGKILL', fails: settling }],
@@ -87,14 +88,15 @@ class History {
   /** Sessions and rooms go on only after an orderly stop, if the next start comes soon and can read them. */
   async restart(random: Random): Promise<void> {
     const restart = restartOf(random);
-    const { signal, fails, damage, downMs } = restart;
-    const isRestored = signal === 'SIGTERM' && (fails ?? damage ?? downMs) === undefined;
+    const { signal, fails, damage, downMs, isBusy } = restart;
+    const isSaved = signal === 'SIGTERM' && (damage ?? isBusy) === undefined;
+    const isRestored = isSaved && (fails ?? downMs) === undefined;
     const devices = this.#world.devices.slice(0, 2);
     const online = devices.filter(({ session }) => session !== undefined);
     const romeo = deviceOf(this.#world, 2);
     const sent = random.chance(0.5) ? await this.#writeToSleeper(random, romeo) : [];
     // What is not archived is only in memory, or in what a stop has saved.
-    const owed = sent.filter((id) => id.startsWith('archived') || (signal === 'SIGTERM' && damage === undefined));
+    const owed = sent.filter((id) => id.startsWith('archived') || isSaved);
     if (!isRestored) this.#truth.clear();
     await this.#restarts.restart(this.#world, restart, async () => {
       if (sent.length > 0 && random.chance(0.5)) romeo.logIn(true);
@@ -105,6 +107,15 @@ class History {
     if (sent.length > 0) await this.#judgeMessages(romeo, owed);
     // The other server waits so long for this one to resume their streams.
     await this.#run.rest(defaultDelays.returnTimeout);
+  }
+
+  /** A saved session does not outlive its account. */
+  async removeWhileDown(): Promise<void> {
+    const romeo = deviceOf(this.#world, 2);
+    romeo.online(() => {});
+    await this.#run.rest();
+    await this.#restarts.restart(this.#world, { signal: 'SIGTERM', removes: romeo.account });
+    this.#run.expect('sessions', this.#world.sites[0]?.server.core.census().resources, 0);
   }
 
   judge(): void {
@@ -174,6 +185,7 @@ export const goodbyesAfterRestart: Model = {
     }
     for (const session of world.connected) close(world, session, 'tag');
     await run.rest();
+    if (run.random.chance(0.15)) await history.removeWhileDown();
     const shards: unknown = await world.sites[0]?.disk.direct.perform({ op: 'note.shards' } as never);
     run.expect('the shards with notes', shards, []);
   },

@@ -3,6 +3,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
@@ -12,50 +13,21 @@ import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
+import { Acceptance, JULIET, REPEATING_MS, ROMEO, nameOf } from './acceptance.ts';
+import type { Message } from './acceptance.ts';
 import { HALL, createRoom } from './hall.ts';
 import { SingleNode } from './single-node.ts';
 
-const [JULIET, ROMEO] = ['juliet@verona.test', 'romeo@verona.test'];
-
-/** How long a client's messages may be repetitions after a failed resumption, and how far back a room looks. */
-const REPEATING_MS = 60_000;
-const ROOM_MEMORY_MS = 660_000;
 /** Long enough for anything here to be over. All pauses of a history together are far below the times above. */
 const PAUSE_MS = 100;
 
-interface Message {
-  readonly from: string;
-  readonly to: string;
-  readonly id: string | undefined;
-  readonly text: string;
-  readonly isArchived: boolean;
-}
-
-const nameOf = ({ id, text }: Pick<Message, 'id' | 'text'>): string => `${id}:${text}`;
 const nameIn = (message: Element): string => nameOf({ id: message.attrs.id, text: message.getChildText('body') ?? '' });
 
-/** Which messages the server accepts as new. */
-class Acceptance {
-  readonly accepted: (Message & { readonly at: number })[] = [];
-  /** Only the jumps of the clock count. */
-  now = 0;
-  repeatsUntil = 0;
-
-  take(message: Message): void {
-    const { from, to, id, isArchived } = message;
-    if (from === JULIET && this.now < this.repeatsUntil && id !== undefined && isArchived) {
-      const since = to === HALL ? this.now - ROOM_MEMORY_MS : 0;
-      const known = this.accepted.filter((each) => each.from === from && each.to === to && each.at >= since);
-      if (known.some((each) => each.isArchived && nameOf(each) === nameOf(message))) return;
-      // A client repeats in order, so behind a new message all are new. A room may just have refused this one before.
-      if (to !== HALL) this.repeatsUntil = 0;
-    }
-    this.accepted.push({ ...message, at: this.now });
-  }
-
-  namesOf(isMeant: (message: Message) => boolean): string[] {
-    return this.accepted.filter(isMeant).map(nameOf);
-  }
+/** A store may answer with less than was asked for. Then only a search that turns the pages finds an old message. */
+function wrapStore(store: FullStore): FullStore {
+  const perform = (request: AnyRequest): Promise<unknown> =>
+    store.perform((request.op === 'archive.read' && request.isLast ? { ...request, limit: 20 } : request) as never);
+  return { ...store, perform } as FullStore;
 }
 
 class History {
@@ -94,16 +66,40 @@ class History {
     }
   }
 
-  /** More than the first page of the search. */
+  /** More than the first page of the search, of which the oldest comes again. Once, so that the search has an end. */
   async writeMany(random: Random): Promise<void> {
-    await this.#write(this.#fresh(random.pick([ROMEO, HALL]), random.between(18, 22)));
+    if (this.model.accepted.length > 18) return;
+    const messages = this.#fresh(random.pick([ROMEO, HALL]), random.between(19, 23));
+    await this.#write(messages);
+    await this.replaceHome(JULIET);
+    await this.#write(messages.slice(0, 1));
   }
 
-  wait(random: Random): void {
+  /** The time that the store takes to find a repetition does not count against the client. */
+  async repeatSlowly(random: Random): Promise<void> {
+    const messages = this.#fresh(ROMEO, 1);
+    await this.#write(messages);
+    await this.replaceHome(JULIET);
+    this.#world.sites[0]?.disk.stall(1.5 * PAUSE_MS);
+    await this.#write(messages);
+    this.model.repeatsUntil += this.wait(random);
+    await this.#pause();
+    if (random.chance(0.5)) this.wait(random);
+    await this.#write(messages);
+  }
+
+  /** What goes to one occupant is a chat, which its sender's archive has. */
+  async writeToOccupant(): Promise<void> {
+    await this.#write(this.#fresh(`${HALL}/${nickOf(this.#nurse)}`, 1));
+  }
+
+  /** @returns by how many milliseconds the clock has jumped */
+  wait(random: Random): number {
     const ms = random.pick([45_000, 45_000, 700_000]);
     this.#run.say(`the clock jumps by ${ms} ms`);
     this.model.now += ms;
     for (const site of this.#world.sites) site.clockSkewMs += ms;
+    return ms;
   }
 
   /** @returns whether Juliet has lost her session */
@@ -138,7 +134,7 @@ class History {
 
   async judgeArchives(): Promise<void> {
     const owners: readonly (readonly [string, (message: Message) => boolean])[] = [
-      [JULIET, ({ from, to }) => from === JULIET && to === ROMEO],
+      [JULIET, ({ from, to }) => from === JULIET && to !== HALL],
       [ROMEO, ({ to }) => to === ROMEO],
       [HALL, ({ to }) => to === HALL],
     ];
@@ -209,7 +205,7 @@ export const repeatedOnce: Model = {
     // With five shards Juliet and Romeo have one home.
     const node = new SingleNode(run.random.pick([5, 6, 6]));
     const profiles = [{ ...plainProfile, management: 'resumption' } as const];
-    const world = await run.start({ profiles }, { wrapCore: node.wrapCore });
+    const world = await run.start({ profiles }, { wrapCore: node.wrapCore, wrapStore });
     const history = new History(run, world, node);
     await createRoom(world);
     node.join(world);
@@ -221,11 +217,14 @@ export const repeatedOnce: Model = {
         [2, 'midway'],
         [1, 'many'],
         [1, 'wait'],
+        [0.5, 'slowly'],
       ] as const);
       if (kind === 'return') await history.replaceHome(JULIET);
       if (kind === 'wait' || (kind === 'return' && random.chance(0.2))) history.wait(random);
+      if (kind === 'return' && random.chance(0.15)) await history.writeToOccupant();
       if (kind === 'midway') await history.dieMidway(random);
       else if (kind === 'many') await history.writeMany(random);
+      else if (kind === 'slowly') await history.repeatSlowly(random);
       else await history.writeAlike(random);
       await history.judgeArchives();
     }

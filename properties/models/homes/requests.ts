@@ -3,70 +3,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { defaultConfig } from '../../../src/core/config.ts';
-import { standardFeatures } from '../../../src/core/features/all.ts';
-import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { ShardRequest } from '../../../src/core/kernel/shard-request.ts';
-import { createCore } from '../../../src/core/server.ts';
-import type { Core } from '../../../src/core/server.ts';
-import type { FullStore } from '../../../src/core/store/operations.ts';
-import type { StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
-import { tell } from '../../../src/core/traces/recording.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { pack } from '../../../src/core/xml/packed.ts';
-import { operationOf } from '../../cluster/tap.ts';
 import { EPOCH } from '../../simulator/environment/server.ts';
 import { serverOf } from '../../simulator/perform/cast.ts';
-import { accountsOf } from '../../world/contents.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
-
-/** Of two shards, Juliet has the second and all others the first. The store fails for Tybalt. */
-const jidOf = (name: string): BareJid => `${name}@verona.test` as BareJid;
-const [JULIET, ROMEO, NURSE, TYBALT] = [jidOf('juliet'), jidOf('romeo'), jidOf('nurse'), jidOf('tybalt')];
-
-/** A home whose store can stall for one account. */
-class Home {
-  readonly store: FullStore;
-  readonly answers: (readonly [id: number, reply: unknown])[] = [];
-  reports = 0;
-  stalled: BareJid | undefined;
-  readonly waiting: (readonly [number, StoreRequest])[] = [];
-  readonly #core: Core;
-
-  constructor(store: FullStore, backlogLimit: number) {
-    this.store = store;
-    const config = { ...defaultConfig, domain: 'verona.test', archive: {}, secret: 'x'.repeat(32), backlogLimit };
-    this.#core = createCore({ ...config, home: { shards: 2, shard: 0, epoch: 1 } }, standardFeatures);
-  }
-
-  feed(told: Input | AnyOrder): void {
-    for (const effect of tell(this.#core, told, EPOCH)) {
-      const operation = operationOf(effect);
-      if (effect.type === 'report') this.reports += 1;
-      if (effect.type !== 'store' || operation === undefined || operation.op === 'home.bar') continue;
-      if (operation.op === 'home.answer') this.answers.push([operation.errand, operation.reply]);
-      else if (accountsOf(effect.operation).includes(this.stalled ?? '?'))
-        this.waiting.push([effect.request, effect.operation]);
-      else void this.#perform(effect.request, effect.operation);
-    }
-  }
-
-  async release(): Promise<void> {
-    this.stalled = undefined;
-    for (const [request, operation] of this.waiting.splice(0)) void this.#perform(request, operation);
-    await nextTurn();
-  }
-
-  async #perform(request: number, operation: StoreRequest): Promise<void> {
-    const isFailed = accountsOf(operation).includes(TYBALT);
-    const reply = await (isFailed || operation.op.startsWith('home.') ? null : this.store.perform(operation));
-    this.feed(
-      isFailed ? { type: 'store.failed', request } : { type: 'store.replied', request, reply: reply as StoreReply },
-    );
-  }
-}
+import { Home, JULIET, NURSE, ROMEO, TYBALT } from './home.ts';
+import { logIn } from './logins.ts';
 
 /** A request, and what is to come of it. */
 interface Asked {
@@ -182,8 +128,8 @@ export const requestsInOrder: Model = {
   statement:
     'A home answers each request of another home once, also one that fails or that it does not know. It carries out '
     + 'those for one account in order, up to `accounts.backlogLimit` messages at a time, and no account waits for '
-    + 'another.',
-  spec: ['RFC 6120 §10.1'],
+    + 'another. It admits a stream only for an account that its client may have, and never sees the credentials.',
+  spec: ['RFC 6120 §10.1', 'RFC 6120 §6.4.6'],
   histories: 40,
   async play(run) {
     const limit = run.random.between(1, 4);
@@ -202,6 +148,7 @@ export const requestsInOrder: Model = {
         run.expect(`stored for ${account}`, [...new Set(messages.map(({ xml }) => Number(parse(xml).attrs.id)))], ids);
       }
     }
+    for (const random of run.steps(2)) await logIn(run, home, random);
     await removeTwice(run, home);
   },
 };

@@ -1,5 +1,6 @@
 /** The ways in which the first server of a world ends and starts again, with a store that fails during the recovery.
  *  Spec: docs/explanation/failure-model.md. @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { HANDOFF_KEY } from '../../../src/core/shards.ts';
 import type { Note, NoteRequest } from '../../../src/core/shards.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
@@ -14,6 +15,10 @@ export interface Restart {
   readonly fails?: readonly [(AnyRequest | NoteRequest)['op'], number];
   /** Overwrites fields of what the stop has saved. */
   readonly damage?: object;
+  /** The core is told that it has stopped while it still waits for the store, as an embedding program may do. */
+  readonly isBusy?: true;
+  /** The account that the operator removes while the server is down. */
+  readonly removes?: string;
   /** How long the server is down, beside the half second of each restart. */
   readonly downMs?: number;
 }
@@ -43,13 +48,15 @@ export class Restarts {
   /** @param meanwhile is done as soon as the server serves, and takes less than half a second
    *  @returns when the recovery is due: a server tries again after a second, and doubles the pause each time */
   async restart(world: World, restart: Restart, meanwhile?: () => Promise<void>): Promise<void> {
-    const { signal, fails: [op, count = 0] = [], damage, downMs = 0 } = restart;
+    const { signal, fails: [op, count = 0] = [], damage, removes, downMs = 0 } = restart;
     const site = world.sites[0] as Site;
     const { server } = site;
     this.#run.say(`the server restarts: ${JSON.stringify(restart).replaceAll('"', '')}`);
-    site.restart(signal, () => {});
+    if (restart.isBusy) await this.#stopBusy(world, site);
+    site.restart(restart.isBusy ? 'SIGKILL' : signal, () => {});
     while (server.state !== 'ended') await world.loop.pass(50);
     site.clockSkewMs += downMs;
+    if (removes !== undefined) await site.disk.direct.perform({ op: 'account.remove', account: removes as BareJid });
     this.#damage = damage;
     if (op !== undefined) this.#faults.fail(op, { count });
     while (site.server.state !== 'running') await world.loop.pass(50);
@@ -60,5 +67,15 @@ export class Restarts {
     const reports = world.errors.log.filter((sentence) => sentence.includes("can't be taken to its next home"));
     this.#run.expect('the log tells of notes that are unusable', reports.length > 0, damage !== undefined);
     world.errors.log.splice(0, reports.length);
+  }
+
+  async #stopBusy({ loop }: World, { server: { driver } }: Site): Promise<void> {
+    const address = 'tybalt@verona.test' as BareJid;
+    this.#faults.hold('account.read', { account: address });
+    driver.feed({ type: 'call.made', id: 0, call: { type: 'account.describe', address, withContacts: false } });
+    driver.feed({ type: 'server.stopping' });
+    await loop.pass(2_000);
+    driver.feed({ type: 'server.stopped' } as never);
+    await loop.pass(50);
   }
 }

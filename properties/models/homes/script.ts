@@ -2,6 +2,7 @@
  *  fraction of a second. Not here: what is compared (twins.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Device } from '../../simulator/client/device.ts';
+import type { Session } from '../../simulator/client/session.ts';
 import type { Content, Iq, Request } from '../../simulator/client/stanzas.ts';
 import type { ActOf } from '../../simulator/generator/acts.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
@@ -11,9 +12,12 @@ import { byClients, close } from '../../simulator/perform/clients.ts';
 import { byOperator } from '../../simulator/perform/operator.ts';
 import type { World } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
+import { extraActs } from './extra-acts.ts';
 
 /** Juliet's phone and desk, Romeo's phone, and the nurse's, which alone can't resume. */
 export const [PHONE, DESK, ROMEO, NURSE] = [0, 1, 2, 4];
+/** Romeo's desk only comes at the end, for what has been set aside. */
+export const LATECOMER = 3;
 export const CAST = [PHONE, DESK, ROMEO, NURSE];
 
 /** Only the one device of an account is ever without presence. A saved session doesn't keep that a message is still to
@@ -27,7 +31,7 @@ export type Act =
   | { [K in keyof typeof performers]: Omit<ActOf<K>, 'then'> }[keyof typeof performers]
   | { readonly do: 'wait for the store'; readonly by: number; readonly closes: boolean }
   | { readonly do: 'cut' | 'begin anew'; readonly by: number }
-  | { readonly do: 'probe an arrival'; readonly by: number; readonly to: number };
+  | { readonly do: 'probe an arrival' | keyof typeof extraActs; readonly by: number; readonly to: number };
 
 export function profilesOf(random: Random): Profile[] {
   return Array.from({ length: NURSE + 1 }, (_, number) => ({
@@ -67,6 +71,7 @@ function messageOf(random: Random, by: number, to: number, content = random.pick
 }
 
 const show = (by: number, priority: 0 | 1 | -1 = 0): Act => ({ do: 'presence', by, priority, content: 'away' });
+const listen = (by: number): Act => ({ do: 'read', by, speed: 'full' });
 
 /** What clients and the operator do at any time. */
 export function actsOf(random: Random): readonly Act[] {
@@ -78,7 +83,8 @@ export function actsOf(random: Random): readonly Act[] {
   const how = random.pick(['list', 'command'] as const);
   const block = (isOn: boolean): Act => ({ do: 'block', by: to, to: by, how, is: isOn });
   const hide: Act = { do: 'unavailable', by: ALONE.includes(to) ? to : ROMEO };
-  const submission = { isFull, type: 'chat', content: 'text', sender: 'a user' } as const;
+  const sender = random.pick(['a user', 'a user', 'the domain', 'no account'] as const);
+  const submission = { isFull, type: 'chat', content: 'text', sender } as const;
   return random.weighted<readonly Act[]>([
     [5, [messageOf(random, by, to)]],
     [3, [show(by, random.pick([0, 0, 1, -1] as const))]],
@@ -97,6 +103,7 @@ export function actsOf(random: Random): readonly Act[] {
     [2, [{ do: 'say', by, room: 0 }]],
     [1, [{ do: 'moderate', by, room: 0, to, what: random.pick(['kick', 'private'] as const) }]],
     [1, [{ do: 'begin anew', by }]],
+    [1, [listen(by), { do: random.pick(['want notifications', 'publish'] as const), by, to }]],
     [1, [{ do: 'close', by, how: 'tag' }]],
     [1, [{ do: 'announce', to, ...submission }]],
     [1, [{ do: 'call', about: to, what: 'message', ...submission }]],
@@ -109,7 +116,11 @@ export function actsOf(random: Random): readonly Act[] {
 export function actsAround(random: Random): Record<'before' | 'after', readonly Act[]> {
   const by = random.pick([PHONE, PHONE, DESK, ROMEO]);
   const other = by === ROMEO ? PHONE : random.pick([ROMEO, NURSE]);
-  const ask: Act = { do: 'request', by: other, to: by, what: 'ask a client' };
+  const pair = { by: other, to: by };
+  const asks: Act[] = [
+    { do: 'request', ...pair, what: 'ask a client' },
+    { do: 'command', ...pair },
+  ];
   const deafen: Act = { do: 'read', by, speed: 'stopped' };
   const cut: Act = { do: 'cut', by };
   const away = random.chance(0.6) ? [cut] : [];
@@ -117,23 +128,43 @@ export function actsAround(random: Random): Record<'before' | 'after', readonly 
   const optOut = CAST.filter((each) => (each === ROMEO) === (by === ROMEO) && each !== NURSE).map((each) =>
     show(each, -1),
   );
+  const stored = [...optOut, message('text')];
   const probe: Act[] = by === ROMEO ? [] : [{ do: 'probe an arrival', by: other, to: by === PHONE ? DESK : PHONE }];
-  const before = random.weighted<readonly Act[]>([
+  const anew: Act[] = random.chance(0.5) ? [{ do: 'begin anew', by }] : [];
+  const own = (act: keyof typeof extraActs, device = by): Act => ({ do: act, by: device, to: other });
+  const readArchive: Act = { do: 'request', by, to: by, what: 'read the archive' };
+  const around = (before: Act[], after = anew): Record<'before' | 'after', Act[]> => ({ before, after });
+  const copyFor = (device: number): Act => own('get a private message', device);
+  const hide: Act = { do: 'unavailable', by: ROMEO };
+  const forAside = messageOf(random, PHONE, ROMEO, random.pick(['text', 'text', 'no-store'] as const));
+  const deafened = random.chance(0.5) ? [deafen] : [];
+  const { before, after } = random.weighted([
     // Stanzas that are written and not acknowledged, and such as are not written yet.
-    [3, [deafen, message(), ask, { do: 'request', by, to: other, what: 'ping a client' }, message(), ...away]],
-    [2, [cut, message(), ask]],
-    // A message and a probe are held back behind stored messages.
     [
-      4,
-      [...optOut, message('text'), message('text'), deafen, show(by), message('no-permanent-store'), ...probe, ...away],
+      3,
+      around([deafen, message(), ...asks, { do: 'request', by, to: other, what: 'ping a client' }, message(), ...away]),
     ],
-    [2, [{ do: 'clientState', by, isActive: false }, show(other), ...away]],
-    [2, [{ do: 'wait for the store', by, closes: random.chance(0.5) }]],
+    [3, around([cut, message(), ...asks])],
+    [1, around([deafen, ...asks, own('answer the last request'), cut])],
+    // A message and a probe are held back behind stored messages.
+    [4, around([...stored, message('text'), deafen, show(by), message('no-permanent-store'), ...probe, ...away])],
+    // A stored message is on its way, or has been read in the archive; and one is to be set aside.
+    [1.5, around([...stored, deafen, show(by)])],
+    [1.5, around([...stored, readArchive], [show(by)])],
+    [1.5, around([hide, { ...deafen, by: ROMEO }, forAside], [])],
+    [2, around([{ do: 'clientState', by, isActive: false }, show(other), ...away])],
+    [2, around([{ do: 'wait for the store', by, closes: random.chance(0.5) }])],
+    // What a client wants to be notified of is known, or is being asked. It answers before the question expires.
+    [2, around([...deafened, own('want notifications')], [listen(by), own('publish', random.pick([by, other]))])],
+    // The copies of one private message are archived once.
+    [1.5, around([show(PHONE), copyFor(PHONE)], [copyFor(DESK), { ...readArchive, by: PHONE }])],
+    // Since when somebody is away.
+    [1, around([hide], [{ do: 'directed', by: PHONE, to: ROMEO, isReversed: false, type: 'probe', isFull: false }])],
   ]);
   // A restored session that has unacknowledged stored messages asks the store once more. If the account's other session
   // ended meanwhile, it would be chance which of them gets its messages.
-  const wake: Act[] = by === ROMEO ? [] : [{ do: 'read', by: by === PHONE ? DESK : PHONE, speed: 'full' }];
-  return { before: [...wake, ...before], after: random.chance(0.5) ? [{ do: 'begin anew', by }] : [] };
+  const wake: Act[] = by === ROMEO ? [] : [listen(by === PHONE ? DESK : PHONE)];
+  return { before: [...wake, ...before], after };
 }
 
 export function wordsOf(world: World, act: Act): string {
@@ -157,7 +188,11 @@ export async function perform(world: World, act: Act, id: string): Promise<void>
   }
   if (act.do === 'probe an arrival') probeArrival(world, device, deviceOf(world, act.to));
   else if (act.do === 'wait for the store') waitForStore(world, device, act.closes);
-  else performers[act.do](world, act as never, id);
+  else if (act.do in performers) performers[act.do as keyof typeof performers](world, act as never, id);
+  else {
+    const other = deviceOf(world, (act as { to: number }).to).sessions.at(-1) as Session;
+    device.online((session) => extraActs[act.do as keyof typeof extraActs](session, other, id, world));
+  }
 }
 
 /** The probe comes while the contact's presence waits behind a request to the store. */

@@ -1,6 +1,7 @@
 /** What clients have read, in a form that two runs of one script agree on. Left out is what one core and several homes
  *  may do differently without anybody being misled. @module */
 import type { Element } from 'ltx';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Heard } from '../../simulator/client/stream.ts';
@@ -17,6 +18,8 @@ export class Summaries {
   readonly #seen = new Map<Session, Map<string, boolean>>();
   /** Each session with each sender of directed presence that it has read. */
   readonly #told = new Set<string>();
+  /** The sessions that were asked what their capabilities mean. The next home may ask again, with the next id. */
+  readonly #asked = new Set<Session>();
 
   /** @param precisionMs the time between two summaries; time stamps are rounded down to it */
   constructor(world: World, precisionMs: number) {
@@ -32,8 +35,9 @@ export class Summaries {
     // Of the presence that has waited for a session, the server may send only the latest of each sender.
     const isOutdated = (stanza: Element): boolean =>
       hasResumed && stanza.name === 'presence' && all.findLast((each) => keyOf(each) === keyOf(stanza)) !== stanza;
+    if (all.some(isQuestion)) this.#asked.add(session);
     return all
-      .filter((stanza) => !isOutdated(stanza) && !this.#isStrayAnswer(session, stanza))
+      .filter((stanza) => !isOutdated(stanza) && !isQuestion(stanza) && !this.#isStrayAnswer(session, stanza))
       .filter((stanza) => !this.#isStrayReminder(session, stanza) && !this.#isIdleGoodbye(session, stanza))
       .sort((a, b) => keyOf(a).localeCompare(keyOf(b)))
       .map((stanza) =>
@@ -42,7 +46,8 @@ export class Summaries {
           // A stanza id has the time in it, to the millisecond.
           .replace(/\w+-[\da-f]{16}\b/g, '')
           // The simulated clients take these numbers from one counter.
-          .replace(/(?<=id=q|name=n|<status>)\d+/g, ''),
+          .replace(/(?<=id=q|name=n|<status>)\d+/g, '')
+          .replace(/(?<=id=server-)\d+/, (number) => (this.#asked.has(session) ? '' : number)),
       );
   }
 
@@ -56,7 +61,9 @@ export class Summaries {
   #isStrayReminder(session: Session, { name, attrs: { type, id, from }, children }: Element): boolean {
     if (name !== 'presence' || type !== undefined) return false;
     if (id === 'directed') this.#told.add(`${session.name} ${from}`);
-    return children.length === 0 && !this.#told.has(`${session.name} ${from}`);
+    // A contact is shown with its broadcast presence, also to a session that is not available.
+    const isUnasked = session.priority === undefined && id === undefined && !isOfRoom(from ?? '');
+    return (children.length === 0 || isUnasked) && !this.#told.has(`${session.name} ${from}`);
   }
 
   /** One core may tell a session that somebody has gone whom it does not see; a home remembers whom it sees. */
@@ -79,6 +86,8 @@ function isPlainGoodbye(stanza: Element): boolean {
   const isOwnExit = (xml: string): boolean => xml.includes('code="110"') && !xml.includes('code="30');
   return type === 'unavailable' && ((id === undefined && stanza.children.length === 0) || isOwnExit(stanza.toString()));
 }
+
+const isQuestion = (stanza: Element): boolean => stanza.getChild('query', NS.discoInfo) !== undefined;
 
 function textOf(node: Element | string): string {
   if (typeof node === 'string') return node;

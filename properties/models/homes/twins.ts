@@ -1,6 +1,7 @@
 /** Plays one script in two worlds, and compares what clients and push services read. The first world is one core that
  *  never stops. Where the second is interrupted, the clients concerned only lose their connections in the first.
  *  Not here: the acts (script.ts), the interruptions (moved.ts). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { AnyRequest, FullStore } from '../../../src/core/store/operations.ts';
 import type { Device } from '../../simulator/client/device.ts';
 import type { Session } from '../../simulator/client/session.ts';
@@ -12,8 +13,9 @@ import type { World, Wrappers } from '../../simulator/world.ts';
 import type { Random } from '../../world/random.ts';
 import type { ModelRun } from '../run.ts';
 import { createRoom } from './hall.ts';
-import { CAST, NURSE, ROMEO, actsAround, actsOf, perform, profilesOf, wordsOf } from './script.ts';
+import { CAST, LATECOMER, NURSE, ROMEO, actsAround, actsOf, perform, profilesOf, wordsOf } from './script.ts';
 import type { Act } from './script.ts';
+import { interests } from './extra-acts.ts';
 import { Summaries } from './summary.ts';
 
 /** Each step begins at a multiple of this, so that both worlds have the same time. */
@@ -92,9 +94,13 @@ function stepsOf(run: ModelRun, twin: Twin): readonly Step[] {
   }
   const returns = all((by) => ({ do: 'read', by, speed: 'full' }));
   const shows = all((by) => ({ do: 'presence', by, priority: 0, content: 'plain' }));
+  const visit: Act[] = [
+    { do: 'presence', by: LATECOMER, priority: 0, content: 'plain' },
+    { do: 'close', by: LATECOMER, how: 'tag' },
+  ];
   const removal: Act[] = run.random.chance(0.3) ? [{ do: 'remove', by: ROMEO, who: 'operator' }] : [];
   const ends = all((by) => ({ do: 'close', by, how: 'tag' }));
-  return [...steps, ...[...waits, returns, shows, removal, ends].map((acts) => ({ acts }))];
+  return [...steps, ...[...waits, returns, visit, shows, removal, ends].map((acts) => ({ acts }))];
 }
 
 async function play(
@@ -111,6 +117,7 @@ async function play(
   world.judges = [
     ...world.judges,
     promptAcknowledgements(world),
+    interests,
     { notified: ({ sender, text }) => void woken.push(`${sender} ${text}`) },
   ];
   await createRoom(world);
@@ -135,7 +142,13 @@ async function play(
   await run.rest();
   const { streams, resources, farewells, directed, held } = world.sites[0]?.server.core.census() ?? {};
   const notes = await world.sites[0]?.disk.direct.perform({ op: 'note.shards' } as never);
-  onStep({ 'the operator': [JSON.stringify({ streams, resources, farewells, directed, held, notes })] });
+  const stored = await Promise.all(world.accounts.map((account) => isStoredFor(world, account)));
+  onStep({ 'the operator': [JSON.stringify({ streams, resources, farewells, directed, held, notes, stored })] });
+}
+
+async function isStoredFor({ sites: [site] }: World, account: string): Promise<boolean> {
+  const page = await site?.disk.direct.perform({ op: 'offline.read', account: account as BareJid, maxBytes: 1 });
+  return page?.messages.length !== 0;
 }
 
 /** Clients acknowledge unasked. What waits for that is then over before the next act, and races with none. */
