@@ -4,6 +4,7 @@ import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.t
 import { revokeStored } from '../accounts/push-services.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { endDirected } from '../presence/directed.ts';
+import { regroupLater } from '../presence/groups.ts';
 import type { Resource, Stream } from '../state/resources.ts';
 import { PRE_AUTH } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -76,6 +77,8 @@ export function expel(kernel: Kernel, account: BareJid): void {
   kernel.noteDeparture(account);
   partFrom(kernel, account);
   home?.sendToOthers({ type: 'account.gone', account });
+  // The other homes now fill their groups again, and may find accounts that this one must know of too.
+  if (home !== undefined) regroupLater(kernel);
   reportRemoval(kernel, { account, outcome: 'removed' });
 }
 
