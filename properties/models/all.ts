@@ -1,8 +1,10 @@
 /** Every model that `npm run properties` plays. @module */
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
+import { placesOfUsers } from './homes/places.ts';
 import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
 import { repeatedOnce } from './homes/repeated.ts';
 import { requestsInOrder } from './homes/requests.ts';
+import { answeredAgain, sightBetweenHomes } from './homes/sight.ts';
 import { adoptedStreams } from './links/adoption.ts';
 import { inputOfLinks } from './links/input.ts';
 import { lostStreams } from './links/losses.ts';
@@ -85,6 +87,9 @@ export const models: readonly Model[] = [
   contactsElsewhere,
   presenceOnArrival,
   groupMembers,
+  sightBetweenHomes,
+  placesOfUsers,
+  answeredAgain,
 
   // Sessions
   placesOfResources,

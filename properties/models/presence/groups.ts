@@ -6,6 +6,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { plainProfile } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../world/random.ts';
+import { someHomes, startOn } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
 import { StoreFaults } from '../store-faults.ts';
 import { Stage, presencesIn } from './stage.ts';
@@ -17,7 +18,7 @@ interface Member {
   /** `unnoticed`: the account was made without a word to the server, which has not looked since. */
   account: 'there' | 'unnoticed' | 'none';
   /** Its own items. */
-  readonly contacts: Map<string, 'both' | 'none'>;
+  readonly contacts: Map<string, 'both' | 'none' | 'approved'>;
   session: Session | undefined;
   /** Of whom its client has last read that they are available. */
   readonly believed: Set<string>;
@@ -28,8 +29,11 @@ class Members {
   #groups: Readonly<Record<string, readonly string[]>> = {};
   readonly #stage: Stage;
   readonly #faults: StoreFaults;
+  /** Several homes look for accounts after each removal. */
+  readonly #isSpread: boolean;
 
-  constructor(stage: Stage, faults: StoreFaults) {
+  constructor(stage: Stage, faults: StoreFaults, isSpread: boolean) {
+    this.#isSpread = isSpread;
     const { accounts, settings } = stage.world;
     this.#stage = stage;
     this.#faults = faults;
@@ -68,6 +72,15 @@ class Members {
     member.account = 'unnoticed';
     // The roster that a client has kept is that of the former account.
     for (const { account, view } of this.#stage.world.sessions) if (account === member.jid) view.version = undefined;
+  }
+
+  /** Between members of a group that changes nothing. Others are approved beforehand (RFC 6121 §3.4). */
+  async answer(member: Member, other: Member, random: Random): Promise<void> {
+    const isShared = this.#shared(member, other).length > 0;
+    if (!isShared && member.contacts.get(other.jid) === 'both') return;
+    const type = isShared ? random.pick(['unsubscribe', 'unsubscribed']) : 'subscribed';
+    await this.#stage.send(member.session as Session, { to: other.jid, type });
+    if (!isShared) member.contacts.set(other.jid, 'approved');
   }
 
   /** The operator or the user asks for it. A removal that has failed can be asked for again. */
@@ -121,14 +134,23 @@ class Members {
         if (type === 'available' || type === 'unavailable') believed[type === 'available' ? 'add' : 'delete'](from);
       const [items, seen]: [string[], string[]] = [[], [session.jid]];
       for (const other of this.all.filter((each) => each !== member)) {
-        const shared = this.#groupsOf(member).filter((name) => this.#groupsOf(other).includes(name));
+        const shared = this.#shared(member, other);
         const subscription = shared.length > 0 ? 'both' : contacts.get(other.jid);
-        if (subscription !== undefined) items.push([other.jid, '', subscription, '', '', ...shared].join(' | '));
+        const state = [
+          subscription === 'both' ? 'both' : 'none',
+          '',
+          contacts.get(other.jid) === 'approved' ? 'true' : '',
+        ];
+        if (subscription !== undefined) items.push([other.jid, '', ...state, ...shared].join(' | '));
         if (subscription === 'both' && other.session !== undefined) seen.push(other.session.jid);
       }
       run.expect(`the roster of ${session.name}`, [...session.view.roster.values()].sort(), items.sort());
       run.expect(`${session.name} believes in`, [...believed].sort(), seen.sort());
     }
+  }
+
+  #shared(member: Member, other: Member): string[] {
+    return this.#groupsOf(member).filter((name) => this.#groupsOf(other).includes(name));
   }
 
   #groupsOf({ jid, account }: Member): string[] {
@@ -143,6 +165,7 @@ class Members {
   #forget(member: Member): void {
     Object.assign(member, { account: 'none', session: undefined });
     member.contacts.clear();
+    if (this.#isSpread) this.#notice();
     for (const { contacts } of this.all) if (contacts.has(member.jid)) contacts.set(member.jid, 'none');
   }
 
@@ -174,8 +197,9 @@ export const groupMembers: Model = {
     const faults = new StoreFaults();
     const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true, presence: 0 }));
     const settings = { contacts: run.random.pick(['none', 'both'] as const), config: { registration: true }, profiles };
-    const stage = await Stage.of(run, await run.start(settings, { wrapStore: faults.wrapStore }));
-    const members = new Members(stage, faults);
+    const node = run.random.chance(0.35) ? someHomes(run) : undefined;
+    const stage = await Stage.of(run, await startOn(run, node, settings, { wrapStore: faults.wrapStore }));
+    const members = new Members(stage, faults, node !== undefined);
     for (const random of run.steps(14)) {
       const [member, other] = [random.pick(members.all), random.pick(members.all)];
       const [isThere, areFriends] = [member.account !== 'none', member.contacts.get(other.jid) === 'both'];
@@ -183,6 +207,10 @@ export const groupMembers: Model = {
         [4, () => members.regroup(random)],
         [isThere ? (member.session ? 1 : 12) : 0, () => members.logIn(member)],
         [member.session ? 1 : 0, () => members.logOut(member)],
+        [
+          member.session && other !== member && other.account === 'there' ? 6 : 0,
+          () => members.answer(member, other, random),
+        ],
         [isThere ? 0 : 12, () => members.create(member)],
         [isThere ? 1.5 : 0, () => members.remove(member, random)],
         [areFriends ? 1 : 0, () => members.removeBoth(member, other, random.chance(0.5))],

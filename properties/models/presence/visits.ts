@@ -4,6 +4,7 @@ import { NS } from '../../../src/core/xml/namespaces.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../world/random.ts';
+import { someHomes, startOn } from '../homes/spread.ts';
 import type { Model } from '../model.ts';
 import { Room } from './room.ts';
 import { DRAIN_MS, GATEWAY, Stage, patience, presencesIn, wordsOf } from './stage.ts';
@@ -167,7 +168,8 @@ export const lateRooms: Model = {
   spec: ['XEP-0045 §7.2', 'XEP-0045 §7.6', 'XEP-0045 §7.14', 'RFC 6121 §4.6.3'],
   histories: 250,
   async play(run) {
-    const stage = await Stage.of(run, await run.start({ config: patience }));
+    const node = run.random.chance(0.15) ? someHomes(run) : undefined;
+    const stage = await Stage.of(run, await startOn(run, node, { config: patience }));
     const visits = new Visits(stage, await stage.logIn(0), run.random.pick([['hall'], ['hall', 'hall2']]));
     const ending = run.random.fork();
     for (const random of run.steps(run.random.between(3, 14))) {

@@ -40,6 +40,24 @@ class Account {
   /** What the observer is to be told. */
   readonly outcomes: string[] = [];
 
+  /** Accounts have several homes, and logins are served before them. */
+  readonly isSpread: boolean;
+
+  constructor(isSpread: boolean) {
+    this.isSpread = isSpread;
+  }
+
+  /** With several homes, the news of any outcome bars the logins that are under way. */
+  report(outcome: string): void {
+    this.outcomes.push(outcome);
+    for (const client of this.clients) if (this.isSpread && client.state === 'challenged') client.state = 'barred';
+  }
+
+  /** Only the account's own home knows that a removal is under way, and the login is over by then. */
+  get refusal(): string[] {
+    return this.isSpread && this.removal ? endedBy('not-authorized') : ['failure not-authorized'];
+  }
+
   get admits(): boolean {
     return this.exists && this.removal === undefined;
   }
@@ -54,7 +72,7 @@ class Account {
   }
 
   beginRemoval(asker?: Client): void {
-    if (!this.exists) return void this.outcomes.push('unknown');
+    if (!this.exists) return this.report('unknown');
     if (this.removal !== undefined) return;
     this.removal = { asker };
     this.known.group = false;
@@ -66,7 +84,7 @@ class Account {
     const asker = this.clients.find((client) => client === this.removal?.asker);
     const isDone = failure === 'none';
     this.removal = undefined;
-    this.outcomes.push(isDone ? 'removed' : 'failed');
+    this.report(isDone ? 'removed' : 'failed');
     asker?.connection.due.push(isDone ? 'result register' : 'refused internal-server-error register');
     this.known.group = !isDone;
     this.known.room &&= failure === 'at the contacts';
@@ -79,6 +97,7 @@ class Account {
 
 /** What can happen to the account as it is, each with its weight. */
 function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection) {
+  const { isSpread } = model;
   const { faults, site, run } = stage;
   const { driver } = site.server;
   const among = (...states: Client['state'][]): Client | undefined =>
@@ -100,7 +119,7 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
     act(model.exists ? 6 : 1.5, 'a client comes', async () => {
       const name = `device${stage.now}`;
       const connection = stage.connect(`binds ${name}`).logIn(bindXml(name) + enableXml('resume="true"'));
-      connection.due.push(model.admits ? 'bound' : 'failure not-authorized');
+      connection.due.push(...(model.admits ? ['bound'] : model.refusal));
       if (!model.admits) return;
       model.clients.push({ connection, state: 'bound' });
       model.known.group = true;
@@ -114,7 +133,7 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
     act(challenged && 2, `${challenged?.connection.name} sends its password`, () => {
       challenged?.connection.respond();
       if (challenged?.state === 'challenged' && model.admits) return void (challenged.state = 'authenticated');
-      challenged?.connection.due.push('failure not-authorized');
+      challenged?.connection.due.push(...(challenged.state === 'barred' ? ['failure not-authorized'] : model.refusal));
       model.clients = model.clients.filter((client) => client !== challenged);
     }),
     act(user && 1.5, `${user?.connection.name} loses its connection`, () => {
@@ -135,12 +154,14 @@ function actsOn(stage: Stage, model: Account, random: Random, romeo: Connection)
     act(!model.removal && !among('bound', 'away') && 0.7, 'the operator asks for a removal that fails at once', () => {
       faults.fail('account.read', { account });
       driver.feed({ type: 'account.removing', account });
-      model.outcomes.push('failed');
+      model.report('failed');
     }),
     act(model.removal && 6, `the removal goes on; failure: ${failure}`, () => {
       if (failure === 'at the store') faults.fail('account.remove');
       faults.release(failure === 'at the contacts' ? 'fail' : 'perform');
       model.endRemoval(failure);
+      // Other homes clear their nodes before the store is asked.
+      if (isSpread && failure === 'at the store') model.known.node = false;
     }),
     act(!model.exists && 3, 'somebody registers the name', () => {
       stage.connect('registers').begin(credentialsXml).due.push('result register');
@@ -170,10 +191,11 @@ export const accountsEnd: Model = {
   spec: ['XEP-0077 §3.2', 'XEP-0077 §3.3'],
   histories: 45,
   async play(run) {
+    const isSpread = run.random.chance(0.4);
     // Logins to the removed account fail, and the delay for too many failures is not the subject.
-    const stage = await Stage.start(run, { registration: true, 'auth.freeFailures': 100 });
+    const stage = await Stage.start(run, { registration: true, 'auth.freeFailures': 100 }, isSpread);
     const { core, driver } = stage.site.server;
-    const model = new Account();
+    const model = new Account(isSpread);
     const outcomes: string[] = [];
     core.observe({ onRemoval: ({ outcome }) => void outcomes.push(outcome) });
     driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } });
@@ -188,11 +210,16 @@ export const accountsEnd: Model = {
       romeo.stream.send(iq('get', `<query xmlns="${NS.roster}"/>`) + membersXml('get') + readersXml('get'));
       await stage.step(IGNORED);
       const [group, inRoom, node] = romeo.elements.slice(-3).map((answer) => answer.toString().includes(JULIET));
-      const { directed = 0, resources } = core.census();
-      run.expect('romeo finds juliet in', { group, room: inRoom, node, presence: directed > 1 }, { ...model.known });
-      run.expect('the observer is told', outcomes.splice(0), model.outcomes.splice(0));
+      const { directed = 0, resources, accounts } = core.census();
+      // Another home hears of a removal only when the contacts have been told.
+      const known = { ...model.known, ...(isSpread && model.removal && { group }) };
+      run.expect('romeo finds juliet in', { group, room: inRoom, node, presence: directed > 1 }, known);
+      // The home that has passed a request on reports its failure, too.
+      const told = outcomes.splice(0);
+      run.expect('the observer is told', isSpread ? [...new Set(told)] : told, model.outcomes.splice(0));
       const sessions = model.clients.filter(({ state }) => state === 'bound' || state === 'away');
       run.expect("juliet's sessions in memory", resources - 1, sessions.length);
+      if (model.clients.length === 0 && !model.removal) run.expect('accounts in memory', accounts, 1);
     }
     await run.rest();
   },

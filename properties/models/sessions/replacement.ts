@@ -85,6 +85,27 @@ async function replaceReader(stage: Stage, random: Random, romeo: Connection): P
   return [next];
 }
 
+/** The former session is in a room of another home. Its successor enters at once, and leaves. */
+async function replaceOccupant(stage: Stage, random: Random, romeo: Connection): Promise<Connection[]> {
+  const ignored = RegExp(`${UNSPOKEN.source}|^message`);
+  const entry = ['bound', 'available romeo', 'available juliet'];
+  const former = stage.connect('binds and enters a room').logIn(bindXml('phone') + joinXml('juliet'));
+  const next = stage.connect('logs in').logIn();
+  former.due.push(...entry);
+  romeo.due.push('available juliet');
+  await stage.step(ignored);
+  const isDetour = random.chance(0.3);
+  const leave = `<presence to="${ROOM}/juliet" type="unavailable"/>`;
+  stage.run.say(`${next.name} binds as the same client, and enters${isDetour ? ' twice' : ''}`);
+  next.stream.send(bindXml('phone') + joinXml('juliet') + (isDetour ? leave + joinXml('juliet') : '') + leave);
+  const visits = <T>(words: T[]): T[] => (isDetour ? [...words, ...words] : words);
+  former.due.push('unavailable juliet', ...endedBy('conflict'));
+  next.due.push('bound', ...visits([...entry.slice(1), 'unavailable juliet']));
+  romeo.due.push('unavailable juliet', ...visits(['available juliet', 'unavailable juliet']));
+  await stage.step(ignored);
+  return [next];
+}
+
 export const replacedInOrder: Model = {
   number: 'T4',
   name: 'a session is replaced only after what it has sent and what it is owed',
@@ -95,13 +116,16 @@ export const replacedInOrder: Model = {
   spec: ['RFC 6120 §7.7.2.2', 'XEP-0045 §7.14'],
   histories: 25,
   async play(run) {
-    const stage = await Stage.start(run);
+    const isSpread = run.random.chance(0.4);
+    const stage = await Stage.start(run, {}, isSpread);
     const form = `<query xmlns="${NS.mucOwner}"><x xmlns="${NS.dataForms}" type="submit"/></query>`;
     const romeo = stage.connect('binds, and opens a room', ROMEO);
     romeo.logIn(`${bindXml('desk')}${joinXml('romeo')}<iq type="set" id="open" to="${ROOM}">${form}</iq>`);
     await stage.step(/./);
     for (const random of run.steps(4)) {
-      for (const { stream, due } of await (random.chance(0.75) ? replaceSender : replaceReader)(stage, random, romeo)) {
+      // A join at another home would wait for the account's stored messages.
+      const others = isSpread ? [replaceOccupant] : [replaceSender, replaceSender, replaceReader];
+      for (const { stream, due } of await random.pick([replaceSender, ...others])(stage, random, romeo)) {
         stream.close();
         due.push('closing tag');
       }

@@ -8,6 +8,7 @@ import type { Site } from '../../simulator/environment/site.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import type { World } from '../../simulator/world.ts';
 import { isStanza } from '../../world/acknowledging.ts';
+import { someHomes, startOn } from '../homes/spread.ts';
 import type { ModelRun } from '../run.ts';
 import { StoreFaults } from '../store-faults.ts';
 
@@ -157,9 +158,11 @@ export class Stage {
     this.faults = faults;
   }
 
-  static async start(run: ModelRun, config: Settings['config'] = {}): Promise<Stage> {
+  /** @param isSpread the accounts and rooms have several homes */
+  static async start(run: ModelRun, config: Settings['config'] = {}, isSpread = false): Promise<Stage> {
     const faults = new StoreFaults();
-    return new Stage(run, await run.start({ config }, { wrapStore: faults.wrapStore }), faults);
+    const node = isSpread ? someHomes(run) : undefined;
+    return new Stage(run, await startOn(run, node, { config }, { wrapStore: faults.wrapStore }), faults);
   }
 
   /** @param deed what it is about to do, for the dialogue */

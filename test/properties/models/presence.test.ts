@@ -2,6 +2,10 @@
  *  @module */
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
+import { placesOfUsers } from '../../../properties/models/homes/places.ts';
+import { answeredAgain, sightBetweenHomes } from '../../../properties/models/homes/sight.ts';
+import { SingleNode } from '../../../properties/models/homes/single-node.ts';
+import { startOn } from '../../../properties/models/homes/spread.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import { presenceOnArrival } from '../../../properties/models/presence/arrival.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
@@ -10,15 +14,20 @@ import { limitedPlaces } from '../../../properties/models/presence/places.ts';
 import { GATEWAY, Stage, patience, presencesIn } from '../../../properties/models/presence/stage.ts';
 import { lateRooms } from '../../../properties/models/presence/visits.ts';
 import type { CoreWrapper } from '../../../properties/simulator/environment/server.ts';
+import { plainProfile } from '../../../properties/simulator/generator/settings.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 /** A server that never sends what matches. */
 const without =
   (pattern: RegExp): CoreWrapper =>
-  (core) => ({
-    ...core,
-    step: (...told) => core.step(...told).filter((effect) => !('xml' in effect && pattern.test(effect.xml))),
-  });
+  (core) => {
+    const step: typeof core.step = (...told) =>
+      core.step(...told).filter((effect) => !('xml' in effect && pattern.test(effect.xml)));
+    // A node's methods use its private fields.
+    const bound = (value: unknown): unknown => (typeof value === 'function' ? value.bind(core) : value);
+    return new Proxy(core, { get: (_, key) => (key === 'step' ? step : bound(Reflect.get(core, key))) });
+  };
 
 describe.each([
   [lateRooms, /code="333"/],
@@ -35,9 +44,52 @@ describe.each([
 
   test(`refutes a server that loses ${lost.source}`, async () => {
     const faults = [];
-    for (const seed of seeds) faults.push((await checkModel(model, seed, { wrapCore: without(lost) }))?.fault);
+    for (const seed of [...seeds, 4, 5, 6, 7, 8, 9])
+      faults.push((await checkModel(model, seed, { wrapCore: without(lost) }))?.fault);
     expect(faults.join()).toMatch(/the model has|still believes/);
   });
+});
+
+describe.each([
+  [sightBetweenHomes, /<presence[^>]*type="unavailable"/],
+  [placesOfUsers, /resource-constraint/],
+  [answeredAgain, /type="set"><query xmlns="jabber:iq:roster"/],
+])('between homes %#', (model, lost) => {
+  test('holds', async () => {
+    expect(await checkModel(model, 1)).toBeUndefined();
+  });
+
+  test(`refutes a node that loses ${lost.source}`, async () => {
+    const play: Model['play'] = (run) => {
+      const start = run.start.bind(run);
+      // A node takes the place of the core that the run has wrapped.
+      run.start = (settings, wrappers) =>
+        start(settings, {
+          wrapCore: (core, ...rest) => without(lost)(wrappers?.wrapCore?.(core, ...rest) ?? core, ...rest),
+        });
+      return model.play(run);
+    };
+    expect((await checkModel({ ...model, play }, 1))?.fault).toMatch(/the model has/);
+  });
+});
+
+test('after a removal, all homes agree on an account that was made without a word', async () => {
+  const play: Model['play'] = async (run) => {
+    const profiles = Array.from({ length: 6 }, () => ({ ...plainProfile, roster: true }));
+    const stage = await Stage.of(run, await startOn(run, new SingleNode(3), { profiles }));
+    const { driver } = stage.site.server;
+    const [juliet, romeo] = stage.world.accounts as [BareJid, BareJid];
+    await stage.act('romeo is removed', () => driver.feed({ type: 'account.removing', account: romeo }));
+    await stage.act('all are in a group', () => driver.feed({ type: 'groups.changed', groups: { All: ['@all'] } }));
+    const nurse = await stage.logIn(4);
+    await stage.site.addAccount(romeo);
+    await stage.act("the nurse's home removes juliet", () =>
+      driver.feed({ type: 'account.removing', account: juliet }),
+    );
+    await stage.logIn(2);
+    run.expect("the nurse's contacts", [...nurse.view.roster.keys()], [romeo]);
+  };
+  expect(await checkModel({ ...groupMembers, play }, 1)).toBeUndefined();
 });
 
 describe('a room elsewhere is told at the nick that it has given', () => {
