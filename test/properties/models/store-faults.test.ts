@@ -1,3 +1,4 @@
+/** The store whose requests a model can hold back or fail. @module */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
