@@ -76,14 +76,20 @@ export const firstPresence: Model = {
       if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
       else if (isComing && fits) held.presence.push({ label: `${from} ${id}`, from });
     };
-    const judge = async (): Promise<void> => {
+    /** @param senders by label, of messages that keep only the order of each sender (RFC 6120 §10.1) */
+    const judge = async (senders = new Map<string | undefined, string>()): Promise<void> => {
+      const bySender = (a?: string, b?: string): number => (senders.get(a) ?? '').localeCompare(senders.get(b) ?? '');
       await run.rest();
       const read = clients.stanzas(phone, 'message', 'presence').filter(({ attrs: { from = JULIET } }) => {
         return !from.startsWith(JULIET);
       });
       const labels = read.map((each) => labelOf(each, phone));
       if (phone.stream.state === 'open') run.expect('the phone reads', labels, due.phone.splice(0));
-      run.expect('the desk reads', clients.messages(desk).filter(Boolean), due.desk.splice(0));
+      run.expect(
+        'the desk reads',
+        clients.messages(desk).filter(Boolean).sort(bySender),
+        due.desk.splice(0).sort(bySender),
+      );
       const answers = clients.stanzas(romeo, 'presence').filter(({ attrs }) => attrs.from === desk.jid);
       run.expect('answers to probes', answers.length, due.answers);
       run.expect('held back', clients.held, held.presence.length + held.messages.length + held.probes);
@@ -134,11 +140,12 @@ export const firstPresence: Model = {
     await run.rest();
     faults.heal();
     for (const presence of held.presence.splice(0)) if (stanza.priority !== undefined) hear(presence);
+    const senders = new Map(isLost ? held.messages.map(({ label, from }) => [label, from]) : []);
     for (const { label, to } of held.messages.splice(0)) {
       if (isLost) due.desk.push(label);
       else deliver(label, to, stanza.priority);
     }
     [due.answers, held.probes] = [held.probes, 0];
-    await judge();
+    await judge(senders);
   },
 };

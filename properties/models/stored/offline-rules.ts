@@ -69,9 +69,7 @@ export class OfflineRules {
     const admitting = eligible.filter((each) => !this.#denies(each, message));
     if (admitting.length === 0) return this.#refuse(message);
     const recipients = admitting.some(isAvailable) ? admitting.filter(isAvailable) : admitting;
-    this.#sendStored(recipients.filter((each) => !hasOptedOut(each)));
-    for (const client of recipients) this.reads.push([client, summaryOf(message)]);
-    const receivers = [...recipients, ...this.#copy(message, recipients)];
+    const receivers = this.#send(message, recipients);
     if (to !== undefined || receivers.some(isAvailable) || !message.isStored || this.#denies(undefined, message))
       return;
     const denying = [...this.clients].filter((each) => this.#denies(each, message));
@@ -84,7 +82,7 @@ export class OfflineRules {
     const isFull = this.stored.filter(({ aside }) => aside === undefined).length >= this.#limit;
     if (!message.isStored || isFull || this.#denies(undefined, message)) return this.#refuse(message);
     this.stored.push({ ...message });
-    for (const client of this.#copy(message, [])) if (message.isArchived) client.has.add(message.id);
+    for (const client of this.#send(message, [])) if (message.isArchived) client.has.add(message.id);
   }
 
   /** The sender of a message that would not be stored is told nothing. */
@@ -92,14 +90,18 @@ export class OfflineRules {
     if (isStored) this.reads.push(['sender', `${id} service-unavailable`]);
   }
 
-  #copy(message: Message, recipients: readonly Client[]): Client[] {
+  /** All who get a message or a copy of it read the store at the same time, and before that.
+   *  @returns these clients */
+  #send(message: Message, recipients: readonly Client[]): Client[] {
     const others = [...this.clients].filter((each) => {
       const asks = each.wantsCopies || hasOptedOut(each);
       return message.isCopied && asks && !recipients.includes(each) && !this.#denies(each, message);
     });
-    this.#sendStored(others.filter((each) => !hasOptedOut(each)));
+    const receivers = [...recipients, ...others];
+    this.#sendStored(receivers.filter((each) => !hasOptedOut(each)));
+    for (const client of recipients) this.reads.push([client, summaryOf(message)]);
     for (const client of others) this.reads.push([client, `${message.id} copied`]);
-    return others;
+    return receivers;
   }
 
   #sendStored(readers: readonly Client[]): void {
