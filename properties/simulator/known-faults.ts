@@ -13,6 +13,7 @@ export const knownFaults = {
     + 'session that has a copy.',
   'stale-presence':
     'After a restart or a failed link, a client believes what is no longer true of a contact on another server.',
+  'stale-group': 'A saved session still believes in the members of a shared group that has gone during the stop.',
   'stale-room': 'After a restart or a failed link, a client and a room on another server disagree about who is in it.',
 } as const;
 

@@ -99,6 +99,17 @@ describe('each excuse and each known fault', () => {
     'stale-presence': historyOf([login(JULIET), login(NURSE), { ...crash, then: 130 }], available, {
       contacts: 'both',
     }),
+    'stale-group': historyOf(
+      [
+        login(JULIET),
+        login(ROMEO),
+        { do: 'groups', server: 0, is: true, then },
+        { ...crash, signal: 'SIGTERM' },
+        { ...login(ROMEO), then: 700 },
+      ],
+      resumable,
+      { config: { 'resumption.acrossRestarts': true } },
+    ),
     'stale-room': historyOf([join(NURSE, 1), join(JULIET, 1), { ...crash, then: 130 }]),
   };
 

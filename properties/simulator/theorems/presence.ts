@@ -66,12 +66,15 @@ function excuseOfBelief(world: World, watcher: Session, jid: string, since: numb
   const parties = [watcher.jid, jid];
   const subject = world.sessions.findLast((session) => session.jid === jid);
   const isRemote = siteOf(jid) !== siteOf(watcher.jid);
+  // The groups of a history are in no configuration file, so they end with their process.
+  const hasLostGroups = world.conditions.hasGroups && !isRemote && !isSubscribed(world, watcher.account, bareOf(jid));
   const refusal =
     failures.find(['store'], parties, since) ?? world.refusalOf(watcher) ?? (subject && world.refusalOf(subject));
   return (
     citing('link-down', failures.find(['limits'], parties, since))
     ?? citing('stale-presence', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
     ?? citing('store-refused', refusal)
+    ?? citing('stale-group', hasLostGroups ? failures.find(['stop'], [watcher.jid], watcher.begunAt) : undefined)
   );
 }
 
@@ -85,7 +88,7 @@ export const beliefs: Theorem = {
   unless:
     'the client is inactive; the two rosters disagree; a privacy list is active between the two; the client blocks a '
     + 'user of another server while it is unavailable or has no subscription to them',
-  excuses: ['store-refused', 'link-down', 'stale-presence'],
+  excuses: ['store-refused', 'link-down', 'stale-presence', 'stale-group'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, ledger) => {
     const judgeOf = judgesOf();
