@@ -43,7 +43,7 @@ export class ModelRun {
     const world = new World(all, combined(this.#options, wrappers));
     this.#worlds.push(world);
     world.judges = [{ heard: (session, heard) => this.#hear(session, heard) }];
-    const { profiles: _profiles, seed: _seed, ...shown } = settings;
+    const shown = { ...settings, profiles: undefined, seed: undefined };
     this.say(JSON.stringify(shown).replaceAll('"', '').slice(1, -1) || 'one server with the defaults');
     await world.populate();
     await this.rest();
