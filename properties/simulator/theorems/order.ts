@@ -11,6 +11,7 @@ import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { partiesOf, readingsOf } from './messages.ts';
+import { resendingOf } from './repetitions.ts';
 
 /** The refusal of the store during which a reader got the last of the messages that have overtaken a stored one. A
  *  server that can't read its store goes on delivering. */
@@ -41,6 +42,13 @@ function excuseOfDelay(world: World, message: Message, reader: Session): Excuse 
   return citing('late', onItsWay ?? elsewhere ?? refusalAtOvertaking(world, message, reader));
 }
 
+/** A message that was returned after its second link had failed may still arrive over one of the two, behind those
+ *  that the third has brought. */
+function excuseOfReturned(world: World, message: Message): Excuse | undefined {
+  const bounce = world.reportedBounces.get(message.id);
+  return bounce && citing('repeated', resendingOf(world, partiesOf(message), message.sentAt, bounce.at));
+}
+
 export const order: Theorem = {
   number: 'T4',
   name: 'what one sends to another arrives in order',
@@ -49,7 +57,7 @@ export const order: Theorem = {
     + 'whatever links fail. One that is late says so (XEP-0203), and those that are late come in groups that keep '
     + 'their order.',
   unless: 'the reader has opted out, and reads stored messages when it opts in',
-  excuses: ['late'],
+  excuses: ['late', 'repeated'],
   spec: ['RFC 6120 §10.1', 'DESIGN D8'],
   judge: (world, ledger) => {
     const judge = new OrderJudge();
@@ -71,7 +79,10 @@ export const order: Theorem = {
         const isDelayed = heard.getChild('delay', NS.delay) !== undefined;
         const fault = judge.read(session.name, message.id);
         if (fault === undefined || !isDelayed || !session.hasOptedOutEver)
-          ledger.check(fault, () => (isDelayed ? excuseOfDelay(world, message, session) : undefined));
+          ledger.check(
+            fault,
+            () => excuseOfReturned(world, message) ?? (isDelayed ? excuseOfDelay(world, message, session) : undefined),
+          );
         const run = reversed.get(session) ?? [];
         const last = run.at(-1);
         const isEarlier = last?.from === message.from && (numbers.get(message) ?? 0) < (numbers.get(last) ?? 0);
