@@ -162,3 +162,21 @@ test('a carbon of an error tells the sender, too', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('what a link sends again may be new to another session, and late', async () => {
+  const fault = await faultOf(
+    { seed: 376382357, servers: 2, config: { 'limits.maxQueuedBytes': 65536 } },
+    {
+      [JULIET]: { management: 'resumption' },
+      [JULIET_DESK]: { transport: 'starttls' },
+      [NURSE]: { transport: 'websocket', login: 'scram', management: 'resumption', roster: true },
+    },
+    [
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 32, then: 'none' },
+      { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: true, count: 32, then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'moment' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -42,11 +42,14 @@ function excuseOfDelay(world: World, message: Message, reader: Session): Excuse 
   return citing('late', onItsWay ?? elsewhere ?? refusalAtOvertaking(world, message, reader));
 }
 
-/** A message that was returned after its second link had failed may still arrive over one of the two, behind those
- *  that the third has brought. */
-function excuseOfReturned(world: World, message: Message): Excuse | undefined {
-  const bounce = world.reportedBounces.get(message.id);
-  return bounce && citing('repeated', resendingOf(world, partiesOf(message), message.sentAt, bounce.at));
+/** Why a link may bring a message behind later ones. It is sent again, and another session of the reader's account was
+ *  there for the first copy; or it was returned after its second link had failed, and still arrives over one of them. */
+function excuseOfResending(world: World, message: Message, reader: Session): Excuse | undefined {
+  const { id, sentAt } = message;
+  const isRival = (other: Session): boolean =>
+    other !== reader && other.account === reader.account && (other.stream.releasedAt ?? Infinity) >= sentAt;
+  if (!world.reportedBounces.has(id) && !world.sessions.some(isRival)) return undefined;
+  return citing('repeated', resendingOf(world, partiesOf(message), sentAt, sentAt));
 }
 
 export const order: Theorem = {
@@ -81,7 +84,9 @@ export const order: Theorem = {
         if (fault === undefined || !isDelayed || !session.hasOptedOutEver)
           ledger.check(
             fault,
-            () => excuseOfReturned(world, message) ?? (isDelayed ? excuseOfDelay(world, message, session) : undefined),
+            () =>
+              excuseOfResending(world, message, session)
+              ?? (isDelayed ? excuseOfDelay(world, message, session) : undefined),
           );
         const run = reversed.get(session) ?? [];
         const last = run.at(-1);
