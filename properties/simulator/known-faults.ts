@@ -5,7 +5,8 @@
 /** By name: what goes wrong. */
 export const knownFaults = {
   'kept-by-a-sleeping-session':
-    'A message waits in the session of a client that does not read, and one that logs in meanwhile does not get it.',
+    'A message waits in the session of a client that does not read, and one that logs in meanwhile does not get it. '
+    + 'Later messages of its sender wait behind it, and wake no device.',
   'repeated-behind-a-sleeping-session':
     'A message that one client has confirmed comes again, after a crash or when a session that did not read it ends.',
   'not-set-aside-by-a-saved-session':

@@ -7,7 +7,8 @@ import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { LOSSES, lostIn } from '../excuses.ts';
+import { LOSSES, citing, lostIn } from '../excuses.ts';
+import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -63,6 +64,20 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
   return { device, message, until: loop.now + waitMs, isAbsent };
 }
 
+/** The socket of another session that doesn't read. What waits for it holds back all that its senders write later. */
+function fullSocketBeside({ sessions, failures }: World, device: Device, { sentAt }: Message): Failure | undefined {
+  const isThere = sessions.some((session) => {
+    const {
+      account,
+      counts,
+      stream: { wasDeaf, releasedAt = Infinity },
+    } = session;
+    const isOther = account === device.account && !device.sessions.includes(session);
+    return isOther && counts === undefined && wasDeaf && releasedAt >= sentAt;
+  });
+  return isThere ? failures.during(['connection'], [device.account], sentAt) : undefined;
+}
+
 export const woken: Theorem = {
   number: 'T16',
   name: 'a device is woken for what it has not acknowledged',
@@ -70,7 +85,7 @@ export const woken: Theorem = {
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it.',
   unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
-  excuses: [...new Set([...LOSSES, ...VISIT_LOSSES])],
+  excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'kept-by-a-sleeping-session'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
   judge: (world, ledger) => {
     const sent: Message[] = [];
@@ -97,7 +112,11 @@ export const woken: Theorem = {
       });
       ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
         const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
-        return lostIn(disturbanceOf(world, device, message)) ?? (visitor && excuseOfVisit(world, visitor, message.to));
+        return (
+          lostIn(disturbanceOf(world, device, message))
+          ?? (visitor && excuseOfVisit(world, visitor, message.to))
+          ?? citing('kept-by-a-sleeping-session', isAbsent ? undefined : fullSocketBeside(world, device, message))
+        );
       });
     };
     return {
