@@ -171,7 +171,9 @@ export const toldOnce: Theorem = {
   number: 'T6',
   name: 'nobody is told twice that a resource has gone',
   statement: 'Between two unavailable presences of a resource or an occupant, a client reads an available one.',
-  unless: 'it is directed presence, or answers a probe; one of the two blocks the other; the client has been invisible',
+  unless:
+    'it is directed presence, or answers a probe; one of the two blocks the other; the client has been invisible; '
+    + 'it enters more rooms than `accounts.directedLimit`, so that its server speaks for one that it is leaving',
   excuses: ['store-refused', 'repeated'],
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3'],
   judge: (world, ledger) => {
@@ -188,6 +190,7 @@ export const toldOnce: Theorem = {
         toldAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
         if (id === 'directed' || session.wasInvisible || world.blocks.mayPart(session.account, bareOf(from), since))
           return;
+        if (isOfRoom(from) && session.enteredAt.size > world.config.accounts.directedLimit) return;
         ledger.check(fault?.replace(session.jid, session.name), () => {
           const failure = world.failures.find(LOSSY, [from, session.jid], since);
           return failure?.kind === 'store' ? lostIn(failure) : citing('repeated', failure);
