@@ -129,6 +129,8 @@ class Run {
     const away = world.devices.filter(({ sessions }) => world.unresponsive.includes(sessions.at(-1) as Session));
     for (const [index, device] of away.entries()) if ((index + world.settings.seed) % 2 === 0) device.logIn(true);
     await this.#rest('acts');
+    // At the limit of resources a login waits for a timer, and would take the place of the last one.
+    if (away.some(({ isLoggingIn }) => isLoggingIn)) await this.#wait(world.config.drainTimeoutMs, 'acts');
     const absent = world.accounts.filter((account) => !world.conditions.isResponsive(account, world.loop.now));
     await this.#wait(Math.max(0, ...absent.map((account) => world.longestAbsenceMs(account) + 30_000)), 'healed');
   }

@@ -60,6 +60,10 @@ export class Device {
     return this.#waiting === undefined && last?.stream.state === 'open' ? last : undefined;
   }
 
+  get isLoggingIn(): boolean {
+    return this.#waiting !== undefined;
+  }
+
   /** Its last full JID; with Bind 2 the server chooses the resourcepart. */
   get jid(): string {
     return this.sessions.at(-1)?.jid ?? `${this.account}/${this.name}`;
