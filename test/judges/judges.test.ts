@@ -145,3 +145,9 @@ describe('ledger', () => {
     expect(ledger.read('r', '1')).toBeUndefined();
   });
 });
+
+test('OrderJudge: an id that is used a third time still names no message', () => {
+  const judge = new OrderJudge();
+  for (const id of ['a', 'a', 'a', 'b']) judge.sent('channel', id);
+  expect([judge.read('reader', 'b'), judge.read('reader', 'a')]).toEqual([undefined, undefined]);
+});
