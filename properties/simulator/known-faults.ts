@@ -12,6 +12,8 @@ export const knownFaults = {
   'not-set-aside-by-a-saved-session':
     'A message that only a client without presence has received is not set aside, if a stop saves a '
     + 'session that has a copy.',
+  'repeated-private-message':
+    'A room sends a private message to each session under a nickname. The copy for one that has gone goes to another.',
   'stale-presence':
     'After a restart or a failed link, a client believes what is no longer true of a contact on another server.',
   'stale-group': 'A saved session still believes in the members of a shared group that has gone during the stop.',

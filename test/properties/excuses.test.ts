@@ -96,6 +96,16 @@ describe('each excuse and each known fault', () => {
       { management: 'resumption' },
       { config: { 'resumption.acrossRestarts': true } },
     ),
+    'repeated-private-message': historyOf(
+      [
+        join(NURSE, 1),
+        ...[JULIET, DESK].map((by): Act => ({ do: 'join', by, room: 1, nick: 'shared', then })),
+        { ...close(JULIET), then: 'none' },
+        { do: 'moderate', by: NURSE, room: 1, to: 0, what: 'private', then },
+      ],
+      {},
+      { storeLatencyMs: 0 },
+    ),
     'stale-presence': historyOf([login(JULIET), login(NURSE), { ...crash, then: 130 }], available, {
       contacts: 'both',
     }),

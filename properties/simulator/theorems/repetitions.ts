@@ -85,12 +85,21 @@ function isRepetition(world: World, { target }: Message, first: Reading, again: 
   return target === 'account' && isConfirmed && again.session.begunAt >= restedAt;
 }
 
+/** The end of the session that a copy was addressed to, where another has read it. */
+function formerAddresseeOf({ sessions }: World, { message, session, at }: Reading): Failure | undefined {
+  const former = sessions.findLast(({ jid, begunAt }) => jid === message.attrs.to && begunAt < at);
+  if (former === undefined || former === session) return undefined;
+  return { kind: 'connection', at: former.name, from: former.stream.closedAt ?? at, until: at };
+}
+
 function excuseOfRepetition(world: World, message: Message, first: Reading, again: Reading): Excuse | undefined {
   const { failures } = world;
   const { to, sentAt, target } = message;
   const resent =
     resendingOf(world, partiesOf(message), sentAt, first.at)
     ?? resendingOf(world, [to, again.session.jid], sentAt, first.at);
+  if (resent === undefined && target === 'occupant')
+    return citing('repeated-private-message', formerAddresseeOf(world, first) ?? formerAddresseeOf(world, again));
   if (resent !== undefined || target !== 'account') return citing('repeated', resent);
   const until = failures.settledAfter([to], first.at);
   const forgotten =
@@ -137,7 +146,7 @@ export const once: Theorem = {
     'No session reads a message or its error twice, also across a resumption. A message that an available client has '
     + 'confirmed does not come to a later session. A message that is bounced is not read. A stop waits for the '
     + 'confirmation of a client that could resume its session.',
-  excuses: ['repeated', 'repeated-behind-a-sleeping-session'],
+  excuses: ['repeated', 'repeated-behind-a-sleeping-session', 'repeated-private-message'],
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, ledger) => ({
     rested(phase) {
