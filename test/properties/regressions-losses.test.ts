@@ -294,3 +294,17 @@ test('a chat state that an ending session writes is not called acknowledged (DES
   );
   expect(fault).toBeUndefined();
 });
+
+test('a conflict waits for what the runtime has read of a paused stream (RFC 6120 §4.4)', async () => {
+  const fault = await faultOf(
+    { seed: 1514317149, config: { 'archive.accounts': false, 'accounts.backlogLimit': 1 }, storeLatencyMs: 40 },
+    {},
+    [
+      { do: 'unavailable', by: JULIET, then: 'none' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: true, count: 20, then: 'moment' },
+      { do: 'burst', by: JULIET, to: JULIET, isFull: true, count: 20, then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

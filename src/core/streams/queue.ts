@@ -51,8 +51,10 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
   stream.isStoring = false;
   stream.isShowing = false;
   settle(kernel, stream);
+  // The runtime may have read more of a stream that was paused, and brings that only after this step.
+  const { isPaused } = stream;
   inputs.drain(kernel, stream);
-  if (stream.successors === undefined || stream.isBusy || stream.queue.length > 0) return;
+  if (stream.successors === undefined || isPaused || stream.isBusy || stream.queue.length > 0) return;
   for (const goOn of stream.successors) goOn();
 }
 
