@@ -182,9 +182,12 @@ class Run {
     const { world } = this;
     const { conditions, loop } = world;
     // A session that the server ends goes on for its client while it drains, and a room may keep it that long.
+    // One that has forgotten the visit in a restart does so however long ago that was.
+    const hasFailed = (since: number): boolean =>
+      world.failures.find(['link', 'reset', 'limits', ...RESTARTS], world.accounts, since) !== undefined;
     const mayDrain = (): boolean =>
-      (!conditions.isWithinLimits || conditions.incidents.some(({ until }) => until === Infinity))
-      && world.failures.find(['link', 'reset', 'limits', ...RESTARTS], world.accounts, loop.now) !== undefined;
+      (!conditions.isWithinLimits && hasFailed(loop.now))
+      || (conditions.incidents.some(({ until }) => until === Infinity) && hasFailed(0));
     await this.#settle();
     if (mayDrain()) {
       await loop.pass(world.config.drainTimeoutMs);

@@ -180,3 +180,17 @@ test('what a link sends again may be new to another session, and late', async ()
   );
   expect(fault).toBeUndefined();
 });
+
+test('a session that a new password ends may drain for a room that has forgotten it', async () => {
+  const fault = await faultOf(
+    { seed: 2051375226, servers: 2 },
+    { [JULIET]: { management: 'resumption', presence: -1 } },
+    [
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'restart', server: 1, signal: 'SIGKILL', step: 0, isAtStore: false, then: 'rest' },
+      { do: 'doze', by: NURSE, room: 0, how: 'reset', then: 700 },
+      { do: 'password', by: JULIET, who: 'operator', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
