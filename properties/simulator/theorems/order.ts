@@ -43,7 +43,7 @@ function excuseOfDelay(world: World, message: Message, reader: Session): Excuse 
 }
 
 /** Why a link may bring a message behind later ones. It is sent again, and another session of the reader's account was
- *  there for the first copy; or it was returned after its second link had failed, and still arrives over one of them. */
+ *  there for the first copy; or it was returned after its second link had failed, and arrives all the same. */
 function excuseOfResending(world: World, message: Message, reader: Session): Excuse | undefined {
   const { id, sentAt } = message;
   const isRival = (other: Session): boolean =>

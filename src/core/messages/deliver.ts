@@ -269,7 +269,8 @@ export function hasBeenStored(kernel: Kernel, message: Element, to: Jid): undefi
   // Observers learn the fate before its follow-ups.
   settle(kernel, message, to, { fate: 'stored', reason: { code: 'offline', optedOut } });
   if (kernel.push === undefined) followUp(kernel, message, to.bare, { code: 'push-skipped', why: 'off' });
-  const notice = kernel.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copies.map(({ route }) => route) });
+  const copied = copies.map(({ route }) => route);
+  const notice = kernel.push?.reached(to.bare, message, { routes: [], isForAll: true, copies: copied });
   for (const { route, xml } of copies) {
     put(kernel, route, xml, tracked(route, notice, undefined));
     noteCopied(kernel, route, message);

@@ -104,9 +104,12 @@ function sinceOf({ at: now, config: { domain } }: Kernel, message: Element, at =
 }
 
 /** What sets aside a message that goes out on these routes, once it is received; undefined when it need not be: it would not be stored without
- *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes of this.
+ *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes
+ *  of this.
  *  @param at when the message has arrived */
-export function copyFor(kernel: Kernel, account: Account, message: Element, routes: readonly Resource[], at = kernel.at): SetAside | undefined {
+export function copyFor(
+  kernel: Kernel, account: Account, message: Element, routes: readonly Resource[], at = kernel.at,
+): SetAside | undefined {
   if (!account.canSetAside || routes.every(({ isAvailable }) => isAvailable)) return undefined;
   if (whetherToBare(messageTypeOf(message), []).reach !== 'store' || passesBy(message) !== undefined) return undefined;
   if (account.privacy !== undefined && !admits(kernel, account, message)) return undefined;

@@ -50,7 +50,8 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
   const resource = resourceOf(kernel, to.full);
   if (event.type === 'room.entered') {
     // What the room says late, of a nick that the client has left it under since, makes nobody believe anew.
-    if (resource !== undefined && isPresentVisit(farewell)) moveWithin(kernel, resource, `${from.bare}/${farewell.nick}`, from);
+    if (resource !== undefined && isPresentVisit(farewell))
+      moveWithin(kernel, resource, `${from.bare}/${farewell.nick}`, from);
     resource?.parted?.delete(`${from.bare}/${from.resource}`); // it was put out, and came in anew meanwhile
     farewell.nick = from.resource;
   } else if (event.type === 'room.refused' && farewell.state.value === 'present' && from.resource !== farewell.nick && resource !== undefined) {

@@ -155,7 +155,8 @@ describe('peer: who it is (XEP-0178, XEP-0220)', () => {
 
   test('who claims a domain is not believed about its own key (XEP-0220 §2.1.2)', async () => {
     const link = await opened();
-    const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"')).say('<db:result from="mantua.test" to="verona.test">bogus</db:result>');
+    const rogue = new Rogue(secure).say(header('from="mantua.test" to="verona.test"'));
+    rogue.say('<db:result from="mantua.test" to="verona.test">bogus</db:result>');
     await world.settle();
     const { id } = parse(link.heard.find((text) => text.startsWith('<db:verify')) ?? '<none/>').attrs;
     expect(rogue.all).toContain(`id="${id}"`);

@@ -91,7 +91,8 @@ describe('an extension that is asked about stanzas', () => {
   });
 
   test.each(['message', 'presence'])('refuses a %s without `to`, and its sender is told', async (name) => {
-    const { romeo } = await begin(asking(({ stanza }) => stanza.attrs.id === 'a' ? new StanzaError('not-allowed') : undefined));
+    const { romeo } = await begin(asking(({ stanza }) =>
+      stanza.attrs.id === 'a' ? new StanzaError('not-allowed') : undefined));
     romeo.send(`<${name} id="a"/>`);
     expect(await romeo.next()).toMatchObject({ name, attrs: { id: 'a', type: 'error', from: 'romeo@localhost' } });
   });
