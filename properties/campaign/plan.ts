@@ -1,4 +1,4 @@
-/** What `npm run properties` plays. The numbers are chosen so that it takes under two minutes on two cores. @module */
+/** What `npm run properties` plays. The numbers are chosen so that it takes about two minutes on two cores. @module */
 import { models } from '../models/all.ts';
 import type { Model } from '../models/model.ts';
 import { exactPresence } from '../presence-model.property.ts';
