@@ -64,7 +64,8 @@ function chosenJobs(): Exclude<Job, ReportJob>[] {
   ];
 }
 
-const jobs = chosenJobs().map((job) => (job.kind === 'model' ? { ...job, isFull: values.full } : job));
+const reporting = { isUnreduced: values.unreduced === true, isFull: values.full };
+const jobs = chosenJobs().map((job) => (job.kind === 'model' ? { ...job, ...reporting } : job));
 const pool = new Pool({ countsFunctions: isWhole }, values.jobs);
 const campaign = new Campaign(pool);
 const { counts } = campaign;
@@ -114,7 +115,7 @@ await campaign.play(
     for (const job of jobs) if (campaign.failed === 0) yield job;
   })(),
 );
-await campaign.report({ traces, isUnreduced: values.unreduced, isFull: values.full }, console.log, 1);
+await campaign.report({ traces, ...reporting }, console.log, 1);
 const gaps = campaign.failed === 0 ? await printRun() : [];
 await pool.close();
 // What one seed misses is bad luck, and no fault of the server.

@@ -141,7 +141,10 @@ async function playModel(job: ModelJob, counts: Counts): Promise<Finding[]> {
     try {
       const found = await checkModel(model, seed, options);
       if (found === undefined) continue;
-      const text = job.isUnreduced === true ? found.fault : await reportOfModel(model, seed, found, job.isFull);
+      const text =
+        job.isUnreduced === true
+          ? `FAILED  ${model.number} ${model.name}, in history ${seed}\n\n  ${found.fault}`
+          : await reportOfModel(model, seed, found, job.isFull);
       return [{ name: `${seed}`, cause: `${model.number}: ${model.name}`, text }];
     } catch (error) {
       return [thrownBy(`the model "${model.name}"`, seed, error as Error)];
