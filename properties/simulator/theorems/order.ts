@@ -25,16 +25,20 @@ function refusalAtOvertaking(world: World, message: Message, reader: Session): F
   return undefined;
 }
 
+/** Whether a session has read a message, or has left since it was sent. */
+function mayHaveHad(world: World, session: Session, message: Message): boolean {
+  const hasLeft = !world.connected.includes(session) && (session.stream.releasedAt ?? Infinity) >= message.sentAt;
+  return hasLeft || readingsOf(world, message).some((reading) => reading.session === session);
+}
+
 /** Why a message that says since when it has waited comes after a later one: another session has had it or has left it,
  *  a server has had to recover it, or the store could not be read. */
 function excuseOfDelay(world: World, message: Message, reader: Session): Excuse | undefined {
   const { failures, loop } = world;
   const { sentAt } = message;
-  const readers = readingsOf(world, message).map(({ session }) => session);
-  const other = world.sessions.find((each) => {
-    const hasLeft = !world.connected.includes(each) && (each.stream.releasedAt ?? loop.now) >= sentAt;
-    return each !== reader && each.account === reader.account && (hasLeft || readers.includes(each));
-  });
+  const other = world.sessions.find(
+    (each) => each !== reader && each.account === reader.account && mayHaveHad(world, each, message),
+  );
   const elsewhere =
     other
     && ({ kind: 'connection', at: other.name, from: sentAt, until: other.stream.releasedAt ?? loop.now } as const);
@@ -42,12 +46,15 @@ function excuseOfDelay(world: World, message: Message, reader: Session): Excuse 
   return citing('late', onItsWay ?? elsewhere ?? refusalAtOvertaking(world, message, reader));
 }
 
-/** Why a link may bring a message behind later ones. It is sent again, and another session of the reader's account was
- *  there for the first copy; or it was returned after its second link had failed, and arrives all the same. */
+/** Why a link may bring a message behind later ones. It is sent again, and another session of the reader's account has
+ *  read the first copy or may have left it unread; or it was returned after its second link had failed, and arrives all
+ *  the same. */
 function excuseOfResending(world: World, message: Message, reader: Session): Excuse | undefined {
   const { id, sentAt } = message;
+  const isBehind = ({ streams }: Session): boolean =>
+    streams.some(({ wasDeaf, wasSlow, releasedAt = Infinity }) => (wasDeaf || wasSlow) && releasedAt >= sentAt);
   const isRival = (other: Session): boolean =>
-    other !== reader && other.account === reader.account && (other.stream.releasedAt ?? Infinity) >= sentAt;
+    other !== reader && other.account === reader.account && (isBehind(other) || mayHaveHad(world, other, message));
   if (!world.reportedBounces.has(id) && !world.sessions.some(isRival)) return undefined;
   return citing('repeated', resendingOf(world, partiesOf(message), sentAt, sentAt));
 }

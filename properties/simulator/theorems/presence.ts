@@ -60,8 +60,14 @@ function isBlockedSilently(
 }
 
 /** The failure that has kept a watcher from the truth about a resource.
- *  @param since when the truth was last known to it, or was last sent to it */
-function excuseOfBelief(world: World, watcher: Session, jid: string, since: number): Excuse | undefined {
+ *  @param since when the truth was last known to it, or was last sent to it
+ *  @param shownAfter the rest before the resource's last available presence that it has read */
+function excuseOfBelief(
+  world: World,
+  watcher: Session,
+  jid: string,
+  { since, shownAfter }: { readonly since: number; readonly shownAfter: number | undefined },
+): Excuse | undefined {
   const { failures } = world;
   const parties = [watcher.jid, jid];
   const subject = world.sessions.findLast((session) => session.jid === jid);
@@ -74,7 +80,7 @@ function excuseOfBelief(world: World, watcher: Session, jid: string, since: numb
     citing('link-down', failures.find(['limits'], parties, since))
     ?? citing('stale-presence', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
     ?? citing('store-refused', refusal)
-    ?? citing('stale-group', hasLostGroups ? failures.find(['stop'], [watcher.jid], watcher.begunAt) : undefined)
+    ?? citing('stale-group', hasLostGroups ? failures.find(['stop'], [watcher.jid], shownAfter ?? Infinity) : undefined)
   );
 }
 
@@ -116,7 +122,11 @@ export const beliefs: Theorem = {
           key: `${watcher.name} ${jid}`,
           parties: [watcher.jid, jid],
           fault: fault && `${watcher.name} ${fault}`,
-          excuse: (metAt) => excuseOfBelief(world, watcher, jid, Math.max(metAt, toldAt, watcher.begunAt)),
+          excuse: (metAt) =>
+            excuseOfBelief(world, watcher, jid, {
+              since: Math.max(metAt, toldAt, watcher.begunAt),
+              shownAfter: shownAfter.get(`${watcher.name} ${jid}`),
+            }),
         });
       for (const subject of connected.filter((each) => each !== watcher)) {
         const { jid, account, name, status, presenceAt } = subject;

@@ -114,10 +114,15 @@ export const continuity: Theorem = {
 };
 
 /** Whether the server has had a reason to end the stream of a session since a time: a conflict, a limit, or a cause. */
-const mayBeEnding = (world: World, jid: string, since: number): boolean =>
-  hasCause(world, jid, since)
-  || world.conditions.mayReachLimit('anything', bareOf(jid))
-  || world.logins.some(({ account, begunAt }) => account === bareOf(jid) && begunAt >= since);
+function mayBeEnding(world: World, session: Session, since: number): boolean {
+  const { jid, account } = session;
+  const name = world.devices.find(({ sessions }) => sessions.includes(session))?.name;
+  return (
+    hasCause(world, jid, since)
+    || world.conditions.mayReachLimit('anything', account)
+    || world.logins.some((login) => login.account === account && login.device === name && login.begunAt >= since)
+  );
+}
 
 export const liveness: Theorem = {
   number: 'T8',
@@ -133,12 +138,13 @@ export const liveness: Theorem = {
     return {
       rested() {
         const { silenceMs = 0, answerMs = 0 } = world.config.limits;
-        for (const { jid, streams } of world.sessions) {
+        for (const session of world.sessions) {
+          const { jid, streams } = session;
           for (const stream of streams.filter(({ line }) => line.state === 'silent')) {
             const { unansweredSince = Infinity, silentSince } = stream.line;
             const isUnread = stream.line.acceptor.output.unreadSince !== undefined;
             const silentMs = isUnread ? world.loop.now - Math.max(unansweredSince, silentSince) : 0;
-            const lingerMs = mayBeEnding(world, jid, silentSince) ? lingerOf(world.config.limits) : 0;
+            const lingerMs = mayBeEnding(world, session, silentSince) ? lingerOf(world.config.limits) : 0;
             if (judged.has(stream) || silentMs < silenceMs + answerMs + bounds.livenessSlackMs.value + lingerMs)
               continue;
             judged.add(stream);
