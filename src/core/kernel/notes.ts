@@ -4,6 +4,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { HomeConfig, Note, NoteOperations, NoteRequest } from '../shards.ts';
 import type { StoreRequest } from '../store/store.ts';
+import { STORE_RETRY_MS } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import type { Home } from './home.ts';
 import type { TaskRunner } from './task-runner.ts';
@@ -41,8 +42,6 @@ interface Timers {
 }
 
 const TIMER = 'notes';
-/** Milliseconds before the store is asked again to remove a note. */
-const RETRY_AFTER = 10_000;
 /** How many refused removals are remembered; a disk can stay full for long. */
 const MOST_REFUSED = 100_000;
 
@@ -153,7 +152,8 @@ export class Notes {
   #remove({ owner, key }: NoteName, removed = ignore): void {
     this.#ask({ op: 'note.remove', shard: this.config.shard, owner, key }, removed, () => {
       if (this.#refused.length < MOST_REFUSED) this.#refused.push({ owner, key });
-      if (!this.#runner.hasTimer(TIMER)) this.#runner.startTimer(TIMER, '', () => this.#removeRefused(), RETRY_AFTER);
+      if (!this.#runner.hasTimer(TIMER))
+        this.#runner.startTimer(TIMER, '', () => this.#removeRefused(), STORE_RETRY_MS);
     });
   }
 

@@ -20,6 +20,7 @@ import { awaitReturn } from '../../sessions/end.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { messageTypeOf } from '../../stanzas/stanza.ts';
+import { STORE_RETRY_MS } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { Publisher } from './publisher.ts';
@@ -27,9 +28,6 @@ import { PushServices } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
 import { deviceOf, PushSession } from './push-session.ts';
 import { isWorthwhile, noticeOf } from './push-summary.ts';
-
-/** Milliseconds before a store that has failed is asked again to forget registrations. */
-const RETRY_MS = 10_000;
 
 export class Notifier implements Push {
   readonly services = new PushServices();
@@ -161,7 +159,7 @@ export class Notifier implements Push {
     };
     const retry = (): void => {
       kernel.cancelTimer(`revoke ${account}`);
-      kernel.startTimer(`revoke ${account}`, '', () => this.#revoke(account), RETRY_MS);
+      kernel.startTimer(`revoke ${account}`, '', () => this.#revoke(account), STORE_RETRY_MS);
     };
     kernel.run(
       this.change(account, (services) => (services.every(isKept) ? services : services.filter(isKept))),
