@@ -12,7 +12,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { deliver, route } from '../kernel/destination.ts';
 import { reportingAccepted } from '../kernel/accepted.ts';
 import { unpromised } from '../kernel/promised.ts';
-import { StanzaError, bounceOf } from '../stanzas/error.ts';
+import { StanzaError, bounceOf, dropAuthorClaim } from '../stanzas/error.ts';
 import { isTask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 
@@ -30,6 +30,7 @@ export function addressesOf(kernel: Kernel, stanza: Element): { readonly from: J
 /** Takes a stanza in that a peer has sent who is no client.
  *  @param stanza stamped with `from`, which the peer may use */
 export function admit(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Task | undefined {
+  dropAuthorClaim(stanza, kernel.config.domain);
   return intercept(kernel, { stanza, from, to, resource: undefined }, (passed) => route(kernel, passed, to));
 }
 

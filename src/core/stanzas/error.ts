@@ -103,6 +103,13 @@ export function bounceOf(stanza: Element, error: StanzaError): Element | undefin
   return bounce;
 }
 
+/** Removes the `by` with which a peer's error message names this server as its author (RFC 6120 §8.3.2). The server
+ *  knows its own errors by that attribute, and keeps them for users who are away (messages/returned.ts). */
+export function dropAuthorClaim(stanza: Element, domain: string): void {
+  if (stanza.name !== 'message' || stanza.attrs.type !== 'error') return;
+  for (const { attrs } of stanza.getChildren('error')) if (attrs['by'] === domain) delete attrs['by'];
+}
+
 /** The condition of an `<error/>`; `undefined-condition` where it names none of RFC 6120 §8.3.3. */
 export function conditionOf(error: Element | undefined): StanzaErrorCondition {
   const children = error?.getChildElements() ?? [];

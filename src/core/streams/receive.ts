@@ -32,7 +32,7 @@ import { answerProbe } from '../presence/probe.ts';
 import { denyingItemOf, refusalOf } from '../privacy/filter.ts';
 import type { Queued, Resource, Stream } from '../state/resources.ts';
 import { canReach, isLocal, isOfDomain, route } from '../kernel/destination.ts';
-import { beyond, bounceOf, StanzaError } from '../stanzas/error.ts';
+import { beyond, bounceOf, dropAuthorClaim, StanzaError } from '../stanzas/error.ts';
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
@@ -124,6 +124,7 @@ function receiveStanza(kernel: Kernel, stream: Stream, resource: Resource, stanz
     return undefined;
   }
   stanza.attrs.from = resource.jid;
+  dropAuthorClaim(stanza, kernel.config.domain);
   markLanguage(stanza, stream.lang);
   const to = stanza.attrs.to === undefined ? undefined : parseJid(stanza.attrs.to);
   if (stanza.attrs.to !== undefined && to === undefined) {
