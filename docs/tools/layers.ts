@@ -62,7 +62,7 @@ export const baseOfCore = ['store', 'state', 'kernel'];
 export const sharedByCore = ['src/core/xml', 'src/core/stanzas', 'src/core/privacy/list.ts', 'src/core/archive/ids.ts', 'src/core/archive/fetched.ts', 'src/core/archive/private-messages.ts', 'src/core/pubsub/nodes.ts'];
 
 /** These put the parts together. */
-export const wholeOfCore = ['src/core/server.ts', 'src/core/index.ts'];
+export const wholeOfCore = ['src/core/server.ts', 'src/core/secrets.ts', 'src/core/index.ts'];
 
 /** The text of a source. */
 export const sourceOf = (file: string): string => readFileSync(join(root, file), 'utf8');

@@ -27,6 +27,7 @@ import { enqueue, whenIdle } from './streams/queue.ts';
 import { askPeer } from './streams/silence.ts';
 import { Stream } from './state/resources.ts';
 import { roomsService } from './rooms/service.ts';
+import { secretsOf } from './secrets.ts';
 import type { Service } from './kernel/service.ts';
 import { advanceRoute, advanceSession } from './sessions/end.ts';
 import { expel, lockOut } from './sessions/expel.ts';
@@ -116,7 +117,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
   // Only routing/intercept.ts calls `stanza`, and it takes promises.
   const fixed = withStandard(config, features as readonly Feature[]);
   const all = withCommands(config, fixed);
-  const kernel = new Kernel(config, all, (of) => ({
+  const kernel = new Kernel(config, all, secretsOf(config), (of) => ({
     observe: observing(of),
     stream: (stream, event) => advanceStream(of, stream, event),
     session: (resource, event) => advanceSession(of, resource, event),

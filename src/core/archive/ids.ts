@@ -21,18 +21,21 @@ function base36(number: number): string {
   return high === 0 ? low : high.toString(36) + low.padStart(5, '0');
 }
 
+/** The number that an id names, whoever has made the id; undefined if it has another form. */
+export function claimedNumberOf(id: string): number | undefined {
+  const text = /^([0-9a-z]{1,11})-[0-9a-z]+$/.exec(id)?.[1];
+  return text === undefined ? undefined : Number.parseInt(text, 36);
+}
+
 /** The identifiers of one archive.
  *  @example
  *  const ids = new ArchiveIds('known to nobody else', 'juliet@capulet.lit');
  *  ids.numberOf(ids.idOf(1_000)); // 1000 */
 export class ArchiveIds {
   readonly #key: Uint8Array;
-  readonly #isRedacted: boolean;
 
-  /** @param isRedacted the secret is not known, as in a replay: whatever proves a number is believed */
-  constructor(secret: string, owner: BareJid, isRedacted = false) {
+  constructor(secret: string, owner: BareJid) {
     this.#key = hmac(sha256, utf8ToBytes(secret), utf8ToBytes(`archive of ${owner}`));
-    this.#isRedacted = isRedacted;
   }
 
   idOf(number: number): string {
@@ -47,8 +50,8 @@ export class ArchiveIds {
 
   /** The number in an id; undefined for an id that this archive has not issued. */
   numberOf(id: string): number | undefined {
-    const [, text = '', given = ''] = /^([0-9a-z]{1,11})-([0-9a-z]+)$/.exec(id) ?? [];
-    return text !== '' && (this.#isRedacted || given === this.#macOf(text)) ? Number.parseInt(text, 36) : undefined;
+    const number = claimedNumberOf(id);
+    return number !== undefined && id === this.idOf(number) ? number : undefined;
   }
 
   #macOf(text: string): string {

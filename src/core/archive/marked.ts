@@ -11,15 +11,15 @@ import { stampOf } from '../stanzas/time.ts';
 import { flat } from '../xml/detached.ts';
 import { NS } from '../xml/namespaces.ts';
 import { attributeXml, serialize } from '../xml/writer.ts';
-import { ArchiveIds } from './ids.ts';
+import type { ArchiveIds } from './ids.ts';
 
 /** The identifiers of the archive of an account. */
-export function idsOf({ accounts, archiveIds, config: { secret, isRedacted } }: Kernel, owner: BareJid): ArchiveIds {
+export function idsOf({ accounts, archiveIds, secrets, config: { secret } }: Kernel, owner: BareJid): ArchiveIds {
   invariant(secret !== undefined, 'a core with archives has a secret');
   const account = accounts.get(owner);
   const known = account?.archiveIds ?? archiveIds.get(owner);
   if (known !== undefined) return known;
-  const ids = new ArchiveIds(secret, owner, isRedacted);
+  const ids = secrets.archiveIds(secret, owner);
   if (account === undefined) archiveIds.set(owner, ids);
   else account.archiveIds = ids;
   return ids;

@@ -16,7 +16,6 @@ import type { PeerStream } from '../kernel/wiring.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
-import { REDACTED } from '../watching/redaction.ts';
 import { reject, rejectUnprocessed, settle } from '../messages/fate.ts';
 import type { Service } from '../kernel/service.ts';
 import { streamErrorXml } from '../streams/error.ts';
@@ -45,7 +44,7 @@ export class ComponentService implements Service {
 
   /** Whether a handshake shows that the component knows the secret (XEP-0114 §3). */
   isShownBy(handshake: string, id: string): boolean {
-    return handshake === (this.#kernel.config.isRedacted === true ? REDACTED : handshakeOf(id, this.#secret));
+    return handshake === this.#kernel.secrets.handshake(this.#secret, id);
   }
 
   receive(stanza: Element, _from: Jid, to: Jid): void {
@@ -221,6 +220,6 @@ export class ComponentStream implements PeerStream {
 }
 
 /** The algorithm is the protocol's (XEP-0114 §3). */
-function handshakeOf(id: string, secret: string): string {
+export function handshakeOf(secret: string, id: string): string {
   return bytesToHex(sha1(utf8ToBytes(id + secret)));
 }

@@ -45,8 +45,7 @@ export function verdictXml(verify: Element, { keyOf, isHosted }: { keyOf(pair: P
   const { id = '' } = verify.attrs;
   const asked = pairOf(verify);
   if (!isHosted(asked.to)) return dialbackXml('verify', swapped(asked), id, 'item-not-found');
-  // A request for a sign of life names no stream. Its key is wrong also in a replayed trace, where all keys are alike.
-  const isOurs = !id.startsWith('alive-') && verify.getText().trim() === keyOf(swapped(asked), id);
+  const isOurs = verify.getText().trim() === keyOf(swapped(asked), id);
   return dialbackXml('verify', swapped(asked), id, isOurs ? 'valid' : 'invalid');
 }
 

@@ -7,12 +7,10 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
-import { REDACTED } from '../watching/redaction.ts';
 import { mayFederate } from '../kernel/destination.ts';
 import type { Task } from '../store/task.ts';
 import { Answers } from './answers.ts';
 import { ComponentService, ComponentStream } from './component.ts';
-import { dialbackKey } from './dialback.ts';
 import type { Pair } from './dialback.ts';
 import { Inbound } from './inbound/inbound.ts';
 import { Lanes } from './lanes.ts';
@@ -102,7 +100,7 @@ export class Federation {
     const link = new Link(this.#kernel, {
       lanes: this.#lanes,
       answers: this.#answers,
-      keyOf: (keyed, id) => this.#keyOf(secret, keyed, id),
+      keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       hasStopped: () => this.#hasStopped,
       nextStream: () => this.#nextStream(),
@@ -111,10 +109,6 @@ export class Federation {
     }, pair);
     this.#links.set(name, link);
     return link;
-  }
-
-  #keyOf(secret: string, pair: Pair, id: string): string {
-    return this.#kernel.config.isRedacted === true ? REDACTED : dialbackKey(secret, pair, id);
   }
 
   /** Links that another server's stream carries. */
@@ -137,7 +131,7 @@ export class Federation {
     return {
       lanes: this.#lanes,
       answers: this.#answers,
-      keyOf: (keyed, id) => this.#keyOf(secret, keyed, id),
+      keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       isHosted: (domain) => this.#isHosted(domain),
       verify: (verification) => {

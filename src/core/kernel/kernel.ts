@@ -26,6 +26,7 @@ import type { Farewell } from '../state/presence-records.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
+import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
 import type { PeerStream, Push, Wiring } from './wiring.ts';
 import { TaskRunner } from './task-runner.ts';
@@ -125,11 +126,13 @@ export class Kernel extends TaskRunner implements Host {
   #lastGeneration = 0;
   readonly #timers = new Map<string, () => void>();
 
+  readonly secrets: Secrets;
   readonly wiring: Wiring;
 
-  constructor(config: CoreConfig, features: readonly Feature[], wiring: (kernel: Kernel) => Wiring) {
+  constructor(config: CoreConfig, features: readonly Feature[], secrets: Secrets, wiring: (kernel: Kernel) => Wiring) {
     super();
     this.config = config;
+    this.secrets = secrets;
     this.home = config.home && new Home(this, config.home);
     const { home, recovery } = config;
     const shard = home ?? (recovery && { shards: 1, shard: FIRST_SHARD, epoch: recovery.epoch });

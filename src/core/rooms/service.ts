@@ -84,9 +84,9 @@ class Rooms implements Service, RoomsAtHome {
       dispatch: (received) => this.#dispatch(received),
       finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
     });
-    const { archive, isRedacted } = kernel.config;
+    const { secrets, config: { archive } } = kernel;
     this.#surroundings = {
-      limits, openAfterMs, secret, isRedacted, hasArchive: archive !== undefined && archive.rooms !== false,
+      limits, openAfterMs, secret, secrets, hasArchive: archive !== undefined && archive.rooms !== false,
       retentionMs: retentionOf(kernel.config), pageLength: pageLengthOf(kernel.config),
       transit: (machine, of, step, state, event) => kernel.transit(machine, of, step, state, event),
       serverDomain: kernel.config.domain,

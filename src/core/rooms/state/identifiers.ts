@@ -26,13 +26,13 @@ export const messageIdOf = (at: number, number: number): string => `${at.toStrin
 
 /** An identifier that comes once only, and that nobody can guess (XEP-0359 §3). It begins with the time, which is all
  *  that a trace keeps of it, so that a retraction still finds its message when the trace is replayed.
- *  @param key undefined in a replay, which doesn't know the secret
  *  @param number how many the room has given */
-export function stanzaIdOf(key: Uint8Array | undefined, at: number, number: number): string {
-  const time = (Math.floor(at) >>> 0).toString(16).padStart(8, '0');
-  const hash = key && bytesToHex(sha256(concatBytes(key, utf8ToBytes(`${at} ${number}`))));
-  return time + (hash?.slice(0, 24) ?? '0'.repeat(24));
+export function stanzaIdOf(key: Uint8Array, at: number, number: number): string {
+  return timeOfId(at) + bytesToHex(sha256(concatBytes(key, utf8ToBytes(`${at} ${number}`)))).slice(0, 24);
 }
+
+/** The first eight digits of such an identifier. */
+export const timeOfId = (at: number): string => (Math.floor(at) >>> 0).toString(16).padStart(8, '0');
 
 /** Whether an id has the form of those that {@link stanzaIdOf} gives. */
 export const isUnarchivedId = (id: string): boolean => /^[0-9a-f]{32}$/.test(id);

@@ -8,7 +8,8 @@ import { stepRoom } from '../../../../machines/room.ts';
 import type { Step, Stepper } from '../../../../machines/step.ts';
 import type { Affiliation, BareJid, FullJid, Role, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { FateReason } from '../../kernel/reason.ts';
-import { ArchiveIds } from '../../archive/ids.ts';
+import type { ArchiveIds } from '../../archive/ids.ts';
+import type { Secrets } from '../../kernel/secrets.ts';
 import type { RoomLimits } from '../../config.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { parseJid } from '../../stanzas/jid.ts';
@@ -89,7 +90,7 @@ export interface Surroundings {
   readonly openAfterMs: number;
   /** What the identifiers of occupants are made from. */
   readonly secret: string;
-  readonly isRedacted?: boolean | undefined;
+  readonly secrets: Secrets;
   /** Whether there are archives of rooms. */
   readonly hasArchive?: boolean;
   /** For how many milliseconds they keep a message. */
@@ -144,12 +145,12 @@ export class Room {
   identified = 0;
 
   constructor(jid: Jid, creator: BareJid, surroundings: Surroundings) {
-    const { limits, secret, isRedacted } = surroundings;
+    const { limits, secret, secrets } = surroundings;
     this.jid = jid;
     this.creator = creator;
     this.surroundings = surroundings;
     this.key = keyOf(secret, jid.bare);
-    this.archiveIds = new ArchiveIds(secret, jid.bare, isRedacted);
+    this.archiveIds = secrets.archiveIds(secret, jid.bare);
     this.configuration = defaultConfiguration(limits.occupants, limits.history);
     this.history = new History(limits.history, limits.historyCharacters);
     this.privates = new Recent(limits.pending);

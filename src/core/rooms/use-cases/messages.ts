@@ -8,7 +8,7 @@ import { childElements } from '../../stanzas/stanza.ts';
 import { refuse, rules } from '../state/answer.ts';
 import { isArchiving, isForArchive, isForHistory } from './archive.ts';
 import { saidOf } from '../state/history.ts';
-import { messageIdOf, occupantIdElement, stanzaIdElement, stanzaIdOf } from '../state/identifiers.ts';
+import { messageIdOf, occupantIdElement, stanzaIdElement } from '../state/identifiers.ts';
 import { noteChange } from '../state/lifecycle.ts';
 import { everybody, occupantAt, occupantJid, roleOf } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
@@ -50,7 +50,7 @@ export function broadcast(room: Room, message: Element, author: BareJid, at: num
 /** Gives a message its identifier, and keeps it for who comes later if there is something to read in it.
  *  @param archived its identifier in the archive, where it has one */
 export function identify(room: Room, message: Element, at: number, archived?: string): string {
-  const id = archived ?? stanzaIdOf(room.surroundings.isRedacted ? undefined : room.key, at, room.identified);
+  const id = archived ?? room.surroundings.secrets.stanzaId(room.key, at, room.identified);
   message.cnode(stanzaIdElement(room.jid.bare, id));
   // An archived room replays only what its archive takes, or a restart would change the history.
   const isReplayed = isForHistory(message) && (!isArchiving(room) || isForArchive(message));
