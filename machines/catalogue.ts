@@ -17,6 +17,7 @@ import { stepRoom } from './room.ts';
 import { stepRoster } from './roster.ts';
 import { stepRoute } from './route.ts';
 import { stepSession } from './session.ts';
+import { stepShutdown } from './shutdown.ts';
 import { stepStream } from './stream.ts';
 import { stepSubscription } from './subscription.ts';
 import { stepTransport } from './transport.ts';
@@ -214,6 +215,14 @@ export const catalogue: readonly CatalogueEntry[] = [
     name: 'home', about: 'The life of the core that serves one shard of a cluster.', spec: 'DESIGN D13', step: stepHome,
     alphabet: [
       { type: 'work.done' }, { type: 'drain.requested' }, { type: 'move.requested' }, { type: 'close.requested' },
+    ],
+  }),
+  entry({
+    name: 'shutdown', about: 'How a core ends its clients\' streams, and then its links.',
+    spec: 'RFC 6120 §4.9.3.20, XEP-0198 §5', step: stepShutdown,
+    alphabet: [
+      { type: 'stop.requested' }, { type: 'restart.requested' }, { type: 'move.requested' },
+      { type: 'close.requested' }, { type: 'clients.left' },
     ],
   }),
 ];

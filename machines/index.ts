@@ -53,6 +53,8 @@ export { routeMachine, stepRoute } from './route.ts';
 export type { RouteContext, RouteEvent } from './route.ts';
 export { sessionMachine, stepSession } from './session.ts';
 export type { SessionEvent } from './session.ts';
+export { shutdownMachine, stepShutdown } from './shutdown.ts';
+export type { ShutdownEvent } from './shutdown.ts';
 export { stepStream, streamMachine } from './stream.ts';
 export type { StreamContext, StreamEvent } from './stream.ts';
 export { stepSubscription, subscriptionMachine } from './subscription.ts';

@@ -42,7 +42,7 @@ import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
 import type { Task } from './store/task.ts';
 import { Federation } from './federation/federation.ts';
-import { detachClients } from './homes/leaving.ts';
+import { advanceShutdown, noteClientsLeft } from './homes/leaving.ts';
 import { finish, retryRecovery, start } from './homes/restart.ts';
 import { RequestQueue } from './homes/request-queue.ts';
 
@@ -130,6 +130,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),
+    closeLinks: (): void => federation.stop(),
   }));
   if (config.push === true) kernel.push = new Notifier(kernel);
   const federation = new Federation(kernel);
@@ -154,11 +155,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
         kernel.reading.forget(told.stream);
         loseSocket(kernel, told.stream);
       }
-      // Other servers have the last word to say to clients that leave (DESIGN D5).
-      if (kernel.isStopping && kernel.streams.size === 0) {
-        kernel.isStopping = false;
-        federation.stop();
-      }
+      noteClientsLeft(kernel);
     } catch (error) {
       contain(kernel, error);
     }
@@ -285,17 +282,9 @@ function dispatch(
       retryRecovery(kernel);
       kernel.notes?.retry();
       // A home moves when its node says so; here it stops for good.
-      if (kernel.home === undefined && kernel.notes?.handsOver === true) {
-        kernel.isStopping = true;
-        return detachClients(kernel, kernel.notes);
-      }
-      for (const service of kernel.services.values()) service.stop?.();
-      // After what a stream has sent before, like everything else that ends one (RFC 6120 §4.4).
-      kernel.isStopping = true;
-      for (const stream of [...kernel.streams.values()]) enqueue(kernel, stream, { type: 'stream.broken', stream: stream.id, condition: 'system-shutdown' });
-      // What waits for those who are away goes to the store, and not to clients that are leaving.
-      for (const resource of [...kernel.detached]) kernel.dismiss(resource, { condition: 'system-shutdown' });
-      return;
+      return advanceShutdown(kernel, {
+        type: kernel.home === undefined && kernel.notes?.handsOver === true ? 'restart.requested' : 'stop.requested',
+      });
     default: {
       invariant(input.type !== 'stream.header' || input.entropy.length >= 32, 'a header comes with at least 32 unpredictable characters'); // RFC 6120 §4.7.3
       const peer = kernel.peers.get(input.stream);

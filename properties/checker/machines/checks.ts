@@ -16,12 +16,14 @@ import { roomCheck } from './room.ts';
 import { rosterCheck } from './roster.ts';
 import { routeCheck } from './route.ts';
 import { sessionCheck } from './session.ts';
+import { shutdownCheck } from './shutdown.ts';
 import { streamCheck } from './stream.ts';
 import { transportCheck } from './transport.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck];
+export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck,
+  shutdownCheck];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];

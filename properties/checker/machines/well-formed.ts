@@ -35,7 +35,10 @@ export const alike: Readonly<Record<string, readonly { readonly states: readonly
 };
 
 /** Machines that neither end nor begin again, and why. */
-export const unending: Readonly<Record<string, string>> = { roster: 'a resource stays interested until its session ends, and its interest goes with it' };
+export const unending: Readonly<Record<string, string>> = {
+  roster: 'a resource stays interested until its session ends, and its interest goes with it',
+  shutdown: 'a core whose links are closed still answers a repeated request, until its driver or node drops it',
+};
 
 /** Counters that the machine does not bound itself, and who does. */
 export const boundedByTheWorld: Readonly<Record<string, string>> = {
@@ -158,7 +161,7 @@ const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   notification: [10, 100, 4],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3],
   delivery: [8, 72, 3], room: [4, 28, 1], occupant: [4, 108, 1],
-  home: [11, 44, 5],
+  home: [11, 44, 5], shutdown: [6, 30, 2],
 };
 
 /** The tables of the machines. A machine's own check is made for it alone, so that another one is not

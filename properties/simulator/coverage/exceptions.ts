@@ -31,7 +31,18 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
       'home: settling / work.done → packing',
       'home: packing / work.done → closed',
       'home: closing / work.done → closed',
+      'shutdown: serving / move.requested → moving.draining',
+      'shutdown: stopping / stop.requested',
+      'shutdown: stopped / stop.requested',
+      'shutdown: moving.draining / close.requested → moving.closing',
+      'shutdown: moving.closing / close.requested',
+      'shutdown: moving.closed / close.requested',
     ],
+  },
+  {
+    kind: 'elsewhere',
+    reason: 'needs a program that tells a core twice to stop',
+    names: ['shutdown: moving.closing / restart.requested', 'shutdown: moving.closed / restart.requested'],
   },
   {
     kind: 'impossible',

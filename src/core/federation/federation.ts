@@ -28,7 +28,6 @@ export class Federation {
   readonly #answers = new Answers();
   readonly #resumptions: Resumptions;
   #lastStream = 0;
-  #hasStopped = false;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
@@ -86,8 +85,6 @@ export class Federation {
 
   /** Says goodbye to other servers and to components: no client is left. */
   stop(): void {
-    this.#hasStopped = true;
-    if (this.#kernel.notes !== undefined) this.#kernel.notes.hasLeftLinks = true;
     this.#resumptions.stop();
     for (const stream of [...this.#streams.values()]) stream.stop();
     for (const link of [...this.#links.values()]) link.stop();
@@ -102,7 +99,6 @@ export class Federation {
       answers: this.#answers,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
-      hasStopped: () => this.#hasStopped,
       nextStream: () => this.#nextStream(),
       isHosted: (domain) => this.#isHosted(domain),
       rested: (rested) => void this.#links.delete(rested.name),

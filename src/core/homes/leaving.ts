@@ -1,15 +1,45 @@
-/** A core that hands over to the next ends its streams, and keeps the sessions that can be resumed. Spec: XEP-0198 §5,
- *  RFC 6120 §4.9.3.20. Not here: the order of these steps (machines/home.ts, restart.ts), what it hands over
+/** Carries out the effects of the shutdown machine: a core that stops or moves ends its streams. Spec: XEP-0198 §5,
+ *  RFC 6120 §4.9.3.20. Not here: the order of these steps (machines/shutdown.ts), what a core hands over
  *  (handoff-state.ts). @module */
+import { stepShutdown } from '../../../machines/shutdown.ts';
+import type { ShutdownEvent } from '../../../machines/shutdown.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import type { Notes } from '../kernel/notes.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { enqueue } from '../streams/queue.ts';
 
+const clientsLeft = { type: 'clients.left' } as const;
+
+/** Advances the core's shutdown machine by one event. */
+export function advanceShutdown(kernel: Kernel, event: ShutdownEvent): void {
+  const { state, effects } = kernel.transit('shutdown', kernel.config.domain, stepShutdown, kernel.shutdown, event);
+  kernel.shutdown = state;
+  for (const { type } of effects) {
+    if (type === 'shutDownStreams') shutDownStreams(kernel);
+    else if (type === 'detachClients') detachClients(kernel);
+    else if (type === 'disconnectClients') disconnectClients(kernel);
+    else if (type === 'closeLinks') kernel.wiring.closeLinks();
+  }
+}
+
+/** Tells the machine, at the end of a step, that no client is left. Observers would see this in each step of an idle
+ *  server, so it is told only where it waits for that. */
+export function noteClientsLeft(kernel: Kernel): void {
+  if (kernel.streams.size === 0 && !stepShutdown(kernel.shutdown, clientsLeft).ignored)
+    advanceShutdown(kernel, clientsLeft);
+}
+
+function shutDownStreams(kernel: Kernel): void {
+  for (const service of kernel.services.values()) service.stop?.();
+  // After what a stream has sent before, like everything else that ends one (RFC 6120 §4.4).
+  for (const stream of [...kernel.streams.values()])
+    enqueue(kernel, stream, { type: 'stream.broken', stream: stream.id, condition: 'system-shutdown' });
+  // What waits for those who are away goes to the store, and not to clients that are leaving.
+  for (const resource of [...kernel.detached]) kernel.dismiss(resource, { condition: 'system-shutdown' });
+}
+
 /** Ends the clients' streams. A client that has a resumable session, or may be about to resume one, gets no stream
  *  error: at an error it would forget the session. */
-export function detachClients(kernel: Kernel, notes: Notes): void {
-  notes.isMoving = true;
+function detachClients(kernel: Kernel): void {
   for (const service of kernel.services.values()) if (service !== roomsOf(kernel)) service.stop?.();
   for (const stream of [...kernel.streams.values()]) {
     const { id, resource, queue } = stream;
@@ -24,11 +54,9 @@ export function detachClients(kernel: Kernel, notes: Notes): void {
   }
 }
 
-/** Stops waiting for the clients' closing tags. Other servers and components are told at the end of the step. */
-export function closePeers(kernel: Kernel): void {
+function disconnectClients(kernel: Kernel): void {
   for (const stream of [...kernel.streams.values()])
     if (stream.state.value === 'closing') kernel.wiring.stream(stream, { type: 'stream.ended' });
-  kernel.isStopping = true;
 }
 
 /** Stops waiting for the goodbyes of rooms (DESIGN D5). */

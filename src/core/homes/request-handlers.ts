@@ -16,7 +16,7 @@ import { forgetNeighbour, forgetRemovedNeighbour, removeAccount } from '../sessi
 import { parseJid } from '../stanzas/jid.ts';
 import type { Task } from '../store/task.ts';
 import { unpack } from '../xml/packed.ts';
-import { expireDrains, detachClients, closePeers } from './leaving.ts';
+import { advanceShutdown, expireDrains } from './leaving.ts';
 import { writeHandoffState } from './handoff-state.ts';
 import { admitStream, evict } from './stream-transfer.ts';
 import { recover } from './recovery.ts';
@@ -129,8 +129,8 @@ export const handlers: {
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, notes) => recover(kernel, notes),
   'home.close': (kernel, _, notes) => noteReceived(kernel, notes),
-  'home.part': (kernel, _, notes) => detachClients(kernel, notes),
-  'home.settle': closePeers,
+  'home.part': (kernel) => advanceShutdown(kernel, { type: 'move.requested' }),
+  'home.settle': (kernel) => advanceShutdown(kernel, { type: 'close.requested' }),
   'home.hurry': expireDrains,
   'home.pack': (kernel, _, notes) => writeHandoffState(kernel, notes),
   'stream.admit': (kernel, { stream, newcomer }) => admitStream(kernel, stream, newcomer),

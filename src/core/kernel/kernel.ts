@@ -4,6 +4,7 @@
 import type { Element } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import type { BareJid, FullJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import { stepShutdown } from '../../../machines/shutdown.ts';
 import type { Wire } from '../../../machines/wires.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/step.ts';
 import type { ArchiveIds } from '../archive/ids.ts';
@@ -119,8 +120,8 @@ export class Kernel extends TaskRunner implements Host {
   onRemoval: ((removal: Removal) => void) | undefined;
   /** Told of administrators' actions and of abuse reports (audit.ts). */
   onAudit: ((entry: AuditEntry) => void) | undefined;
-  /** The server says goodbye to its clients, and will to other servers once they have left. */
-  isStopping = false;
+  /** How far the end of this core has come (homes/leaving.ts). */
+  shutdown = stepShutdown.initial;
   /** No step is running, so nobody would carry out an effect. */
   isBetweenSteps = false;
   #lastGeneration = 0;

@@ -58,10 +58,6 @@ export class Notes {
   /** Sessions and rooms may go on in the next core, which must then know the goodbyes that they are owed. */
   readonly handsOver: boolean;
   readonly unreceived = new Map<BareJid, Unreceived>();
-  /** The core has sent its clients to the next one. */
-  isMoving = false;
-  /** The core has ended its links, and leaves the messages that still wait for them to the next one. */
-  hasLeftLinks = false;
   readonly #runner: TaskRunner & Timers;
   readonly #home: Home | undefined;
   #lastNote = 0;

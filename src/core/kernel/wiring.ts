@@ -49,6 +49,8 @@ export interface Wiring {
   request(question: Question, answered: (result: Element | undefined, error?: Element) => void): void;
   /** Takes a stanza for an address of a domain that is not of this server. */
   transmit(stanza: Element, from: Jid, to: Jid): Task | undefined;
+  /** Ends the links, and the streams of other servers and components. */
+  closeLinks(): void;
 }
 
 /** Whom a message is for. */

@@ -140,7 +140,7 @@ export function dropClaim(kernel: Kernel, resource: Resource): void {
 /** Limits the detached sessions of one account; the oldest is ended. Sessions that are being resumed don't count, and
  *  there is no limit during a handoff. */
 export function limitAway(kernel: Kernel, { resources }: Account): void {
-  if (kernel.notes?.isMoving === true) return;
+  if (kernel.shutdown.matches('moving')) return;
   const away = [...resources.values()].filter(({ isDetached, claim }) => isDetached && claim === undefined);
   if (away[0] !== undefined && away.length > kernel.resumptionLimits.sessions)
     kernel.dismiss(away[0], {

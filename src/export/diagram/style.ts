@@ -30,7 +30,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   subscription: 'purple', roster: 'purple',
   route: 'vermilion', delivery: 'vermilion',
   room: 'sky', occupant: 'sky', farewell: 'sky',
-  iq: 'grey', home: 'grey',
+  iq: 'grey', home: 'grey', shutdown: 'grey',
 };
 
 /** The paper, which the hues must stand out from. */

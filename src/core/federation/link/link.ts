@@ -5,6 +5,7 @@
 import type { Element } from 'ltx';
 import { stepLink } from '../../../../machines/link.ts';
 import type { LinkEvent } from '../../../../machines/link.ts';
+import { hasClosedLinks } from '../../../../machines/shutdown.ts';
 import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
 import type { Input, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -27,8 +28,6 @@ import type { Verification } from '../verifications.ts';
 
 /** What a link needs of the others. */
 export interface LinkHost extends LinkStreamHost {
-  /** Whether the server has said goodbye to other servers. */
-  hasStopped(): boolean;
   /** A name for a new stream. */
   nextStream(): StreamId;
   /** The link has nothing to do and nothing to wait for any more. */
@@ -203,7 +202,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     if (state.value === 'idle') this.#rest();
     else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
     // A stanza that comes after the goodbye opens the link again, which must not hold up the stop.
-    if (this.isUp && this.#host.hasStopped()) this.stop();
+    if (this.isUp && hasClosedLinks(this.#kernel.shutdown)) this.stop();
   }
 
   #perform(effect: EffectOf<typeof stepLink.machine>, { before, event }: Cause): void {
