@@ -22,8 +22,11 @@ import { transportCheck } from './transport.ts';
 import { wellFormedChecks } from './well-formed.ts';
 
 /** The machines that are checked alone; the order is that of the catalogue. */
-export const aloneChecks: readonly Check[] = [streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck, deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck, roomCheck, occupantCheck, homeCheck,
-  shutdownCheck];
+export const aloneChecks: readonly Check[] = [
+  streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck,
+  deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck,
+  roomCheck, occupantCheck, homeCheck, shutdownCheck,
+];
 
 /** All checks of single machines. */
 export const machineChecks: readonly Check[] = [...aloneChecks, ...wellFormedChecks];
