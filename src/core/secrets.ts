@@ -31,4 +31,5 @@ const redacted: Secrets = {
 };
 
 /** The implementation for a core with this configuration. */
-export const secretsOf = ({ isRedacted }: CoreConfig): Secrets => (isRedacted === true ? redacted : known);
+export const secretsOf = ({ isRedacted }: Pick<CoreConfig, 'isRedacted'>): Secrets =>
+  isRedacted === true ? redacted : known;
