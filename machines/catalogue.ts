@@ -69,7 +69,7 @@ export const catalogue: readonly CatalogueEntry[] = [
     name: 'session', about: 'The session of one connected resource.', spec: 'RFC 6120 §7, XEP-0198 §5', step: stepSession,
     alphabet: [
       { type: 'stream.ended' }, { type: 'stream.lost' }, { type: 'resource.replaced' }, { type: 'resumption.enabled' }, { type: 'session.claimed' }, { type: 'session.resumed' },
-      { type: 'session.abandoned' },
+      { type: 'session.abandoned' }, { type: 'acks.enabled' }, { type: 'session.suspended' },
       { type: 'xstate.after.resumptionTimeout.session.detached' },
     ],
   }),
@@ -107,7 +107,8 @@ export const catalogue: readonly CatalogueEntry[] = [
     name: 'route', about: 'The life of a route, until whoever it leads to has been told that it left.', spec: 'RFC 6120 §4.4, DESIGN D1, D5, D6', step: stepRoute,
     alphabet: [
       { type: 'answer.owed' }, { type: 'answer.settled' }, { type: 'drain.begun' }, { type: 'route.abandoned' }, { type: 'route.displaced' }, { type: 'route.retired' },
-      { type: 'session.detached' }, { type: 'session.attached' }, { type: 'xstate.after.drainTimeout.route.draining' },
+      { type: 'session.detached' }, { type: 'session.attached' }, { type: 'route.replaced' },
+      { type: 'xstate.after.drainTimeout.route.draining' },
     ],
   }),
   entry({

@@ -52,7 +52,7 @@ export type { RosterContext, RosterEvent } from './roster.ts';
 export { routeMachine, stepRoute } from './route.ts';
 export type { RouteContext, RouteEvent } from './route.ts';
 export { sessionMachine, stepSession } from './session.ts';
-export type { SessionEvent } from './session.ts';
+export type { SessionContext, SessionEvent } from './session.ts';
 export { shutdownMachine, stepShutdown } from './shutdown.ts';
 export type { ShutdownEvent } from './shutdown.ts';
 export { stepStream, streamMachine } from './stream.ts';

@@ -15,6 +15,8 @@ export type RouteEvent =
   | { readonly type: 'answer.settled' }
   /** Nothing can be delivered any more: a dead transport, or the full JID has a new route. */
   | { readonly type: 'route.abandoned' }
+  /** Another stream binds the full JID. The route can't wait for its rooms, and its client may still read. */
+  | { readonly type: 'route.replaced' }
   /** More routes are draining than may; this one is the oldest. */
   | { readonly type: 'route.displaced' }
   /** Nobody will come back for what was queued: it goes elsewhere, while others still believe in the resource. */
@@ -22,11 +24,15 @@ export type RouteEvent =
   | { readonly type: 'session.detached' }
   | { readonly type: 'session.attached' };
 
-/** What is kept of the answers. */
+/** What is kept of the answers, and of a successor. */
 export interface RouteContext {
   /** Answers that are owed to the route. */
   readonly owed: number;
+  /** Another stream binds the full JID, and this route's client is told what it is owed before the route closes. */
+  readonly isReplaced?: boolean;
 }
+
+const replacing = { spec: ['RFC 6120 §7.7.2.2', 'DESIGN D5'] } as const;
 
 /** The statechart; {@link stepRoute} advances it.
  *  @example
@@ -48,17 +54,25 @@ export const routeMachine = setup({
     deliverQueue: () => {},
     /** Decide about what was queued as if it had just come: for other resources, or for the store. */
     redistributeQueue: () => {},
+    /** Send the presence that is held back, so that a room's last word does not overtake it. */
+    flushPresence: () => {},
+    /** Tell the stream that another one has the full JID. */
+    replaceStream: () => {},
+    /** Tell the session, which has no stream, that another one has the full JID. */
+    replaceSession: () => {},
     noteOwed: assign({ owed: ({ context }) => context.owed + 1 }),
     noteSettled: assign({ owed: ({ context }) => Math.max(0, context.owed - 1) }),
+    noteReplaced: assign({ isReplaced: true }),
   },
   guards: {
     isOwed: ({ context }) => context.owed > 0,
     isLast: ({ context }) => context.owed <= 1,
+    isReplaced: ({ context }) => context.isReplaced === true,
   },
   delays: { drainTimeout: 0 },
 }).createMachine({
   id: 'route',
-  context: { owed: 0 },
+  context: { owed: 0, isReplaced: false },
   initial: 'open',
   states: {
     open: {
@@ -71,9 +85,17 @@ export const routeMachine = setup({
           { target: 'draining', guard: 'isOwed', meta: { spec: 'DESIGN D5' } },
           { target: 'closed', meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] }, actions: 'closeRoute' },
         ],
-        'route.abandoned': { target: 'closed', meta: { spec: ['RFC 6120 §4.6', 'DESIGN D5'] }, actions: 'closeRoute' },
+        'route.replaced': { meta: replacing, actions: ['noteReplaced', 'replaceStream'] },
+        'route.abandoned': [
+          { target: 'closed', guard: 'isReplaced', meta: replacing,
+            actions: ['flushPresence', 'speakForRooms', 'closeRoute'] },
+          { target: 'closed', meta: { spec: ['RFC 6120 §4.6', 'DESIGN D5'] }, actions: 'closeRoute' },
+        ],
         'session.detached': { target: 'detached', meta: { spec: 'DESIGN D6' } },
-        'route.retired': { target: 'retired', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: 'redistributeQueue' },
+        'route.retired': [
+          { target: 'retired', guard: 'isReplaced', meta: replacing, actions: ['flushPresence', 'redistributeQueue'] },
+          { target: 'retired', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: 'redistributeQueue' },
+        ],
       },
     },
     draining: {
@@ -85,6 +107,7 @@ export const routeMachine = setup({
           { target: 'closed', guard: 'isLast', meta: { spec: ['XEP-0045 §7.14', 'DESIGN D5'] }, actions: ['noteSettled', 'closeRoute'] },
           { meta: { spec: 'DESIGN D5' }, actions: 'noteSettled' },
         ],
+        'route.replaced': { meta: replacing, actions: ['speakForRooms', 'replaceStream'] },
         'route.abandoned': { target: 'closed', meta: { spec: 'DESIGN D5' }, actions: 'closeRoute' },
         'route.displaced': { target: 'closed', meta: { spec: 'DESIGN D5' }, actions: ['speakForRooms', 'closeRoute'] },
       },
@@ -96,14 +119,21 @@ export const routeMachine = setup({
         'answer.owed': { meta: { spec: 'XEP-0045 §7.14' }, actions: 'noteOwed' },
         'answer.settled': { meta: { spec: 'XEP-0045 §7.14' }, actions: 'noteSettled' },
         'session.attached': { target: 'open', meta: { spec: 'XEP-0198 §5' }, actions: 'deliverQueue' },
-        'route.abandoned': { target: 'closed', meta: { spec: 'DESIGN D6' }, actions: ['redistributeQueue', 'closeRoute'] },
+        'route.replaced': { meta: replacing, actions: 'replaceSession' },
+        'route.abandoned': { target: 'closed', meta: { spec: 'DESIGN D6', isForEmbedding: true },
+          actions: ['redistributeQueue', 'closeRoute'] },
         'route.retired': { target: 'retired', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: 'redistributeQueue' },
       },
     },
     retired: {
       description: 'Nothing is delivered any more; the resource is about to be said to be gone.',
       meta: { spec: 'DESIGN D6' },
-      on: { 'route.abandoned': { target: 'closed', meta: { spec: 'DESIGN D6' }, actions: 'closeRoute' } },
+      on: {
+        'route.abandoned': [
+          { target: 'closed', guard: 'isReplaced', meta: replacing, actions: ['speakForRooms', 'closeRoute'] },
+          { target: 'closed', meta: { spec: 'DESIGN D6' }, actions: 'closeRoute' },
+        ],
+      },
     },
     closed: {
       description: 'The route has left the routing table.',

@@ -1,7 +1,7 @@
 /** The session of one connected resource: from resource binding to the end of the resource, over one
  *  stream or, where it is resumable, over several. Spec: RFC 6120 §7, XEP-0198 §5.
  *  Not here: the resource's presence (presence.ts), its route (route.ts), acknowledgements. @module */
-import { setup } from 'xstate';
+import { assign, setup } from 'xstate';
 import { stepOf } from './step.ts';
 import type { Cite } from './step.ts';
 
@@ -13,13 +13,37 @@ export type SessionEvent =
   | { readonly type: 'stream.lost' }
   /** Another stream has bound the same full JID. */
   | { readonly type: 'resource.replaced' }
+  /** The client acknowledges what it gets from now on. It comes before `resumption.enabled`. */
+  | { readonly type: 'acks.enabled' }
   | { readonly type: 'resumption.enabled' }
+  /** The server stops, and the client will ask for its session afterwards. */
+  | { readonly type: 'session.suspended' }
   /** Another stream may have the session, and gets it once what has begun on the old one is done. */
   | { readonly type: 'session.claimed' }
   | { readonly type: 'session.resumed' }
-  /** Nobody will come back: the time is over, or somebody has ended it who is not the client. What the client has not acknowledged goes
+  /** Nobody will come back: somebody has ended it who is not the client. What the client has not acknowledged goes
    *  elsewhere before others are told. `reason` is for whoever watches. */
   | { readonly type: 'session.abandoned'; readonly reason?: string };
+
+/** What is kept of the client's acknowledgements. */
+export interface SessionContext {
+  /** The client acknowledges stanzas. What it has not acknowledged goes elsewhere before others are told of its end. */
+  readonly isAcknowledged?: boolean;
+  /** The server has ended the stream, and still listens for an acknowledgement. */
+  readonly isSuspended?: boolean;
+}
+
+/** The event of the timer that runs while a session is detached. */
+export const resumptionTimeout = { type: 'xstate.after.resumptionTimeout.session.detached' } as const;
+
+const closing = ['endPresence', 'closeRoute'] as const;
+const retiring = ['retireRoute', ...closing] as const;
+const draining = ['endPresence', 'drainRoute'] as const;
+const ending = { spec: ['RFC 6121 §4.5.2', 'DESIGN D5'] } as const;
+const leaving = { spec: ['XEP-0198 §5', 'DESIGN D5'] } as const;
+const replacing = { spec: 'RFC 6120 §7.7.2.2' } as const;
+const abandoning = { spec: ['XEP-0198 §5', 'DESIGN D6'] } as const;
+const embedded = { isForEmbedding: true } as const;
 
 /** The statechart; {@link stepSession} advances it.
  *  @example
@@ -28,7 +52,7 @@ export type SessionEvent =
  *  session.send({ type: 'stream.ended' });
  *  session.getSnapshot().status; // 'done' */
 export const sessionMachine = setup({
-  types: { events: {} as SessionEvent, meta: {} as Cite },
+  types: { context: {} as SessionContext, events: {} as SessionEvent, meta: {} as Cite },
   actions: {
     /** The resource is unavailable: whoever saw it is told. */
     endPresence: () => {},
@@ -44,45 +68,81 @@ export const sessionMachine = setup({
     takeStream: () => {},
     /** Give the route nothing new, and decide about what it has not delivered. */
     retireRoute: () => {},
+    /** The client acknowledges nothing more: decide about what it has not acknowledged. */
+    releaseQueue: () => {},
+    /** Ask the client to acknowledge what is on its way; the route waits for that as for a room's goodbye. */
+    awaitAck: () => {},
+    /** End the stream without an error, at which the client would forget its session. */
+    suspendStream: () => {},
+    noteAcknowledged: assign({ isAcknowledged: true }),
+    noteSuspended: assign({ isSuspended: true }),
+  },
+  guards: {
+    isAcknowledged: ({ context }) => context.isAcknowledged === true,
+    isPastLastAck: ({ context }) => context.isAcknowledged === true && context.isSuspended !== true,
   },
   delays: { resumptionTimeout: 0 },
 }).createMachine({
   id: 'session',
+  context: { isAcknowledged: false, isSuspended: false },
   initial: 'connected',
   states: {
     connected: {
       description: 'A connected resource; its session ends with its stream.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: {
+        'acks.enabled': { meta: { spec: 'XEP-0198 §3' }, actions: 'noteAcknowledged' },
         'resumption.enabled': { target: 'resumable', meta: { spec: 'XEP-0198 §3' } },
-        'stream.ended': { target: 'ended', meta: { spec: ['RFC 6121 §4.5.2', 'DESIGN D5'] }, actions: ['endPresence', 'drainRoute'] },
-        'stream.lost': { target: 'ended', meta: { spec: 'RFC 6121 §4.5.2' }, actions: ['endPresence', 'closeRoute'] },
-        'resource.replaced': { target: 'ended', meta: { spec: 'RFC 6120 §7.7.2.2' }, actions: ['endPresence', 'closeRoute'] },
-        'session.abandoned': { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: ['retireRoute', 'endPresence', 'closeRoute'] },
+        'stream.ended': [
+          { target: 'ended', guard: 'isAcknowledged', meta: leaving, actions: [...draining, 'releaseQueue'] },
+          { target: 'ended', meta: ending, actions: draining },
+        ],
+        'stream.lost': [
+          { target: 'ended', guard: 'isAcknowledged', meta: abandoning, actions: retiring },
+          { target: 'ended', meta: { spec: 'RFC 6121 §4.5.2' }, actions: closing },
+        ],
+        'resource.replaced': [
+          { target: 'ended', guard: 'isAcknowledged', meta: replacing, actions: retiring },
+          { target: 'ended', meta: replacing, actions: closing },
+        ],
+        'session.abandoned': { target: 'ended', meta: { ...abandoning, ...embedded }, actions: retiring },
       },
     },
     resumable: {
       description: 'A connected resource that may lose its stream and come back.',
       meta: { spec: 'XEP-0198 §5' },
       on: {
-        'stream.ended': { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D5'] }, actions: ['endPresence', 'drainRoute'] },
+        'stream.ended': [
+          { target: 'ended', guard: 'isPastLastAck', meta: leaving, actions: [...draining, 'releaseQueue'] },
+          { target: 'ended', meta: leaving, actions: draining },
+        ],
+        'session.suspended': { meta: leaving, actions: ['noteSuspended', 'awaitAck', 'suspendStream'] },
         'stream.lost': { target: 'detached', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: 'detachRoute' },
         'session.claimed': { target: 'returning', meta: { spec: 'XEP-0198 §5' }, actions: ['takeStream', 'detachRoute'] },
-        'resource.replaced': { target: 'ended', meta: { spec: 'RFC 6120 §7.7.2.2' }, actions: ['endPresence', 'closeRoute'] },
-        'session.abandoned': { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: ['retireRoute', 'endPresence', 'closeRoute'] },
+        'resource.replaced': [
+          { target: 'ended', guard: 'isAcknowledged', meta: replacing, actions: retiring },
+          { target: 'ended', meta: { ...replacing, ...embedded }, actions: closing },
+        ],
+        'session.abandoned': { target: 'ended', meta: { ...abandoning, ...embedded }, actions: retiring },
       },
     },
     detached: {
       description: 'The stream is lost, and nobody is told yet: the client may resume.',
       meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] },
       after: {
-        resumptionTimeout: { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: ['endPresence', 'closeRoute'] },
+        resumptionTimeout: [
+          { target: 'ended', guard: 'isAcknowledged', meta: abandoning, actions: retiring },
+          { target: 'ended', meta: { ...abandoning, ...embedded }, actions: closing },
+        ],
       },
       on: {
         'session.claimed': { target: 'returning', meta: { spec: 'XEP-0198 §5' } },
-        'session.resumed': { target: 'resumable', meta: { spec: 'XEP-0198 §5' }, actions: 'attachRoute' },
-        'resource.replaced': { target: 'ended', meta: { spec: 'RFC 6120 §7.7.2.2' }, actions: ['endPresence', 'closeRoute'] },
-        'session.abandoned': { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: ['retireRoute', 'endPresence', 'closeRoute'] },
+        'session.resumed': { target: 'resumable', meta: { spec: 'XEP-0198 §5', ...embedded }, actions: 'attachRoute' },
+        'resource.replaced': [
+          { target: 'ended', guard: 'isAcknowledged', meta: replacing, actions: retiring },
+          { target: 'ended', meta: { ...replacing, ...embedded }, actions: closing },
+        ],
+        'session.abandoned': { target: 'ended', meta: abandoning, actions: retiring },
       },
     },
     returning: {
@@ -91,8 +151,8 @@ export const sessionMachine = setup({
       on: {
         'stream.lost': { target: 'detached', meta: { spec: 'XEP-0198 §5' } },
         'session.resumed': { target: 'resumable', meta: { spec: 'XEP-0198 §5' }, actions: 'attachRoute' },
-        'resource.replaced': { target: 'ended', meta: { spec: 'RFC 6120 §7.7.2.2' }, actions: ['retireRoute', 'endPresence', 'closeRoute'] },
-        'session.abandoned': { target: 'ended', meta: { spec: ['XEP-0198 §5', 'DESIGN D6'] }, actions: ['retireRoute', 'endPresence', 'closeRoute'] },
+        'resource.replaced': { target: 'ended', meta: replacing, actions: retiring },
+        'session.abandoned': { target: 'ended', meta: abandoning, actions: retiring },
       },
     },
     ended: {

@@ -14,6 +14,8 @@ export type Section = `RFC ${number} §${string}` | `XEP-${number} §${string}` 
 /** The citation that each state and each transition carries as its `meta`. */
 export interface Cite {
   readonly spec: Section | readonly Section[];
+  /** The server never takes this transition: it is for programs that embed the machine. */
+  readonly isForEmbedding?: true;
 }
 
 /** Begin a timer: after the named delay, its `timer` comes back as the type of an event. */

@@ -295,7 +295,7 @@ export const streamMachine = setup({
       description: 'A connected resource: stanzas flow.',
       meta: { spec: 'RFC 6120 §7.1' },
       on: {
-        'stanza.received': { meta: { spec: 'RFC 6120 §8' }, actions: 'processStanza' },
+        'stanza.received': { meta: { spec: 'RFC 6120 §8', isForEmbedding: true }, actions: 'processStanza' },
         'bind.requested': { meta: { spec: 'RFC 6120 §7.1' }, actions: { type: 'refuseBind', params: { condition: 'not-allowed' } } },
         'stream.ended': { target: 'draining', meta: { spec: ['RFC 6120 §4.4', 'DESIGN D5'] }, actions: { type: 'endSession', params: { event: 'stream.ended' } } },
         'stream.failed': { target: 'draining', meta: { spec: ['RFC 6120 §4.9.1.1', 'DESIGN D5'] }, actions: ['noteError', { type: 'endSession', params: { event: 'stream.ended' } }] },

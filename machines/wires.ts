@@ -1,6 +1,7 @@
 /** The wires between the machines of one resource: which effect of one machine is which event of
  *  another. The core carries them over, and whoever checks the machines together reads the same table.
  *  Not here: effects that leave the machines, such as a stanza to send (core). @module */
+import type { NotificationEvent } from './notification.ts';
 import type { PresenceEvent } from './presence.ts';
 import type { RouteEvent } from './route.ts';
 import type { SessionEvent } from './session.ts';
@@ -35,6 +36,7 @@ export const wires = {
     attachRoute: { to: 'route', event: { type: 'session.attached' } },
     takeStream: { to: 'stream', event: { type: 'session.taken' } },
     retireRoute: { to: 'route', event: { type: 'route.retired' } },
+    suspendStream: { to: 'stream', event: { type: 'stream.suspended' } },
   },
   farewell: {
     oweAnswer: { to: 'route', event: { type: 'answer.owed' } },
@@ -42,5 +44,15 @@ export const wires = {
   },
   route: {
     closeRoute: { to: 'stream', event: { type: 'route.closed' } },
+    replaceStream: { to: 'stream', event: { type: 'resource.replaced' } },
+    replaceSession: { to: 'session', event: { type: 'resource.replaced' } },
   },
 } as const satisfies Record<string, Record<string, Wire | Record<string, Wire>>>;
+
+/** What the notification machine of a session is told, by the state that the session enters. It is told before the
+ *  session's effects are carried out, so that all that is not acknowledged causes one notification together. */
+export const notificationWires: Readonly<Partial<Record<string, NotificationEvent>>> = {
+  resumable: { type: 'session.resumed' },
+  detached: { type: 'session.detached' },
+  ended: { type: 'push.ended' },
+};

@@ -5,11 +5,11 @@ import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import { wires } from '../../machines/wires.ts';
+import { notificationWires, wires } from '../../machines/wires.ts';
 import type { Wire } from '../../machines/wires.ts';
 import { mermaid } from '../../src/export/mermaid.ts';
 import { isPictureStale, writePicture } from './architecture.ts';
-import { modelOf } from '../../src/export/model.ts';
+import { EMBEDDING_ONLY, modelOf } from '../../src/export/model.ts';
 import { staleDrawings, writeDrawings } from './diagrams.ts';
 import { writeSettingsType } from './settings-type.ts';
 import { staleExamples, writeExamples } from './examples.ts';
@@ -54,7 +54,9 @@ function indexPage(): string {
     '## Wires', '',
     'Machines never call each other. These effects of one machine are events for another machine of the same',
     'resource, and the core carries them over ([machines/wires.ts](../../../machines/wires.ts)).', '',
-    table(['Machine', 'Effect', 'Machine', 'Event'], wireRows()),
+    table(['Machine', 'Effect', 'Machine', 'Event'], wireRows()), '',
+    'The notification machine of a session is told of the state that the session enters, before any of these effects.', '',
+    table(['State of the session', 'Event'], Object.entries(notificationWires).map(([state, event]) => [`\`${state}\``, `\`${event?.type}\``])),
   );
 }
 
@@ -91,8 +93,11 @@ function pageOf(entry: CatalogueEntry): string {
     'A transition without a target leaves the state as it is. An action whose name begins with `note` keeps',
     'something in the machine\'s context; every other one is an effect for the core to carry out. An event that',
     'is listed neither for a state nor for the state around it is ignored there, and the step says so.', '',
-    table(['State', 'Event', 'Guard', 'Target', 'Effects', 'Section'], transitions.map(({ source, event, guard, target, effects, spec: section }) => [
-      `\`${source}\``, `\`${event}\``, guard === undefined ? '' : `\`${guard}\``, target === undefined ? '' : `\`${target}\``,
+    ...(transitions.some(({ isForEmbedding }) => isForEmbedding)
+      ? [`The server never takes a transition that is marked *${EMBEDDING_ONLY}*. It is for programs that embed the machine.`, '']
+      : []),
+    table(['State', 'Event', 'Guard', 'Target', 'Effects', 'Section'], transitions.map(({ source, event, guard, target, effects, spec: section, isForEmbedding }) => [
+      `\`${source}\``, `\`${event}\`${isForEmbedding ? ` (*${EMBEDDING_ONLY}*)` : ''}`, guard === undefined ? '' : `\`${guard}\``, target === undefined ? '' : `\`${target}\``,
       effects.map((effect) => `\`${effect}\``).join(', '), section,
     ])),
   );

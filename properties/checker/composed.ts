@@ -9,7 +9,7 @@ import { which } from '../../machines/which.ts';
 import type { Substitutes } from './check.ts';
 import type { Move, System } from './explore.ts';
 import type { Variant } from './generation.ts';
-import { brokenAtRest, brokenByMessage } from './monitors.ts';
+import { brokenAtRest, brokenByMessage, isClosed } from './monitors.ts';
 import type { Observed } from './monitors.ts';
 import { Remote } from './remote.ts';
 import type { RemoteState } from './remote.ts';
@@ -160,7 +160,7 @@ export class Composed implements System {
     const { reach, chosen } = decided('chat', routes, addressed === -1 ? 'bare' : routes.find(({ index }) => index === addressed));
     const isReached = (index: number): boolean => chosen.some((route) => route.index === index);
     const broken: string[] = brokenByMessage(standings.map(({ observed }, index) => ({ observed, isReached: isReached(index), isAddressed: index === addressed })), this.scope.budget.negative === 0);
-    if (standings.some(({ observed }, index) => isReached(index) && ['closing', 'closed'].includes(observed.stream))) broken.push('T2.d');
+    if (standings.some(({ observed }, index) => isReached(index) && isClosed(observed))) broken.push('T2.d');
     const decision: Decision = { times: 0, shown: chosen.length === 0 ? reach : chosen.map(({ index }) => index + 1).join(' '), broken };
     this.#decisions.set(key, decision);
     return decision;

@@ -5,7 +5,7 @@ import { stepDirectedPresence } from '../../machines/directed-presence.ts';
 import { stepFarewell } from '../../machines/farewell.ts';
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
-import { stepSession } from '../../machines/session.ts';
+import { resumptionTimeout, stepSession } from '../../machines/session.ts';
 import { stepStream } from '../../machines/stream.ts';
 import type { TimerEvent } from '../../machines/step.ts';
 import { wires } from '../../machines/wires.ts';
@@ -64,10 +64,12 @@ export interface Output {
 
 /** Everything that the machines of a generation are told in this system: one object for each event. */
 export const events = {
-  streamEnded: { type: 'stream.ended' }, streamLost: { type: 'stream.lost' }, streamFailed: { type: 'stream.failed', condition: 'policy-violation' }, replaced: { type: 'resource.replaced' }, stanza: { type: 'stanza.received' },
+  streamEnded: { type: 'stream.ended' }, streamLost: { type: 'stream.lost' }, streamFailed: { type: 'stream.failed', condition: 'policy-violation' }, replaced: { type: 'route.replaced' }, stanza: { type: 'stanza.received' },
   available: { type: 'presence.available', priority: 0 }, negative: { type: 'presence.available', priority: -1 }, unavailable: { type: 'presence.unavailable' },
   told: { type: 'directed.available' }, untold: { type: 'directed.unavailable' }, heard: { type: 'resource.available' }, gone: { type: 'resource.unavailable', broadcast: false },
   entered: { type: 'room.entered' }, left: { type: 'room.left' }, rebound: { type: 'session.replaced' },
+  acknowledging: { type: 'acks.enabled' }, resumable: { type: 'resumption.enabled' }, timeout: resumptionTimeout,
+  claimed: { type: 'session.claimed' }, resumed: { type: 'session.resumed' },
 } as const;
 
 /** One step of one of its machines, as whoever watches the core sees it too. What a machine ignores is none, nor is what only it knows of. */
@@ -86,8 +88,8 @@ export interface Surroundings {
   readonly told?: (room: number) => void;
   /** The route has changed in the midst of a cascade, where a decision about a message may find it. */
   readonly rerouted?: () => void;
-  /** What the end of a stream is to its session, where the client acknowledges what it gets. */
-  readonly ending?: (event: EventsOf<Tables['session']>) => EventsOf<Tables['session']>;
+  /** Whether the client has something to acknowledge when the server stops. */
+  readonly isAckOwed?: () => boolean;
 }
 
 const expiry: TimerEvent = { type: 'xstate.after.drainTimeout.route.draining' };
@@ -227,6 +229,12 @@ export class Generations {
     this.taken.push({ ...taken, to: table.state(next).value });
   }
 
+  /** The stream that has claimed the session gets it. */
+  resume(): void {
+    this.at.stream = this.#bound;
+    this.session(events.resumed);
+  }
+
   /** Lets the drain time out. */
   expire(): void {
     this.at.timer = false;
@@ -247,7 +255,7 @@ export class Generations {
     if (to === 'stream') return this.stream(event);
     if (to === 'presence') return this.presence(event);
     if (to === 'route') return this.route(event);
-    this.session(this.#surroundings.ending?.(event) ?? event);
+    this.session(event);
   }
 
   session(event: EventsOf<Tables['session']>): void {
@@ -255,9 +263,10 @@ export class Generations {
     this.at.session = next;
     if (!ignored) this.note({ machine: 'session', event: event.type }, this.tables.session, next);
     for (const { type } of effects) {
-      if (type === 'startTimer' || type === 'cancelTimer') continue;
+      if (type === 'awaitAck' && this.#surroundings.isAckOwed?.() === true) this.carry(wires.farewell.oweAnswer);
+      if (!(type in wires.session)) continue;
       if (type === 'closeRoute' && this.#variant.closeRoute === 'forgotten') continue;
-      this.carry((type === 'drainRoute' && this.#variant.drainRoute) || wires.session[type]);
+      this.carry((type === 'drainRoute' && this.#variant.drainRoute) || wires.session[type as keyof typeof wires.session]);
     }
   }
 
@@ -271,6 +280,7 @@ export class Generations {
       if (type === 'startTimer' && this.#variant.timer !== 'never') this.at.timer = true;
       else if (type === 'cancelTimer') this.at.timer &&= this.#variant.timer === 'kept';
       else if (type === 'speakForRooms') this.#speakForRooms();
+      else if (type === 'replaceStream' || type === 'replaceSession') this.carry(wires.route[type]);
       else if (type === 'closeRoute') {
         this.at.isRouted = false;
         this.carry(wires.route.closeRoute);
@@ -282,7 +292,12 @@ export class Generations {
   #speakForRooms(): void {
     if (this.#variant.deadline === 'silent') return;
     this.at.farewell.forEach((state, room) => {
-      if (this.#isOwing(state)) this.put('goodbye', room);
+      if (this.hasVisit(state)) this.put('goodbye', room);
     });
+  }
+
+  /** Whether a room owes its goodbye to this session, and not only to a former one. */
+  hasVisit(farewell: number): boolean {
+    return this.tables.farewell.state(farewell).context.visits > 0;
   }
 }

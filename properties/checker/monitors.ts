@@ -22,7 +22,7 @@ export interface Observed {
 }
 
 /** What made the step. */
-export type Cause = 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'room' | 'late goodbye';
+export type Cause = 'stanza' | 'end' | 'eof' | 'replaced' | 'deadline' | 'room' | 'late goodbye' | 'resumption';
 
 /** In words, by name. */
 export const statements = {
@@ -39,12 +39,16 @@ export const statements = {
   'T6 doubled': 'No room is told twice that a resource is gone.',
   'T6 ghost': 'No room keeps an occupant that has gone.',
   'T8': 'A session that has ended leaves no route and no timer.',
-  'T8 eof': 'A route does not outlive its transport.',
+  'T8 eof': 'A route does not outlive its transport, unless its session may be resumed.',
 } as const;
 export type Statement = keyof typeof statements;
 
 const isAvailable = ({ presence }: Observed): boolean => presence === 'available' || presence === 'availableNegative';
 const hasEnded = ({ session }: Observed): boolean => session === 'ended';
+const lasts = ({ session }: Observed): boolean => session !== 'none' && session !== 'ended';
+/** Whether its stream has been closed. What is put out for a session that may be resumed waits for the next stream. */
+export const isClosed = ({ stream, session }: Observed): boolean =>
+  (stream === 'closing' || stream === 'closed') && session !== 'detached' && session !== 'returning';
 const owes = (rooms: readonly number[]): boolean => rooms.some((visits) => visits > 0);
 
 /** The statements that one step of one resource breaks.
@@ -53,24 +57,24 @@ export function brokenByStep(before: Observed, after: Observed, outputs: readonl
   const broken: Statement[] = [];
   const isIn = (what: Output['what'], room?: number): boolean => outputs.some((output) => output.what === what && output.room === room);
   const closed = before.isRouted && !after.isRouted;
-  if (cause === 'stanza' && before.session === 'connected' && before.stream === 'bound' && (!isIn('processed') || (ordered !== undefined && !outputs.some(({ what }) => what === ordered)))) broken.push('T1.d');
+  if (cause === 'stanza' && lasts(before) && before.stream === 'bound' && (!isIn('processed') || (ordered !== undefined && !outputs.some(({ what }) => what === ordered)))) broken.push('T1.d');
   if (closed && !hasEnded(after)) broken.push('T2.a');
   if (isAvailable(before) && !isAvailable(after) && after.isLive && !isIn('self unavailable')) broken.push('T2.b');
   if (closed && after.isLive && cause !== 'replaced' && after.told.some((visits, room) => visits > 0 && !(cause === 'deadline' && isIn('goodbye', room)))) broken.push('T2.c');
-  if (cause === 'room' && before.session === 'connected' && before.isLive && !outputs.some(({ what }) => what === 'goodbye' || what === 'welcome')) broken.push('T2.c echo');
+  if (cause === 'room' && lasts(before) && before.isLive && !outputs.some(({ what }) => what === 'goodbye' || what === 'welcome')) broken.push('T2.c echo');
   if (saysAfterClosing(before, outputs)) broken.push('T2.d');
   if (cause === 'late goodbye' && (closed || after.route !== before.route)) broken.push('T2.f');
   if (outputs.some(({ what, room, isByServer }) => what === 'told unavailable' && isByServer === true && room !== undefined && before.isThere[room] === false)) broken.push('T6 doubled');
-  if (cause === 'eof' && after.isRouted) broken.push('T8 eof');
+  if (cause === 'eof' && after.isRouted && before.session !== 'resumable') broken.push('T8 eof');
   if (closed && !owes(after.told) && after.hasTimer) broken.push('T8');
   return broken;
 }
 
 function saysAfterClosing(before: Observed, outputs: readonly Output[]): boolean {
-  let isClosed = before.stream === 'closing' || before.stream === 'closed';
+  let isLate = isClosed(before);
   for (const { what } of outputs) {
-    if (isClosed && what !== 'told unavailable' && what !== 'told available' && what !== 'processed') return true;
-    if (what === 'close') isClosed = true;
+    if (isLate && what !== 'told unavailable' && what !== 'told available' && what !== 'processed') return true;
+    if (what === 'close') isLate = true;
   }
   return false;
 }
@@ -87,7 +91,7 @@ export interface Recipient {
  *  @param isComparable T1.b is about presence that opts out of nothing */
 export function brokenByMessage(recipients: readonly Recipient[], isComparable: boolean): Statement[] {
   const reached = recipients.filter(({ isReached }) => isReached);
-  const connected = recipients.filter(({ observed }) => observed.session === 'connected');
+  const connected = recipients.filter(({ observed }) => lasts(observed));
   const addressed = connected.find(({ isAddressed }) => isAddressed);
   const broken: Statement[] = [];
   const isRight = addressed !== undefined ? reached.length === 1 && reached[0] === addressed

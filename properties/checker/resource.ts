@@ -20,6 +20,7 @@ export interface ResourceState {
   readonly joins: readonly number[];
   readonly leaves: readonly number[];
   readonly rebinds: number;
+  readonly claims: number;
   /** What the client has sent and the server has not taken. */
   readonly queue: readonly string[];
   readonly generation: Generation | null;
@@ -56,6 +57,8 @@ export interface ResourceMove {
 }
 
 const acts = ['available', 'negative', 'unavailable'] as const;
+/** The causes that have nothing to do with presence. */
+const ofSession: readonly Cause[] = ['end', 'eof', 'replaced', 'resumption'];
 const NOTHING: readonly never[] = [];
 
 /** All states that one resource reaches, by number; 0 is the first. Every resource of a system shares it. */
@@ -74,7 +77,7 @@ export class Resources {
     this.#scope = scope;
     this.generations = new Generations(scope.rooms, variant, tablesOf(substitutes));
     const none = Array.from({ length: scope.rooms.remote + scope.rooms.local }, () => 0);
-    this.#numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, queue: [], generation: null, silent: null, told: none, isThere: none.map(() => false) });
+    this.#numberOf({ phase: 'absent', used: { available: 0, negative: 0, unavailable: 0, expel: 0 }, joins: none, leaves: none, rebinds: 0, claims: 0, queue: [], generation: null, silent: null, told: none, isThere: none.map(() => false) });
   }
 
   /** How many states have been reached. */
@@ -124,11 +127,35 @@ export class Resources {
     if (queue.length > 0) moves.push(this.#take({ ...state, queue: queue.slice(1) }, state, queue[0] ?? '', `server takes their ${queue[0]}`));
     if (generation === null) return moves.filter((move) => move.next !== -1);
     const { tables } = this.generations;
-    if (phase === 'open' && state.used.expel < this.#scope.budget.expel) moves.push(this.#step(use(state, 'expel'), state, 'server ends their stream', 'end', () => this.generations.stream(events.streamFailed), undefined, events.streamFailed));
+    if (phase === 'open' && state.used.expel < this.#scope.budget.expel) moves.push(this.#step(use(state, 'expel'), state, 'server ends their stream', 'end', (it) => it.stream(events.streamFailed)));
     if ((phase === 'open' || phase === 'ended') && tables.stream.state(generation.stream).value !== 'closed') moves.push({ ...this.#still({ ...state, phase: 'cut' }, 'they are cut off'), kind: 'drop' });
-    if (phase === 'cut' && queue.length === 0) moves.push(this.#step({ ...state, phase: 'gone' }, state, 'server learns that they are cut off', 'eof', () => this.generations.stream(events.streamLost), undefined, events.streamLost));
+    if (phase === 'cut' && queue.length === 0) moves.push(this.#step({ ...state, phase: 'gone' }, state, 'server learns that they are cut off', 'eof', (it) => it.stream(events.streamLost)));
     if (generation.timer) moves.push({ ...this.#step(state, state, 'their drain times out', 'deadline', () => this.generations.expire()), kind: 'deadline' });
+    if (this.#scope.claims !== undefined) moves.push(...this.#resumptions(state, generation, this.#scope.claims));
     return moves.filter((move) => move.next !== -1);
+  }
+
+  /** What a client does to be able to come back, and how it comes back or doesn't (XEP-0198 §3, §5). */
+  #resumptions(state: ResourceState, { session }: Generation, most: number): ResourceMove[] {
+    const { value, context } = this.generations.tables.session.state(session);
+    const moves: ResourceMove[] = [];
+    const tell = (sent: ResourceState, label: string, ...told: Parameters<Generations['session']>[0][]): void => {
+      moves.push(this.#step(sent, state, label, 'resumption', (it) => told.forEach((event) => it.session(event))));
+    };
+    if (state.phase === 'open' && value === 'connected' && context.isAcknowledged !== true) {
+      tell(state, 'they: enable acknowledgements', events.acknowledging);
+      tell(state, 'they: enable resumption', events.acknowledging, events.resumable);
+    }
+    if ((value === 'resumable' || value === 'detached') && state.claims < most) {
+      tell({ ...state, phase: 'gone', claims: state.claims + 1 }, 'a stream claims their session', events.claimed);
+    }
+    if (value === 'detached') tell(state, 'their time to resume is over', events.timeout);
+    if (value === 'returning') {
+      tell(state, 'the stream that claims their session is lost', events.streamLost);
+      const back: ResourceState = { ...state, phase: 'open' };
+      moves.push(this.#step(back, state, 'their session is resumed', 'resumption', (it) => it.resume()));
+    }
+    return moves;
   }
 
   /** What an open client may send. */
@@ -149,7 +176,7 @@ export class Resources {
     if (generation === null && this.#scope.queue > 0) return this.#still({ ...again, queue: ['bind'] }, 'they connect');
     const bound: ResourceState = { ...again, generation: this.generations.bind(), silent: { stream: this.generations.bind().stream, session: 0, route: 0, isRouted: true } };
     if (generation === null) return this.#still(bound, 'they connect');
-    const ending = this.#step(state, state, 'they connect again', 'replaced', () => this.generations.stream(events.replaced), undefined, events.replaced);
+    const ending = this.#step(state, state, 'they connect again', 'replaced', (it) => it.route(events.replaced));
     const ended = this.state(ending.next).generation ?? generation;
     return { ...ending, next: this.#numberOf({ ...bound, generation: this.generations.bind(ended) }) };
   }
@@ -170,7 +197,7 @@ export class Resources {
   #take(sent: ResourceState, before: ResourceState, item: string, label: string): ResourceMove {
     const { generations } = this;
     if (item === 'bind') return this.#still({ ...sent, generation: generations.bind(), silent: { stream: generations.bind().stream, session: 0, route: 0, isRouted: true } }, label);
-    if (item === '</stream>') return this.#step(sent, before, label, 'end', () => generations.stream(events.streamEnded), undefined, events.streamEnded);
+    if (item === '</stream>') return this.#step(sent, before, label, 'end', (it) => it.stream(events.streamEnded));
     const [act = '', room = '1'] = item.split(' ');
     const index = Number(room) - 1;
     const ordered = ({ available: 'self available', negative: 'self available', unavailable: 'self unavailable', join: 'told available', leave: 'told unavailable' } as const)[act];
@@ -206,21 +233,20 @@ export class Resources {
     return number;
   }
 
-  /** A step of the server: {@link act} works on the generation.
-   *  @param silently the event that the generation without presence has too */
-  #step(sent: ResourceState, before: ResourceState, label: string, cause: Cause, act: () => void, ordered?: Output['what'], silently?: Parameters<Generations['stream']>[0]): ResourceMove {
+  /** A step of the server: {@link act} works on the generation, and for some causes on the one without presence too. */
+  #step(sent: ResourceState, before: ResourceState, label: string, cause: Cause, act: (it: Generations) => void, ordered?: Output['what']): ResourceMove {
     const { generation, silent } = sent;
     if (generation === null || silent === null) return this.#still(sent, label);
     const { generations } = this;
     let without = silent;
-    if (silently !== undefined) {
+    if (ofSession.includes(cause)) {
       generations.begin({ ...generations.bind(), ...silent });
-      generations.stream(silently);
+      act(generations);
       const { stream, session, route, isRouted } = generations.at;
       without = { stream, session, route, isRouted };
     }
     generations.begin(generation);
-    act();
+    act(generations);
     const { at, outputs } = generations;
     const told = [...sent.told];
     const isThere = [...sent.isThere];
@@ -254,7 +280,7 @@ export class Resources {
       hasTimer: generation.timer,
       told,
       isThere,
-      isEligibleWithoutPresence: silent.isRouted && tables.route.state(silent.route).value === 'open',
+      isEligibleWithoutPresence: silent.isRouted && ['open', 'detached'].includes(tables.route.state(silent.route).value),
     };
   }
 

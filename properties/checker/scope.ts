@@ -12,6 +12,9 @@ export interface Scope {
   readonly messages: number;
   /** Times that a resource may be bound again after the first time: its newer stream replaces an older one. */
   readonly rebinds: number;
+  /** Times that another stream may ask for a resource's session. Where it is given, clients may enable
+   *  acknowledgements, with resumption or without. For one resource a user, and no client queues. */
+  readonly claims?: number;
   /** Stanzas that wait between a client and its server; 0: the server takes each as it is sent. What a
    *  client sends does not depend on what it hears, so a queue adds no order of what the server takes. */
   readonly queue: number;
@@ -48,7 +51,7 @@ export function nameOf({ resourcesPerUser }: Scope, resource: number): string {
 }
 
 /** A scope in words. */
-export function boundsOf({ users, resourcesPerUser, rooms, budget, messages, rebinds, queue, link, drops, remoteMayDie }: Scope): string {
+export function boundsOf({ users, resourcesPerUser, rooms, budget, messages, rebinds, claims, queue, link, drops, remoteMayDie }: Scope): string {
   const acts = Object.entries(budget).filter(([, times]) => times > 0).map(([what, times]) => `${what} ×${times}`).join(', ');
   const hasRooms = rooms.remote + rooms.local > 0 && budget.join > 0;
   return [
@@ -56,6 +59,7 @@ export function boundsOf({ users, resourcesPerUser, rooms, budget, messages, reb
     `each may ${acts}${hasRooms ? ' (joins and leaves per room)' : ''}, end its stream`,
     ...(messages > 0 ? [`messages in all: ${messages}`] : []),
     ...(rebinds > 0 ? [`be bound again ×${rebinds}`] : []),
+    ...(claims === undefined ? [] : [`enable acknowledgements or resumption, and ask to resume ×${claims}`]),
     ...(hasRooms ? [`rooms: ${rooms.remote} remote, ${rooms.local} local`, `${link} stanzas between the servers each way`] : []),
     queue > 0 ? `${queue} stanzas between client and server` : 'the server takes what a client sends at once',
     `transports that die: ${drops}`,

@@ -11,6 +11,7 @@ const { budget } = quietScope;
 const joins: Scope = { ...quietScope, budget: { ...budget, leave: 0 } };
 const messages: Scope = { ...quietScope, messages: 2, rooms: { remote: 0, local: 0 } };
 const silent: Scope = { ...quietScope, budget: { ...budget, available: 0, unavailable: 0 } };
+const resuming: Scope = { ...quietScope, claims: 1, drops: 1, rebinds: 1, budget: { ...budget, unavailable: 0 } };
 const pairs: Scope = { ...quietScope, resourcesPerUser: 2, symmetry: true, messages: 1 };
 
 /** A scope of the composed system. */
@@ -32,6 +33,8 @@ export const composedScopes: readonly ComposedScope[] = [
   of('two rooms', 'test', { ...silent, rooms: { remote: 2, local: 0 }, budget: { ...silent.budget, leave: 0 }, link: 4 }, [12_333, 33_484, 26]),
   of('a room that is left and entered again', 'test', { ...silent, budget: { ...silent.budget, join: 2, leave: 2 } }, [139_657, 419_682, 30]),
   of('a resource that is bound again', 'test', { ...silent, rebinds: 1, budget: { ...silent.budget, join: 2, leave: 0 } }, [32_171, 103_200, 24]),
+  of('resumption and a message', 'test', { ...resuming, messages: 1, rooms: messages.rooms }, [23_957, 99_570, 16]),
+  of('resumption and a room', 'pull request', { ...resuming, symmetry: true, budget: { ...silent.budget, leave: 0 } }, [177_188, 709_882, 25]),
   of('a room and messages, with client queues', 'pull request', { ...joins, messages: 1, queue: 3 }, [404_577, 1_635_216, 32]),
   of('a room that is left, with client queues', 'pull request', { ...quietScope, queue: 3 }, [1_562_025, 6_445_756, 34]),
   of('a resource that is bound again, all failures', 'pull request', { ...silent, rebinds: 1, drops: 1, remoteMayDie: true, symmetry: true, budget: { ...silent.budget, join: 2, leave: 1 } }, [768_179, 3_550_318, 32]),

@@ -11,7 +11,7 @@ export interface View {
   readonly hasOptedOut: boolean;
   readonly isAvailable: boolean;
   readonly priority: number;
-  /** False in the composed system, where nobody comes back. */
+  /** Absent in the composed system, where a user who may come back has one resource. */
   readonly isDetached?: boolean;
 }
 

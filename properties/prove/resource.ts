@@ -189,7 +189,8 @@ export class AnyResource extends Generations {
       this.#stanza('unavailable presence', () => this.presence(events.unavailable), true),
       this.#stanza('a request to be invisible', () => this.presence({ type: 'presence.invisible', probe })),
       this.#stanza('a request to be visible', () => this.presence({ type: 'presence.visible' })),
-      this.#stanza('a request to be able to resume', () => this.session({ type: 'resumption.enabled' })),
+      this.#stanza('a request to acknowledge stanzas', () => this.session(events.acknowledging)),
+      this.#stanza('a request to be able to resume', () => this.session(events.resumable)),
       this.#stanza('anything else', () => {}),
       stream('the client closes its stream', events.streamEnded),
       stream('the connection is lost', events.streamLost, 'lost'),
@@ -202,8 +203,12 @@ export class AnyResource extends Generations {
         },
       },
       stream('the server ends the stream', events.streamFailed),
-      stream('the server stops, and the client will come back', { type: 'stream.suspended' }),
-      { label: 'another client takes the place of this one', cause: 'replaced', happen: () => this.#replace() },
+      session('the server stops, and the client will come back', { type: 'session.suspended' }, ['resumable']),
+      {
+        label: 'another client takes the place of this one',
+        cause: 'replaced',
+        happen: () => this.route(events.replaced),
+      },
       stream('the time to close is over', { type: 'xstate.after.closeTimeout.stream.closing' }),
       session('another stream asks for the session', { type: 'session.claimed' }, [
         'resumable',
@@ -211,14 +216,14 @@ export class AnyResource extends Generations {
         'returning',
       ]),
       session('the stream that asked for the session is lost', { type: 'stream.lost' }, ['returning']),
+      session('the time to come back is over', events.timeout, ['detached'], 'lost'),
       session('nobody will come for the session', { type: 'session.abandoned' }, ['detached', 'returning'], 'lost'),
       {
         label: 'another stream gets the session',
         cause: 'other',
         happen: () => {
           this.#require('session', this.at.session, ['returning']);
-          this.at.stream = this.bind().stream;
-          this.session({ type: 'session.resumed' });
+          this.resume();
         },
       },
       {
@@ -244,7 +249,7 @@ export class AnyResource extends Generations {
         label: 'the full JID is bound anew',
         cause: 'replaced',
         happen: () => {
-          this.#replace();
+          this.route(events.replaced);
           this.#count();
           const { visits, formerly } = this.#memory;
           this.#become(this.bind(this.at));
@@ -299,16 +304,10 @@ export class AnyResource extends Generations {
     return this.#isPresenceRead && this.#tableOf('presence').isAmong(this.at.presence, availableStates);
   }
 
-  /** A client that acknowledges and won't come back: what it has not received needs another fate first
-   *  (src/core/sessions/end.ts). */
-  override session(event: Parameters<Generations['session']>[0]): void {
-    const mayBeAbandoned =
-      event.type === 'resource.replaced'
-      || (event.type === 'stream.lost' && this.#tableOf('session').isAmong(this.at.session, ['connected']));
-    const isAbandoned =
-      mayBeAbandoned
-      && this.#choices.which([new Formula('event.acknowledges'), new Formula('(not event.acknowledges)')]) === 0;
-    super.session(isAbandoned ? { type: 'session.abandoned' } : event);
+  override hasVisit(farewell: number): boolean {
+    const visits = this.#tableOf('farewell').read(farewell)['farewell.visits'];
+    const has = new Formula(`(> ${visits} 0)`);
+    return this.#choices.which([has, not(has)]) === 0;
   }
 
   /** Nobody follows: to name a state would mean to look at each. */
@@ -346,14 +345,6 @@ export class AnyResource extends Generations {
       else if (what === 'told unavailable') this.#memory.there = false;
     }
     this.#counted = this.outputs.length;
-  }
-
-  /** Another client gets the place: a session that has no stream at the moment ends by itself
-   *  (src/core/sessions/binding.ts). */
-  #replace(): void {
-    if (this.#tableOf('session').isAmong(this.at.session, ['detached', 'returning']))
-      this.session({ type: 'session.abandoned' });
-    else this.stream(events.replaced);
   }
 
   /** The room answers: a request to enter with a welcome or a refusal, and an occupant with a goodbye. */

@@ -1,5 +1,6 @@
 /** A machine as a Graphviz graph, with the labels of the diagrams: event, guard, effects. A state with levels is a
  *  cluster; an arrow to or from it ends at its border. What leaves a state as it is stands inside it. @module */
+import { EMBEDDING_ONLY } from './model.ts';
 import type { MachineModel, MachineState, MachineTransition } from './model.ts';
 
 /** Writes a machine.
@@ -36,8 +37,9 @@ export function dot({ name, about, states, transitions }: MachineModel): string 
 }
 
 /** `event [guard] / effects`, the effects on a line of their own. */
-function labelOf({ event, guard, effects }: MachineTransition): string {
-  const first = guard === undefined ? event : `${event} [${guard}]`;
+function labelOf({ event, guard, effects, isForEmbedding }: MachineTransition): string {
+  const label = guard === undefined ? event : `${event} [${guard}]`;
+  const first = isForEmbedding ? `${label} (${EMBEDDING_ONLY})` : label;
   return effects.length === 0 ? first : `${first}\n/ ${effects.join(', ')}`;
 }
 

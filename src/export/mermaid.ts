@@ -1,4 +1,5 @@
 /** A machine as a Mermaid state diagram: the levels of the machine, nested as they are. @module */
+import { EMBEDDING_ONLY } from './model.ts';
 import type { MachineModel } from './model.ts';
 
 /** Writes the diagram, without the transitions that stay. */
@@ -14,10 +15,11 @@ function levelOf(model: MachineModel, level: string | undefined, indent: string)
   const nested = states.filter(({ kind }) => kind === 'compound').flatMap(({ id, name }) =>
     [`${indent}state ${name} {`, ...levelOf(model, id, `${indent}  `), `${indent}}`]);
   const labels = new Map<string, Set<string>>();
-  for (const { source, event, guard, target } of model.transitions) {
+  for (const { source, event, guard, target, isForEmbedding } of model.transitions) {
     if (target === undefined || target === source || parents.get(target) !== level) continue;
     const arrow = `${lastOf(source)} --> ${lastOf(target)}`;
-    labels.set(arrow, (labels.get(arrow) ?? new Set()).add(guard === undefined ? event : `${event} [${guard}]`));
+    const label = guard === undefined ? event : `${event} [${guard}]`;
+    labels.set(arrow, (labels.get(arrow) ?? new Set()).add(isForEmbedding ? `${label} (${EMBEDDING_ONLY})` : label));
   }
   return [
     ...states.filter(({ isInitial }) => isInitial).map(({ name }) => `${indent}[*] --> ${name}`),

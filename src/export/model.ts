@@ -3,6 +3,7 @@
  *  (diagram/). @module */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
+import type { Cite } from '../../machines/step.ts';
 
 /** One state of a machine. */
 export interface MachineState {
@@ -43,6 +44,8 @@ export interface MachineTransition {
   /** Named actions in order: effects, and what is noted in the context. */
   readonly effects: readonly string[];
   readonly spec: string;
+  /** The server never takes it. */
+  readonly isForEmbedding?: true;
 }
 
 /** A machine as data. */
@@ -172,9 +175,17 @@ function transitionsOf(node: AnyStateNode): MachineTransition[] {
       ...(more.length > 0 && { moreTargets: more }),
       effects: (transition.actions as readonly Named[]).map(nameOf),
       spec: sectionsOf(transition.meta),
+      ...embeddingOf(transition.meta),
     };
   });
 }
+
+/** What a diagram or a table says of a transition that the server never takes. */
+export const EMBEDDING_ONLY = 'embedding only';
+
+/** The mark of such a transition, from its `meta`. */
+export const embeddingOf = (meta: unknown): Pick<Cite, 'isForEmbedding'> =>
+  (meta as Cite | undefined)?.isForEmbedding === true ? { isForEmbedding: true } : {};
 
 /** The name of a transition's guard, if it has one. */
 export const guardOf = ({ guard }: AnyTransitionDefinition): string | undefined =>

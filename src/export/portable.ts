@@ -76,6 +76,13 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
       { type: 'sasl.challenged', data: 'cj1y' }, { type: 'sasl.succeeded', data: 'dj1z' }, { type: 'sasl.failed', condition: 'not-authorized', text: 'no such account' }, failed, { ...failed, detail: '<x/>' },
     ] as Portable['events'],
   },
+  session: {
+    guards: {
+      isAcknowledged: context('isAcknowledged'),
+      isPastLastAck: all(context('isAcknowledged'), not(context('isSuspended'))),
+    },
+    updates: { noteAcknowledged: { isAcknowledged: true }, noteSuspended: { isSuspended: true } },
+  },
   presence: {
     guards: {
       isNegative: all(on('presence.available'), { '<': [event('priority'), 0] }),
@@ -113,8 +120,16 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     },
   },
   route: {
-    guards: { isOwed: { '>': [context('owed'), 0] }, isLast: { '<=': [context('owed'), 1] } },
-    updates: { noteOwed: { owed: more('owed') }, noteSettled: { owed: { max: [0, less('owed')] } } },
+    guards: {
+      isOwed: { '>': [context('owed'), 0] },
+      isLast: { '<=': [context('owed'), 1] },
+      isReplaced: context('isReplaced'),
+    },
+    updates: {
+      noteOwed: { owed: more('owed') },
+      noteSettled: { owed: { max: [0, less('owed')] } },
+      noteReplaced: { isReplaced: true },
+    },
   },
   delivery: {
     guards: { isCongested: context('isCongested'), isBehind: all(on('socket.drained'), event('isBehind')) },

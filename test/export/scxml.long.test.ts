@@ -24,7 +24,7 @@ describe('export: SCXML', () => {
     const begin = await chartsOf(scxml(route).replace('owed &gt; 0', 'owed &gt; 1'));
     const chart = await begin();
     chart.tell({ type: 'answer.owed' });
-    expect(chart.tell({ type: 'drain.begun' })).toEqual({ state: 'closed', effects: [{ type: 'closeRoute' }], context: { owed: 1 } });
+    expect(chart.tell({ type: 'drain.begun' })).toEqual({ state: 'closed', effects: [{ type: 'closeRoute' }], context: { owed: 1, isReplaced: false } });
   });
 
   test.each(catalogue)('$name: it is well formed, and no event\'s name is the beginning of another one\'s', (entry) => {

@@ -223,9 +223,16 @@ async function leaveRoom(wrong?: (core: Core) => Core): Promise<Monitors | undef
 }
 
 test('a core that does not wait for a room is found in the step in which the route closes (THEOREMS T2.c)', async () => {
-  const wrong = wrongWires.find(({ name }) => name === 'closes a route whatever is owed to it');
+  const hasty: Parameters<typeof leaveRoom>[0] = (core) => ({
+    ...core,
+    step: (input, at) =>
+      core.step(input, at).flatMap((effect) => {
+        const isDeadline = effect.type === 'startTimer' && effect.timer.startsWith('route ');
+        return isDeadline ? core.step({ type: 'timer.fired', timer: effect.timer }, at) : effect;
+      }),
+  });
   expect((await leaveRoom())?.violations).toEqual([]);
-  expect((await leaveRoom(wrong?.around))?.violations).toMatchObject([
+  expect((await leaveRoom(hasty))?.violations).toMatchObject([
     {
       theorem: 'a route waits for its rooms',
       sentence: 'juliet@localhost/balcony is closed without waiting for hall@gate.localhost',

@@ -11,6 +11,7 @@ import { Pool } from '../../properties/campaign/pool.ts';
 import { causeOf, check, statements } from '../../properties/simulator/check.ts';
 import { Counts } from '../../properties/simulator/coverage/counts.ts';
 import { exceptionOf, exceptions } from '../../properties/simulator/coverage/exceptions.ts';
+import { gapsOf } from '../../properties/simulator/coverage/report.ts';
 import { MAX_LINES, dialogueOf } from '../../properties/simulator/dialogue.ts';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
@@ -91,6 +92,22 @@ test('an exception names a whole input or transition, and covers no other', () =
   const known = [...counts.tallies.inputs.keys(), ...counts.transitions.keys()];
   expect(exceptions.flatMap(({ names }) => names).filter((name) => !known.includes(name))).toEqual([]);
   expect(exceptionOf('stream: bound / stanza.received → bound')).toBeUndefined();
+});
+
+test('a transition that is marked for embedding programs is a gap when it is taken, and its twin when it is not', () => {
+  const name = 'session: detached / after resumptionTimeout → ended';
+  const gapsAfter = (...orders: string[]): string[] => {
+    const counts = new Counts();
+    const effects = [{ type: 'cancelTimer' }, ...orders.map((type) => ({ type }))];
+    const step = { machine: 'session', of: '', from: 'detached', to: 'ended', effects, ignored: false };
+    counts.onTransition({ ...step, event: { type: 'xstate.after.resumptionTimeout.session.detached' } });
+    return gapsOf(counts, [], { isThorough: false, isListed: false }).filter((gap) => gap.startsWith(name));
+  };
+  expect(gapsAfter('retireRoute', 'endPresence', 'closeRoute')).toEqual([]);
+  expect(gapsAfter('endPresence', 'closeRoute')).toEqual([
+    `${name} (embedding only) occurs, and needs no exception`,
+    name,
+  ]);
 });
 
 test('failures that differ in names and numbers have one cause', () => {

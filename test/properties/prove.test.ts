@@ -41,7 +41,11 @@ describe('proved for any number of users, rooms, messages and steps', () => {
     },
     { name: 'stored-although-connected', theorem: 'T1.a', label: undefined },
     { name: 'drain-ends-at-first-goodbye', theorem: 'T2.c', label: 'the room says goodbye' },
-    { name: 'session: connected on stream.lost: drop closeRoute', theorem: 'T8', label: expect.any(String) as string },
+    {
+      name: 'session: connected on stream.lost #2: drop closeRoute',
+      theorem: 'T8',
+      label: expect.any(String) as string,
+    },
   ])("$theorem can't be proved for $name, and a run from the start breaks it", async ({ name, theorem, label }) => {
     const wrong = wrongServer(name);
     const { failing } = await prove(ask, theoremNamed(theorem), wrong);

@@ -187,6 +187,8 @@ export function statementsOf({ name, kind }: Released, now: string): readonly st
   const machine = /^step(?!Of$)(\w)(\w+)$/.exec(name);
   if (machine !== null)
     return [`(): machines.Stepper<typeof ${now}.${machine[1]?.toLowerCase()}${machine[2]}Machine> => ${now}.${name}`];
+  const watched = theorems[name]?.map((each) => `readonly ${each}: ActorRefFrom<typeof ${now}.${each}Machine>`);
+  if (watched !== undefined) return [`(): ${now}.ActorTheorem<{ ${watched.join('; ')} }> => ${now}.${name}`];
   if (name.endsWith('Machine')) return statementsOfMachine(`Parts<typeof was.${name}>`, `Parts<typeof ${now}.${name}>`);
   const instance = instances[name] ?? '';
   const [before, after] = [`was.${name}${instance}`, `${now}.${name}${instance}`];
@@ -201,6 +203,13 @@ export function statementsOf({ name, kind }: Released, now: string): readonly st
     ...(given.includes(name) ? [] : [`(x: ${before}): ${after} => x`]),
   ];
 }
+
+/** The machines whose actors a theorem watches. A program makes them of today's machines, which may have learnt
+ *  events. */
+const theorems: Readonly<Partial<Record<string, readonly string[]>>> = {
+  routeStaysOpen: ['session', 'route'],
+  routeWaitsForRoom: ['farewell', 'route'],
+};
 
 /** A machine may learn events, and answer these with effects and in states that it did not have. What it had stays. */
 function statementsOfMachine(was: string, now: string): readonly string[] {

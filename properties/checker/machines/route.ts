@@ -4,7 +4,7 @@ import { checkAlone, nothing, timesOut } from './alone.ts';
 import type { Memory, Setting } from './alone.ts';
 
 /** `owed` counts answers; the others say what has been made of the route. */
-type Field = 'owed' | 'isDraining' | 'isDetached' | 'isRetired' | 'isClosed' | 'drainTimeout';
+type Field = 'owed' | 'isDraining' | 'isDetached' | 'isRetired' | 'isReplaced' | 'isClosed' | 'drainTimeout';
 
 const statements = {
   'T2.c drain': 'A route whose session has ended in order stays until the last answer that it is owed, and no longer (RFC 6120 §4.4, DESIGN D5).',
@@ -12,6 +12,7 @@ const statements = {
   'T2.e timer': 'The drain\'s time runs exactly while the route drains (DESIGN D5).',
   'T3 queue': 'What was queued for a detached route is delivered when the session is resumed, or goes elsewhere before the route closes: one of them, once (XEP-0198 §5, DESIGN D6).',
   'T9.d retired': 'A route to which nobody will come back lets go of what was not received, while others still believe in it, and takes nothing more (XEP-0198 §5, DESIGN D6).',
+  'T2.c replaced': 'A route whose full JID is bound anew tells its stream, or its session if it has none. A client that may still read gets the presence that was held back, and then its rooms\' last words (RFC 6120 §7.7.2.2, DESIGN D5).',
   'T8 abandoned': 'A route to which nothing can be delivered any more closes at once (DESIGN D5).',
   'T1 takes messages': 'A route takes new messages while its session lasts, with a stream or without, and no longer (DESIGN D1, D5, D6).',
   'route closes once': 'A route leaves the routing table once, last of all, and nothing is ordered for it afterwards (DESIGN D1).',
@@ -22,16 +23,17 @@ const lasts = ({ isDraining, isRetired, isClosed }: Memory<Field>): boolean => i
 
 const setting: Setting<Field, keyof typeof statements> = {
   machine: 'route',
-  about: 'The route to one resource, detached, attached, retired, drained, displaced and abandoned in any order.',
+  about: 'The route to one resource, detached, attached, retired, drained, replaced, displaced and abandoned in any order.',
   statements,
   bounds: 'one route; at most 3 answers owed at a time; the session drains and detaches only a route that is open',
-  pinned: [20, 87, 5],
-  memory: { owed: 0, isDraining: 0, isDetached: 0, isRetired: 0, isClosed: 0, drainTimeout: 0 },
+  pinned: [39, 211, 6],
+  memory: { owed: 0, isDraining: 0, isDetached: 0, isRetired: 0, isReplaced: 0, isClosed: 0, drainTimeout: 0 },
   occurrences: [
     { label: 'an answer is owed', event: { type: 'answer.owed' }, may: (memory) => lasts(memory) && memory.owed < 3 },
     { label: 'an answer comes', event: { type: 'answer.settled' } },
     { label: 'the session ends', event: { type: 'drain.begun' }, may: isOpen },
     { label: 'the route is abandoned', event: { type: 'route.abandoned' } },
+    { label: 'the full JID is bound anew', event: { type: 'route.replaced' } },
     { label: 'the route must make room', event: { type: 'route.displaced' } },
     { label: 'the stream is lost', event: { type: 'session.detached' }, may: isOpen },
     { label: 'nobody will come back', event: { type: 'route.retired' }, may: lasts },
@@ -42,6 +44,7 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (memory.isClosed === 1) return;
     if (event.type === 'answer.owed') memory.owed += 1;
     if (event.type === 'answer.settled') memory.owed = Math.max(0, memory.owed - 1);
+    if (event.type === 'route.replaced' && isOpen(memory)) memory.isReplaced = 1;
     if (event.type === 'drain.begun') memory.isDraining = 1;
     if (event.type === 'session.detached') memory.isDetached = 1;
     if (event.type === 'session.attached' || event.type === 'route.abandoned' || event.type === 'route.retired') memory.isDetached = 0;
@@ -50,12 +53,23 @@ const setting: Setting<Field, keyof typeof statements> = {
     memory.isClosed = 1;
     memory.isDraining = 0;
     memory.isRetired = 0;
+    memory.isReplaced = 0;
     memory.owed = 0;
   },
   due({ event }, before) {
-    const { owed, isDraining, isDetached, isClosed } = before;
+    const { owed, isDraining, isDetached, isRetired, isReplaced, isClosed } = before;
     if (isClosed === 1) return { statement: 'route closes once', oneOf: nothing };
+    const replaced = (...orders: string[]) => ({ statement: 'T2.c replaced', oneOf: [orders] }) as const;
+    if (isReplaced === 1 && isDraining + isDetached === 0) {
+      const flush = isRetired === 1 ? [] : ['flushPresence'];
+      if (event.type === 'route.abandoned') return replaced(...flush, 'speakForRooms', 'closeRoute');
+      if (event.type === 'route.retired') return replaced(...flush, 'redistributeQueue');
+    }
     switch (event.type) {
+      case 'route.replaced':
+        if (isRetired === 1) return { statement: 'T9.d retired', oneOf: nothing };
+        if (isDraining === 1) return replaced('speakForRooms', 'replaceStream');
+        return replaced(isDetached === 1 ? 'replaceSession' : 'replaceStream');
       case 'drain.begun': return { statement: 'T2.c drain', oneOf: owed === 0 ? [['closeRoute']] : nothing };
       case 'answer.settled': return { statement: 'T2.c drain', oneOf: isDraining === 1 && owed === 1 ? [['closeRoute']] : nothing };
       case 'route.abandoned': return isDetached === 1 ? { statement: 'T3 queue', oneOf: [['redistributeQueue', 'closeRoute']] } : { statement: 'T8 abandoned', oneOf: [['closeRoute']] };

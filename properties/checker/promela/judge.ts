@@ -13,15 +13,15 @@ export function judge({ scope }: Model, r: number, ordered = 'true'): string {
   const isLive = `(cause != by_eof && phase[${r}] != gone)`;
   const isSame = ['open', 'draining', 'closed'].map((value) => `route_is_${value}(route[${r}]) == route_is_${value}(g_route)`).join(' && ');
   return all(
-    `claim(T1_d, !(cause == by_stanza && session_is_connected(session[${r}]) && stream_is_bound(stream[${r}])) || (o_processed && ${ordered}))`,
+    `claim(T1_d, !(cause == by_stanza && !session_is_ended(session[${r}]) && stream_is_bound(stream[${r}])) || (o_processed && ${ordered}))`,
     `claim(T2_a, !${closed} || session_is_ended(g_session))`,
     `claim(T2_b, !(isAvailable(presence[${r}]) && !isAvailable(g_presence) && ${isLive}) || o_selfUnavailable)`,
     rooms.map((room) => `claim(T2_c, !(${closed} && ${isLive} && cause != by_replaced && g_told[${room}] > 0) || (cause == by_deadline && o_goodbye[${room}]))`),
-    `claim(T2_c_echo, !(cause == by_room && session_is_connected(session[${r}]) && phase[${r}] != gone) || o_answer)`,
+    `claim(T2_c_echo, !(cause == by_room && !session_is_ended(session[${r}]) && phase[${r}] != gone) || o_answer)`,
     'claim(T2_d, !o_late)',
     `claim(T2_f, cause != by_late || (!${closed} && ${isSame}))`,
     'claim(T6_doubled, !o_doubled)',
-    'claim(T8_eof, cause != by_eof || !g_routed)',
+    `claim(T8_eof, cause != by_eof || !g_routed || session_is_resumable(session[${r}]))`,
     `claim(T8, !(${closed} && g_timer) || ${some(rooms.map((room) => `g_told[${room}] > 0`))})`,
   );
 }
@@ -37,7 +37,7 @@ export function decide({ scope, variant }: Model, sender: number, addressed: num
   const isEligible = (j: number): string => `(${isKnown(j)} && !presence_is_availableNegative(presence[${j}]))`;
   const rank = (j: number): string => `(isAvailable(presence[${j}]) -> 130 + priorityOf(presence[${j}]) : 1)`;
   const isReached = (j: number): string => `(${j === to && addressed >= 0 ? 'm_direct || ' : ''}(!m_direct && ${isEligible(j)} && ${rank(j)} == m_best))`;
-  const isConnected = (j: number): string => `(here[${j}] && session_is_connected(session[${j}]))`;
+  const isConnected = (j: number): string => `(here[${j}] && !session_is_ended(session[${j}]))`;
   const isAnyReached = some(theirs.map(isReached));
   const isRight = `(${isAnyReached} || (${theirs.map((j) => `(!${isConnected(j)} || presence_is_availableNegative(presence[${j}]))`).join(' && ')}))`;
   const isOnlyTo = theirs.map((j) => (j === to ? isReached(j) : `!${isReached(j)}`)).join(' && ');
@@ -46,8 +46,8 @@ export function decide({ scope, variant }: Model, sender: number, addressed: num
     theirs.map((j) => when(`${isEligible(j)} && ${rank(j)} > m_best`, `m_best = ${rank(j)}`)),
     addressed < 0 ? `claim(T1_a, ${isRight})` : `claim(T1_a, (${isConnected(to)} && ${isOnlyTo}) || (!${isConnected(to)} && ${isRight}))`,
     theirs.map((j) => `claim(T1_a, !${isReached(j)} || ${isConnected(j)})`),
-    scope.budget.negative > 0 ? '' : `claim(T1_b, ${isAnyReached} == ${some(theirs.map((j) => `(here[${j}] && twin_routed[${j}] && route_is_open(twin_route[${j}]))`))})`,
-    theirs.map((j) => `claim(T2_d, !(${isReached(j)} && (stream_is_closing(stream[${j}]) || stream_is_closed(stream[${j}]))))`),
+    scope.budget.negative > 0 ? '' : `claim(T1_b, ${isAnyReached} == ${some(theirs.map((j) => `(here[${j}] && twin_routed[${j}] && (route_is_open(twin_route[${j}]) || route_is_detached(twin_route[${j}])))`))})`,
+    theirs.map((j) => `claim(T2_d, !(${isReached(j)} && isClosed(stream[${j}], session[${j}])))`),
   );
 }
 

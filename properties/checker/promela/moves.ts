@@ -19,22 +19,47 @@ function resourceMoves(model: Model, r: number): string[] {
   const { budget, queue, drops, rebinds } = scope;
   const phase = `phase[${r}]`;
   const mayEnd = fits(scope, told(model, r));
-  const end = (event: object, cause: string): readonly string[] => [twin(r, event), ...step(model, r, cause, [call('stream', event)])];
+  const end = (event: object, cause: string): readonly string[] => twice(model, r, cause, call('stream', event));
   return [
     move('connects', `${phase} == absent`, `${phase} = open`, queue > 0 ? `queue[${r}]!0` : bind(model, r)),
     ...(queue > 0 ? [move('is bound', `queue[${r}]?[0]`, `queue[${r}]?0`, bind(model, r))] : []),
-    ...(rebinds === 0 ? [] : [move('connects again', `here[${r}] && rebinds[${r}] < ${rebinds} && ${mayEnd}`, twin(r, events.replaced),
-      begin(model, r, 'replaced'), call('stream', events.replaced), judge(model, r), rebind(model, r), putBack(model, r), `rebinds[${r}] = rebinds[${r}] + 1`, `${phase} = open`, 'clear()')]),
+    ...(rebinds === 0 ? [] : [move('connects again', `here[${r}] && rebinds[${r}] < ${rebinds} && ${mayEnd}`, twin(r, call('route', events.replaced)),
+      begin(model, r, 'replaced'), call('route', events.replaced), judge(model, r), rebind(model, r), putBack(model, r), `rebinds[${r}] = rebinds[${r}] + 1`, `${phase} = open`, 'clear()')]),
     ...items(model, r).flatMap((item, index) => sayAndTake(model, r, item, index + 1)),
     ...(budget.expel === 0 ? [] : [move('is expelled', `${phase} == open && here[${r}] && expelled[${r}] < ${budget.expel} && ${mayEnd}`, `expelled[${r}] = expelled[${r}] + 1`, end(events.streamFailed, 'end'))]),
     ...(drops === 0 ? [] : [
       move('is cut off', `(${phase} == open || ${phase} == ended) && here[${r}] && !stream_is_closed(stream[${r}]) && drops < ${drops}`, `${phase} = cut`, 'drops = drops + 1'),
-      move('is known to be cut off', `${phase} == cut && here[${r}] && ${queue > 0 ? `len(queue[${r}]) == 0` : 'true'} && ${mayEnd}`, end(events.streamLost, 'eof'), `${phase} = gone`)]),
+      move('is known to be cut off', `${phase} == cut && here[${r}] && ${queue > 0 ? `len(queue[${r}]) == 0` : 'true'} && (session_is_resumable(session[${r}]) || ${mayEnd})`, end(events.streamLost, 'eof'), `${phase} = gone`)]),
+    ...resumptionMoves(model, r, mayEnd),
     move('drain times out', `timer[${r}]`, step(model, r, 'deadline', ['g_timer = false', call('route', expiry)])),
     ...(scope.rooms.remote === 0 ? [] : [move('hears a room', `fromRemote?[_,${r},_,_]`, step(model, r, 'room', [
       'fromRemote?room,_,x,isGone', when(`isGone && x != rebinds[${r}]`, 'cause = by_late'), 'if :: isGone -> goodbye() :: else -> welcome() fi']))]),
   ];
 }
+
+/** What a client does to be able to come back, and how it comes back or doesn't. */
+function resumptionMoves(model: Model, r: number, mayEnd: string): string[] {
+  const { claims } = model.scope;
+  if (claims === undefined) return [];
+  const is = (state: string): string => `(here[${r}] && session_is_${state}(session[${r}]))`;
+  const tell = (...told: readonly object[]): readonly string[] =>
+    twice(model, r, 'resumption', all(told.map((event) => call('session', event))));
+  const mayEnable = `phase[${r}] == open && ${is('connected')} && !isAcknowledged(session[${r}])`;
+  return [
+    move('enables acknowledgements', mayEnable, tell(events.acknowledging)),
+    move('enables resumption', mayEnable, tell(events.acknowledging, events.resumable)),
+    move('claims', `(${is('resumable')} || ${is('detached')}) && claims[${r}] < ${claims}`,
+      `claims[${r}] = claims[${r}] + 1`, `phase[${r}] = gone`, tell(events.claimed)),
+    move('is too late to resume', `${is('detached')} && ${mayEnd}`, tell(events.timeout)),
+    move('loses the stream that claims', is('returning'), tell(events.streamLost)),
+    move('resumes', is('returning'), `phase[${r}] = open`,
+      twice(model, r, 'resumption', all(`g_stream = ${model.bound}`, call('session', events.resumed)))),
+  ];
+}
+
+/** A step that the generation without presence takes too. */
+const twice = (model: Model, r: number, cause: string, act: string): readonly string[] =>
+  [twin(r, act), ...step(model, r, cause, [act])];
 
 /** A step of the server for one resource, judged. */
 const step = (model: Model, r: number, cause: string, act: readonly string[], ordered?: string): readonly string[] => [begin(model, r, cause), ...act, judge(model, r, ordered), putBack(model, r), 'clear()'];
@@ -70,7 +95,7 @@ function items(model: Model, r: number): readonly Item[] {
     ...(scope.messages === 0 ? [] : [
       { about: 'message to bare JID', ...note, takes: message(-1) },
       { about: 'message to full JID', ...note, takes: message(0), others: count(scope.resourcesPerUser - 1).map((other) => message(other + 1)) }]),
-    { about: 'closing tag', may: 'true', uses: `phase[${r}] = ended`, sends: told(model, r), takes: [twin(r, events.streamEnded), ...step(model, r, 'end', [call('stream', events.streamEnded)])] },
+    { about: 'closing tag', may: 'true', uses: `phase[${r}] = ended`, sends: told(model, r), takes: twice(model, r, 'end', call('stream', events.streamEnded)) },
   ];
 }
 
@@ -99,7 +124,7 @@ const fits = (scope: Scope, sends: string): string => (scope.rooms.remote === 0 
 function told({ scope, variant }: Model, r: number): string {
   const { width } = sizesOf(scope);
   const rooms = [...count(scope.rooms.remote).map((room) => `directed_is_told(directed[${r * width + room}])`), '0'].join(' + ');
-  return `(stream_is_bound(stream[${r}])${variant.directed === 'forgotten' ? ` && isAvailable(presence[${r}])` : ''} -> (${rooms}) : 0)`;
+  return `(!session_is_ended(session[${r}])${variant.directed === 'forgotten' ? ` && isAvailable(presence[${r}])` : ''} -> (${rooms}) : 0)`;
 }
 
 /** The remote server: a room welcomes who comes, says goodbye to an occupant that goes, and may die. */

@@ -8,7 +8,7 @@ import type { Composed } from '../composed.ts';
 import type { Variant } from '../generation.ts';
 import { events } from '../generation.ts';
 import { movesOf } from './moves.ts';
-import { call, carry, expiry, identifierOf, toEveryRoom, when } from './text.ts';
+import { call, carry, expiry, identifierOf, some, toEveryRoom, when } from './text.ts';
 import type { Model } from './text.ts';
 import { declarations, surroundings } from './world.ts';
 
@@ -23,17 +23,21 @@ type MachineName = 'stream' | 'session' | 'presence' | 'directed' | 'farewell' |
 
 /** The events that a machine is told in this system. */
 const alphabets: Readonly<Record<MachineName, readonly object[]>> = {
-  stream: [events.streamEnded, events.streamLost, events.streamFailed, events.replaced, events.stanza, wires.route.closeRoute.event],
-  session: Object.values(wires.stream.endSession).map(({ event }) => event),
+  stream: [events.streamEnded, events.streamLost, events.streamFailed, wires.route.replaceStream.event, events.stanza, wires.route.closeRoute.event, wires.session.takeStream.event],
+  session: [
+    ...Object.values(wires.stream.endSession).map(({ event }) => event),
+    events.acknowledging, events.resumable, events.claimed, events.resumed, events.timeout,
+  ],
   presence: [events.available, events.negative, events.unavailable, wires.session.endPresence.event],
   directed: [events.told, events.untold, events.heard, events.gone],
   farewell: [events.told, events.untold, events.entered, events.left, events.rebound],
-  route: [wires.farewell.oweAnswer.event, wires.farewell.settleAnswer.event, wires.session.drainRoute.event, wires.session.closeRoute.event, expiry],
+  route: [...Object.values(wires.farewell), ...Object.values(wires.session)]
+    .flatMap<object>(({ to, event }) => (to === 'route' ? event : [])).concat(events.replaced, expiry),
 };
 
 /** The states that the model asks for by name. */
 const values: Readonly<Record<MachineName, readonly string[]>> = {
-  stream: ['bound', 'closing', 'closed'], session: ['connected', 'ended'], presence: ['available', 'availableNegative'], directed: ['told'], farewell: ['none'], route: ['open', 'draining', 'closed'],
+  stream: ['bound', 'closing', 'closed'], session: ['connected', 'resumable', 'detached', 'returning', 'ended'], presence: ['available', 'availableNegative'], directed: ['told'], farewell: ['none'], route: ['open', 'detached', 'draining', 'closed'],
 };
 
 /** Writes the model of a system that has been explored to its end.
@@ -83,7 +87,14 @@ function predicates(system: Composed): string[] {
     return `#define ${machine}_is_${value}(s) (${those.length === 0 ? 'false' : those.join(' || ')})`;
   }));
   const priority = numbers(tables.presence.size).reduceRight((rest, number) => `((p) == ${number} -> ${tables.presence.state(number).context.priority} : ${rest})`, '0');
-  return [...named, `#define priorityOf(p) ${priority}`];
+  const among = (size: number, holds: (number: number) => boolean): string =>
+    some(numbers(size).filter(holds).map((number) => `(s) == ${number}`));
+  const isAcknowledged = among(tables.session.size, (number) => tables.session.state(number).context.isAcknowledged === true);
+  const hasVisit = among(tables.farewell.size, (number) => system.resources.generations.hasVisit(number));
+  return [
+    ...named, `#define priorityOf(p) ${priority}`,
+    `#define isAcknowledged(s) ${isAcknowledged}`, `#define hasVisit(s) ${hasVisit}`,
+  ];
 }
 
 /** One machine and one event: a line for each cell, and then what the cells order, each effect once. */
@@ -135,6 +146,7 @@ function meaningOf({ scope, variant }: Model, machine: MachineName, event: objec
     'directed.routePresence': isTold ? 'tellAvailable()' : 'tellUnavailable()', 'directed.sendUnavailable': 'tellGone()',
     'farewell.oweAnswer': carry(wires.farewell.oweAnswer), 'farewell.settleAnswer': carry(wires.farewell.settleAnswer),
     'route.startTimer': variant.timer === 'never' ? undefined : 'g_timer = true', 'route.cancelTimer': variant.timer === 'kept' ? undefined : 'g_timer = false',
+    'route.replaceStream': carry(wires.route.replaceStream), 'route.replaceSession': carry(wires.route.replaceSession),
     'route.speakForRooms': 'speakForRooms()', 'route.closeRoute': `g_routed = false; ${carry(wires.route.closeRoute)}`,
   };
   return meanings[`${machine}.${type}`];

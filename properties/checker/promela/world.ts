@@ -16,7 +16,7 @@ const claimOf = (statement: string): string => statement.replaceAll(/\W/g, '_');
 export const numberOf = (statement: string): number => Object.keys(statements).indexOf(statement) + 1;
 
 const phases = ['absent', 'open', 'ended', 'cut', 'gone'] as const;
-const causes = ['stanza', 'end', 'eof', 'replaced', 'deadline', 'room', 'late'] as const;
+const causes = ['stanza', 'end', 'eof', 'replaced', 'deadline', 'room', 'late', 'resumption'] as const;
 const machines = ['stream', 'session', 'presence', 'route', 'routed', 'timer'] as const;
 const ofRooms = ['directed', 'farewell', 'occupies', 'told', 'there'] as const;
 const ofTwin = ['stream', 'session', 'route', 'routed'] as const;
@@ -36,7 +36,9 @@ export function declarations({ scope }: Model, registers: readonly string[]): st
     '#define claim(statement, holds) assert((ONLY != 0 && ONLY != statement) || (holds))',
     ...phases.map((phase, index) => `#define ${phase} ${index}`), ...causes.map((cause, index) => `#define by_${cause} ${index + 1}`),
     '#define isAvailable(p) (presence_is_available(p) || presence_is_availableNegative(p))',
-    ...['phase', 'here', 'rebinds', 'expelled', ...acts.map((act) => `sent_${act}`), ...machines, ...ofTwin.map((name) => `twin_${name}`)].map((name) => array(name)),
+    '#define isAway(s) (session_is_detached(s) || session_is_returning(s))',
+    '#define isClosed(t, s) ((stream_is_closing(t) || stream_is_closed(t)) && !isAway(s))',
+    ...['phase', 'here', 'rebinds', 'claims', 'expelled', ...acts.map((act) => `sent_${act}`), ...machines, ...ofTwin.map((name) => `twin_${name}`)].map((name) => array(name)),
     ...['joins', 'leaves', ...ofRooms].map((name) => array(name, width)),
     'bool alive = true', 'byte drops', 'byte messages', array('occupant', Math.max(1, scope.rooms.remote)),
     ...(scope.queue > 0 ? [`chan queue[${resources}] = [${scope.queue}] of { byte }`] : []),
@@ -69,7 +71,7 @@ export function surroundings({ scope, variant }: Model, orders: readonly string[
     'tellAvailable()': all(call('farewell', events.told), 'o_toldAvailable = true', when('!g_there[room]', 'g_told[room] = g_told[room] + 1'), 'g_there[room] = true', send(false), visit[0] ?? ''),
     'tellUnavailable()': all(call('farewell', events.untold), 'o_toldUnavailable = true', 'g_there[room] = false', send(true), visit[1] ?? ''),
     'tellGone()': all(when(`!there[who * ${width} + room]`, 'o_doubled = true'), 'tellUnavailable()'),
-    'speakForRooms()': variant.deadline === 'silent' ? 'skip' : toEveryRoom(scope, when('!farewell_is_none(g_farewell[room])', 'sayGoodbye()')),
+    'speakForRooms()': variant.deadline === 'silent' ? 'skip' : toEveryRoom(scope, when('hasVisit(g_farewell[room])', 'sayGoodbye()')),
     'clear()': all(ofRegisterRooms.flatMap((name) => count(width).map((room) => `${name}[${room}] = 0`)), registersOf(orders).map((name) => `${name} = 0`)),
   };
   return Object.entries(inlines).map(([name, body]) => `inline ${name} {\n    ${body}\n}`).join('\n');
@@ -89,8 +91,8 @@ export function rebind(model: Model, r: number): string {
     rooms.flatMap((room) => ['directed', 'told', 'there'].map((name) => `g_${name}[${room}] = 0`)), farewell, bindTwin(model, r));
 }
 
-/** The same event happens to the generation that never sent presence. */
-export const twin = (r: number, event: object): string => all(ofTwin.map((name) => `g_${name} = twin_${name}[${r}]`), call('stream', event), ofTwin.map((name) => `twin_${name}[${r}] = g_${name}`), 'clear()');
+/** The same happens to the generation that never sent presence. */
+export const twin = (r: number, act: string): string => all(ofTwin.map((name) => `g_${name} = twin_${name}[${r}]`), act, ofTwin.map((name) => `twin_${name}[${r}] = g_${name}`), 'clear()');
 
 const each = (scope: Scope, r: number, text: (name: string, room: number, at: number) => string): string[] => {
   const { rooms, width } = sizesOf(scope);
@@ -99,7 +101,7 @@ const each = (scope: Scope, r: number, text: (name: string, room: number, at: nu
 
 /** A resource begins a step. */
 export const begin = ({ scope }: Model, r: number, cause: string): string => all(`who = ${r}`, `cause = by_${cause}`, machines.map((name) => `g_${name} = ${name}[${r}]`),
-  each(scope, r, (name, room, at) => `g_${name}[${room}] = ${name}[${at}]`), 'o_closed = (stream_is_closing(g_stream) || stream_is_closed(g_stream))');
+  each(scope, r, (name, room, at) => `g_${name}[${room}] = ${name}[${at}]`), 'o_closed = isClosed(g_stream, g_session)');
 
 /** The step becomes the resource's state. */
 export const putBack = ({ scope }: Model, r: number): string => all(machines.map((name) => `${name}[${r}] = g_${name}`), each(scope, r, (name, room, at) => `${name}[${at}] = g_${name}[${room}]`));

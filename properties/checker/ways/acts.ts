@@ -70,15 +70,12 @@ const byFarewell =
     generations.farewell(roomOf(seen), event);
 const byPresence: Act['take'] = (generations, seen) => generations.presence(presenceOf(seen));
 
-/** What the end of a session is, once the client acknowledges what it gets. */
-export const abandoned = { type: 'session.abandoned' } as const;
-
 /** By the machine that hears of it first, and its event. */
 export const acts: Readonly<Record<string, Act>> = {
   'stream stream.ended': explored('the client ends its stream', byStream(events.streamEnded)),
   'stream stream.failed': explored('the server ends the stream', byStream(events.streamFailed)),
   'stream stream.lost': explored('the server learns that the client is cut off', byStream(events.streamLost)),
-  'stream resource.replaced': explored('the client connects again', byStream(events.replaced)),
+  'route route.replaced': explored('the client connects again', byRoute(events.replaced)),
   'presence presence.available': explored('the client is available', byPresence),
   'presence presence.unavailable': explored('the client is unavailable', byPresence),
   'directed-presence directed.available': explored(
@@ -103,26 +100,24 @@ export const acts: Readonly<Record<string, Act>> = {
     'more routes drain than may, and this is the oldest',
     byRoute({ type: 'route.displaced' }),
   ),
-  'route answer.owed': returning(
-    'the client has not acknowledged everything when the server stops',
-    byRoute({ type: 'answer.owed' }),
-  ),
   'route answer.settled': returning('the client has acknowledged everything', byRoute({ type: 'answer.settled' })),
   'stream bind.requested': added('the client wants another resource', byStream({ type: 'bind.requested' })),
   'stream reader.stuck': added('the client does not read', byStream({ type: 'reader.stuck' })),
-  'stream stream.suspended': added(
-    'the server stops, and the client will come back',
-    byStream({ type: 'stream.suspended' }),
-  ),
   'stream xstate.after.closeTimeout.stream.closing': added(
     'the client does not close its stream',
     byStream({ type: 'xstate.after.closeTimeout.stream.closing' }),
   ),
-  'session resumption.enabled': added('the client may come back', bySession({ type: 'resumption.enabled' })),
-  'session session.claimed': returning('another stream asks for the session', bySession({ type: 'session.claimed' })),
-  'session session.resumed': returning('the client has come back', bySession({ type: 'session.resumed' })),
-  'session session.abandoned': returning('the client does not come back', bySession(abandoned)),
-  'session stream.lost': returning('who has asked for the session is gone', bySession({ type: 'stream.lost' })),
+  'session acks.enabled': explored('the client acknowledges what it gets', bySession(events.acknowledging)),
+  'session resumption.enabled': explored('the client may come back', bySession(events.resumable)),
+  'session session.claimed': explored('another stream asks for the session', bySession(events.claimed)),
+  'session session.resumed': explored('the client has come back', bySession(events.resumed)),
+  'session stream.lost': explored('who has asked for the session is gone', bySession(events.streamLost)),
+  [`session ${events.timeout.type}`]: explored('the time to come back is over', bySession(events.timeout)),
+  'session session.abandoned': returning('the server gives the session up', bySession({ type: 'session.abandoned' })),
+  'session session.suspended': returning(
+    'the server stops, and the client will come back',
+    bySession({ type: 'session.suspended' }),
+  ),
   'presence presence.invisible': added('the client wants to be invisible', byPresence),
   'presence presence.visible': added('the client wants to be seen again', byPresence),
   'directed-presence resource.unavailable': added(

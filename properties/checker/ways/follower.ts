@@ -6,7 +6,7 @@ import { viewOf } from '../view.ts';
 import type { View } from '../view.ts';
 import { Generations } from '../generation.ts';
 import type { Generation, Output, Taken } from '../generation.ts';
-import { abandoned, acts } from './acts.ts';
+import { acts } from './acts.ts';
 import type { Act, Seen } from './acts.ts';
 
 /** Something that a client was sent, and that the composed system knows. */
@@ -61,8 +61,6 @@ export class Follower {
   #left: Seen[] = [];
   /** Whether rooms that answer in this step do so within the cascade that has told them. */
   #answersAtOnce = true;
-  /** The client acknowledges what it gets. */
-  #acknowledges = false;
   /** By stream, what the composed system has put out and the client has not been sent yet. */
   readonly #owed = new Map<string, Said[]>();
   #stream = '';
@@ -76,11 +74,7 @@ export class Follower {
       rerouted: () => void this.#views.push(this.#view(this.#generations.at)),
       isRoom: (room) => this.#owes(room),
       told: (room) => this.#answer(room),
-      ending: (event) =>
-        this.#acknowledges
-        && (event.type === 'resource.replaced' || (event.type === 'stream.lost' && this.#session === 'connected'))
-          ? abandoned
-          : event,
+      isAckOwed: () => this.#left.find(({ machine }) => machine === 'route')?.event.type === 'answer.owed',
     });
   }
 
@@ -94,7 +88,6 @@ export class Follower {
         did: 'it binds the full JID, and takes what rooms owe to the former session as owed to the newer one',
         could: ['what rooms owe is owed to the former session'],
       };
-    this.#acknowledges = false;
     this.#stream = stream;
     this.#owed.set(stream, []);
     this.#views.push(this.#view());
@@ -105,10 +98,6 @@ export class Follower {
   resume(stream: string): void {
     this.#stream = stream;
     if (this.#at !== undefined) this.#at = { ...this.#at, stream: this.#generations.bind().stream };
-  }
-
-  acknowledge(): void {
-    this.#acknowledges = true;
   }
 
   /** The server has waited long enough for what rooms may still say. */
@@ -172,14 +161,14 @@ export class Follower {
     );
   }
 
-  get #session(): unknown {
-    return this.#generations.tables.session.state(this.#generations.at.session).value;
+  #acknowledges({ session }: Generation): boolean {
+    return this.#generations.tables.session.state(session).context.isAcknowledged === true;
   }
 
   #explain(first: Seen): Refusal | undefined {
     const at = this.#at;
     const act = acts[`${first.machine} ${first.event.type}`];
-    if (act === undefined || at === undefined || (act.needsCounts === true && !this.#acknowledges))
+    if (act === undefined || at === undefined || (act.needsCounts === true && !this.#acknowledges(at)))
       return {
         did: this.#textOf(first),
         could: at === undefined ? ['nothing: the full JID is not bound'] : this.#possible(at),
@@ -197,7 +186,6 @@ export class Follower {
       this.#at = this.#generations.at;
       this.count[act.isExplored ? 'explored' : 'added'] += 1;
       this.#note();
-      if (first.machine === 'stream' && first.event.type === 'resource.replaced') this.#noteSpokenFor();
       return undefined;
     }
     return {
@@ -279,16 +267,6 @@ export class Follower {
     const said = this.#generations.outputs.filter(({ what }) => heard.has(what));
     this.#owed.get(this.#stream)?.push(...said);
     this.#views.push(this.#view());
-  }
-
-  /** The core also tells a replaced session, in their names, what its rooms still owe (THEOREMS T2.c). The composed
-   *  system asks for less there (U7). */
-  #noteSpokenFor(): void {
-    const { at, tables } = this.#generations;
-    for (const [room, state] of at.farewell.entries()) {
-      const { visits } = tables.farewell.state(state).context;
-      if (visits > 0) this.#owed.get(this.#stream)?.push({ what: 'goodbye', room });
-    }
   }
 
   #view(at = this.#at): View | undefined {

@@ -120,15 +120,9 @@ class Run {
   }
 
   #note(transition: Transition): void {
-    const { machine, event } = transition;
+    const { machine } = transition;
     const jid = this.#ownerOf(transition);
-    if (jid === undefined || machine === 'acknowledged') this.#leave(machine);
-    if (jid === undefined) return;
-    if (machine === 'acknowledged') {
-      if (event.type !== 'counting.begun') return;
-      this.#explain(jid);
-      return this.#followers.get(jid)?.acknowledge();
-    }
+    if (jid === undefined) return this.#leave(machine);
     const seen = this.#seenOf(transition, jid);
     if (seen !== undefined) this.#seen.set(jid, [...(this.#seen.get(jid) ?? []), seen]);
   }
@@ -153,7 +147,7 @@ class Run {
   /** The full JID that a machine belongs to; undefined where it is none that is followed. */
   #ownerOf({ machine, of }: Transition): string | undefined {
     if (machine === 'stream') return this.#streams.get(of);
-    if (machine === 'session' || machine === 'presence' || machine === 'route' || machine === 'acknowledged')
+    if (machine === 'session' || machine === 'presence' || machine === 'route')
       return this.#followers.has(of) ? of : undefined;
     return machine === 'farewell' || machine === 'directed-presence' ? ownerIn(of, this.#followers) : undefined;
   }

@@ -5,6 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import type { Transition } from '../../../src/core/kernel/observer.ts';
 import { inputTypes, tell } from '../../../src/core/traces/recording.ts';
+import { EMBEDDING_ONLY, embeddingOf } from '../../../src/export/model.ts';
 import type { CoreWrapper } from '../environment/server.ts';
 import type { Outcome } from '../obligations.ts';
 import type { Statement } from '../theorem.ts';
@@ -23,18 +24,32 @@ function pathOf(value: unknown): string {
 const nodesOf = (node: AnyStateNode): AnyStateNode[] => [node, ...Object.values(node.states).flatMap(nodesOf)];
 const isWithin = (path: string, ancestor: string): boolean => ancestor === '' || `${path}.`.startsWith(`${ancestor}.`);
 
-/** Every transition of the catalogue, the innermost source first. Guarded alternatives with one target count as one. */
+/** The names of some effects or actions, without timers and notes. */
+const ordersOf = (effects: readonly unknown[]): string =>
+  effects
+    .map((effect) => (typeof effect === 'string' ? effect : (effect as { readonly type: string }).type))
+    .filter((name) => !/^note|Timer$/.test(name))
+    .join();
+
+/** Every transition of the catalogue, the innermost source first. Guarded alternatives with one target count as one,
+ *  unless one is for embedding programs. */
 const defined = catalogue.flatMap(({ name: machine, step }) =>
   nodesOf(step.machine.root as AnyStateNode)
     .reverse()
     .flatMap((node) =>
-      [...node.transitions.values()].flat().map(({ eventType: event, target }) => {
+      [...node.transitions.values()].flat().map(({ eventType: event, target, actions, meta }) => {
         const [source, to] = [node.path.join('.'), target?.[0]?.path.join('.')];
         const label = event.replace(/^xstate\.after\.(\w+)\..*/, 'after $1');
-        return { machine, event, source, to, name: `${machine}: ${source || '*'} / ${label}${to ? ` → ${to}` : ''}` };
+        const { isForEmbedding = false } = embeddingOf(meta);
+        const mark = isForEmbedding ? ` (${EMBEDDING_ONLY})` : '';
+        const name = `${machine}: ${source || '*'} / ${label}${to ? ` → ${to}` : ''}${mark}`;
+        return { machine, event, source, to, orders: ordersOf(actions), isForEmbedding, name };
       }),
     ),
 );
+
+/** The names of the transitions that their machines mark as being for embedding programs. */
+export const embeddingOnly: readonly string[] = defined.flatMap((each) => (each.isForEmbedding ? each.name : []));
 
 /** All counts, as data that a thread can send. */
 export interface Tallies {
@@ -43,7 +58,7 @@ export interface Tallies {
   readonly outcomes: Tally;
   /** By theorem of the core or of a cluster. */
   readonly premises: Tally;
-  /** By machine, state, event and next state; and the same by the number of histories in which it has happened. */
+  /** By machine, state, event, next state and effects; and the same by the number of histories that have it. */
   readonly steps: Tally;
   readonly histories: Tally;
 }
@@ -64,9 +79,9 @@ export class Counts {
 
   readonly onPremises = (name: string, times: number): void => bump(this.tallies.premises, name, times);
 
-  readonly onTransition = ({ machine, from, event, to, ignored }: Transition): void => {
+  readonly onTransition = ({ machine, from, event, to, effects, ignored }: Transition): void => {
     if (ignored) return;
-    const key = `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)}`;
+    const key = `${machine} ${pathOf(from)} ${event.type} ${pathOf(to)} ${ordersOf(effects)}`;
     bump(this.tallies.steps, key);
     this.#present.add(key);
   };
@@ -110,11 +125,12 @@ export class Counts {
 function transitionsOf(steps: Tally): Tally {
   const tally: Tally = new Map(defined.toReversed().map(({ name }) => [name, 0]));
   for (const [key, count] of steps) {
-    const [machine, from = '', event, to = ''] = key.split(' ');
+    const [machine, from = '', event, to = '', orders] = key.split(' ');
     const enabled = defined.filter(
       (each) => each.machine === machine && each.event === event && isWithin(from, each.source),
     );
-    const taken = enabled.find((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
+    const there = enabled.filter((each) => (each.to === undefined ? from === to : isWithin(to, each.to)));
+    const taken = there.find((each) => each.orders === orders) ?? there[0];
     if (taken !== undefined) bump(tally, taken.name, count);
   }
   return tally;

@@ -1,4 +1,5 @@
 /** The inputs and transitions that a run need not reach, each by its whole name and with its reason. @module */
+import { embeddingOnly } from './counts.ts';
 import recorded from './rare.json' with { type: 'json' };
 
 export interface Exception {
@@ -44,22 +45,7 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
     reason: 'needs a program that tells a core twice to stop',
     names: ['shutdown: moving.closing / restart.requested', 'shutdown: moving.closed / restart.requested'],
   },
-  {
-    kind: 'impossible',
-    reason: 'for programs that embed the machine; the core ends such a session by session.abandoned',
-    names: [
-      'route: detached / route.abandoned → closed',
-      'session: resumable / resource.replaced → ended',
-      'session: detached / after resumptionTimeout → ended',
-      'session: detached / resource.replaced → ended',
-      'session: returning / resource.replaced → ended',
-    ],
-  },
-  {
-    kind: 'impossible',
-    reason: 'for programs that embed the machine; the core claims a session first, and routes stanzas itself',
-    names: ['session: detached / session.resumed → resumable', 'stream: bound / stanza.received'],
-  },
+  { kind: 'impossible', reason: 'for programs that embed the machine', names: embeddingOnly },
   {
     kind: 'elsewhere',
     reason: 'needs a port on loopback, where SASL may come before TLS',

@@ -107,6 +107,8 @@ function read({ shards }: HomeConfig, { owner, text }: Note): OwnedState {
     state.version === version && state.shards === shards && Number.isFinite(state.at),
     'the handoff state is for this release and these shards',
   );
+  // Only a session whose client acknowledges is handed over, but releases up to 0.3.0 don't write that down.
+  for (const { session } of state.account?.resources ?? []) Object.assign(session.context, { isAcknowledged: true });
   return { ...state, owner };
 }
 

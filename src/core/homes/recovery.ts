@@ -3,6 +3,7 @@
  *  goodbyes. Last, it sends the messages that may not have reached other servers. Spec: RFC 6121 §4.5.2, §4.6.3,
  *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts), when a recovery that has
  *  failed is tried again (restart.ts). @module */
+import { resumptionTimeout } from '../../../machines/session.ts';
 import { parse } from 'ltx';
 import type { BareJid, FullJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
@@ -49,8 +50,7 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
   sendOutbound(kernel, notes, left);
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
-    if ((resource.outbox?.expiresAt ?? 0) <= kernel.at)
-      kernel.wiring.session(resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+    if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, resumptionTimeout);
 }
 
 /** Does the rest of a recovery that has failed, while the core serves. It restores nothing, since clients may have

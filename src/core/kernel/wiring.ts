@@ -30,7 +30,7 @@ export interface Wiring {
   observe(observer: Observer): () => void;
   /** False when the event means nothing in the stream's state. */
   stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
-  session(resource: Resource, event: SessionEvent): void;
+  session(resource: Resource, event: SessionEvent | TimerEvent): void;
   route(resource: Resource, event: RouteEvent | TimerEvent): void;
   /** `stanza`: the presence that the client has sent, if it has. */
   presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;

@@ -3,7 +3,7 @@ import { Element } from 'ltx';
 import type { BareJid, FullJid, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { acquire, release } from '../accounts/account.ts';
 import { regroupAll } from '../presence/groups.ts';
-import { replaceSession, speakForOtherHomes, speakForRooms } from '../presence/farewells.ts';
+import { replaceSession, speakForOtherHomes } from '../presence/farewells.ts';
 import { isSubscriptionType } from '../presence/subscriptions.ts';
 import { invariant } from '../invariant.ts';
 import { beyond, StanzaError } from '../stanzas/error.ts';
@@ -143,10 +143,7 @@ function endFormer(kernel: Kernel, { client }: Stream, account: Account): void {
 
 function replace(kernel: Kernel, resource: Resource): void {
   if (kernel.home !== undefined) speakForOtherHomes(kernel, kernel.home, resource);
-  // A draining stream that owes no error is closed before its route is, too early for the route to speak for rooms.
-  if (resource.isDraining && resource.stream.state.context.owed === null) speakForRooms(kernel, resource);
-  if (resource.isDetached) kernel.dismiss(resource, { condition: 'conflict' });
-  else kernel.wiring.stream(resource.stream, { type: 'resource.replaced' });
+  kernel.wiring.route(resource, { type: 'route.replaced' });
 }
 
 function fail(kernel: Kernel, stream: Stream, condition: StanzaErrorCondition): void {

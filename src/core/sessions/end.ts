@@ -1,10 +1,10 @@
 /** The end of a session, carried from machine to machine: the session ends the presence, and drains
  *  or closes the route; the route's end lets the stream close. Spec: RFC 6120 §4.4, RFC 6121 §4.5.2,
  *  DESIGN D1, D5. Not here: the order of it, which is the machines'. @module */
-import { wires } from '../../../machines/wires.ts';
+import { notificationWires, wires } from '../../../machines/wires.ts';
 import { stepRoute } from '../../../machines/route.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
-import { stepSession } from '../../../machines/session.ts';
+import { resumptionTimeout, stepSession } from '../../../machines/session.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import { letGo } from '../accounts/account.ts';
@@ -24,11 +24,12 @@ import { remember } from './ended.ts';
 import { conclude, limitAway, refuseClaim, resumptionTimeOf } from './resumption.ts';
 
 /** Advances a session by one event and carries out what follows. */
-export function advanceSession(kernel: Kernel, resource: Resource, event: SessionEvent): void {
+export function advanceSession(kernel: Kernel, resource: Resource, event: SessionEvent | TimerEvent): void {
   const before = resource.session.value;
-  const { state, effects } = kernel.transit('session', resource.jid, stepSession, resource.session, isWithoutReturn(resource, event) ? { type: 'session.abandoned', reason: event.type } : event);
+  const { state, effects } = kernel.transit('session', resource.jid, stepSession, resource.session, event);
   resource.session = state;
-  notePush(resource, before);
+  const notice = state.value === before ? undefined : notificationWires[state.value];
+  if (notice !== undefined) resource.push?.advance(notice);
   for (const effect of effects) {
     switch (effect.type) {
       case 'startTimer':
@@ -37,6 +38,20 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
       case 'cancelTimer':
         kernel.cancelTimer(returnTimerOf(resource));
         continue;
+      case 'releaseQueue':
+        releaseOutbox(kernel, resource);
+        continue;
+      case 'awaitAck':
+        awaitAck(kernel, resource);
+        continue;
+      case 'detachRoute':
+        detach(kernel, resource);
+        continue;
+      case 'drainRoute':
+        // A room of this server has had its last word already; it may be held back behind what is stored.
+        releasePresence(kernel, resource);
+        if (resource.outbox !== undefined) resource.outbox.isClosed = true;
+        break;
       case 'takeStream':
         // What the old stream has brought and nobody has begun with is not handled: the client sends it again. Its end is one all the same.
         resource.stream.queue = resource.stream.queue.filter(({ type }) => type !== 'stream.element');
@@ -47,69 +62,49 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
     }
     kernel.carry(wires.session[effect.type], resource);
   }
+  // The rest of `drainRoute` comes last: what has waited for the resource is newer than what `releaseQueue` gives back.
+  if (!effects.some(({ type }) => type === 'drainRoute')) return;
+  arriveOrNot(kernel, resource);
+  makeRoom(kernel);
 }
 
-/** Tells the notifications of a session where it is now. That comes before its route hears of it, so that all that is
- *  not acknowledged causes one notification together. */
-function notePush({ push, session: { value } }: Resource, before: Resource['session']['value']): void {
-  if (push === undefined || value === before) return;
-  if (value === 'ended') push.advance({ type: 'push.ended' });
-  else if (push.state.matches('detached')) {
-    if (value === 'resumable') push.advance({ type: 'session.resumed' });
-  } else if (value === 'detached') push.advance({ type: 'session.detached' });
-}
-
-/** Whether a client that acknowledges will not come back: what it has not received needs another fate before others are told. */
-const isWithoutReturn = ({ outbox, session }: Resource, { type }: SessionEvent): boolean =>
-  outbox !== undefined && (type === 'resource.replaced' || (type === 'stream.lost' && session.value === 'connected'));
-
-/** A client that is away has so long to come back. */
+/** Starts the timer of a detached session, or starts it anew: its client has so many milliseconds to come back. */
 export function awaitReturn(kernel: Kernel, resource: Resource, timeMs = resumptionTimeOf(kernel, resource)): void {
   kernel.cancelTimer(returnTimerOf(resource));
   if (resource.outbox !== undefined) resource.outbox.expiresAt = kernel.at + timeMs;
-  kernel.startTimer(returnTimerOf(resource), '', () => advanceSession(kernel, resource, { type: 'session.abandoned', reason: 'resumptionTimeout' }), timeMs);
+  kernel.startTimer(returnTimerOf(resource), '', () => advanceSession(kernel, resource, resumptionTimeout), timeMs);
 }
 
 const returnTimerOf = ({ generation }: Resource): string => `session ${generation}`;
 
-/** The server stops: a session that its client will ask for ends without an error, at which the client would forget it. What has arrived is
- *  awaited as a room's goodbye is, or it would be stored and come twice. */
-export function suspend(kernel: Kernel, resource: Resource): void {
-  if (resource.outbox !== undefined && resource.outbox.written.length > 0) {
-    advanceRoute(kernel, resource, { type: 'answer.owed' });
-    advanceOutbox(kernel, resource, { type: 'ack.wanted' });
-    whenReceived(resource, (isReceived) => {
-      if (isReceived) advanceRoute(kernel, resource, { type: 'answer.settled' });
-    });
-  }
-  kernel.wiring.stream(resource.stream, { type: 'stream.suspended' });
+/** What has arrived is awaited as a room's goodbye is, or it would be stored and come twice. */
+function awaitAck(kernel: Kernel, resource: Resource): void {
+  if (resource.outbox === undefined || resource.outbox.written.length === 0) return;
+  advanceRoute(kernel, resource, { type: 'answer.owed' });
+  advanceOutbox(kernel, resource, { type: 'ack.wanted' });
+  whenReceived(resource, (isReceived) => {
+    if (isReceived) advanceRoute(kernel, resource, { type: 'answer.settled' });
+  });
 }
 
 /** Advances a route by one event and carries out what follows. */
 export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEvent | TimerEvent): void {
-  // A room of this server has had its last word already; it may be held back behind what is stored.
-  if (event.type === 'drain.begun') {
-    releasePresence(kernel, resource);
-    if (resource.outbox !== undefined) resource.outbox.isClosed = true;
-  }
-  // The same for a session that is replaced: its route closes without draining, and its client may still read. Once
-  // the route is retired a room's last word waits for nothing, so what the room has said before goes out first.
-  const isEnding = event.type === 'route.retired' || event.type === 'route.abandoned';
-  const isReplaced = isEnding && resource.isReachable && !resource.isDetached;
-  if (isReplaced && resource.isHeldBack) releasePresence(kernel, resource);
   const { state, effects } = kernel.transit('route', resource.jid, stepRoute, resource.route, event);
+  // This effect is carried out in the state before, since nothing can be written to a closed route.
+  if (effects[0]?.type === 'flushPresence' && resource.isHeldBack) releasePresence(kernel, resource);
   resource.route = state;
-  if (event.type === 'session.detached') detach(kernel, resource);
-  if (state.value === 'draining') kernel.draining.add(resource);
   for (const effect of effects) {
     switch (effect.type) {
       case 'closeRoute':
-        // A session that is replaced can't wait for rooms elsewhere, and its client may still read.
-        if (event.type === 'route.abandoned') speakForRooms(kernel, resource);
         closeRoute(kernel, resource);
+        break;
+      case 'replaceStream':
+      case 'replaceSession':
+        kernel.carry(wires.route[effect.type], resource);
         break;
       case 'startTimer': {
         const fired = { type: effect.params.timer };
+        kernel.draining.add(resource);
         kernel.startTimer(timerOf(resource), effect.params.delay, () => advanceRoute(kernel, resource, fired));
         break;
       }
@@ -131,11 +126,6 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
         break;
     }
   }
-  if (event.type !== 'drain.begun') return;
-  // Who has closed its stream acknowledges nothing any more.
-  if (resource.stream.state.value !== 'suspended') releaseOutbox(kernel, resource);
-  arriveOrNot(kernel, resource);
-  makeRoom(kernel);
 }
 
 /** The client will acknowledge nothing more: what it has not is decided about again, in slices if it is much. */
@@ -148,6 +138,7 @@ function releaseOutbox(kernel: Kernel, resource: Resource): void {
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
+  kernel.carry(wires.session.detachRoute, resource);
   keepForReturn(kernel, resource);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);

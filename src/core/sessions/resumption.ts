@@ -29,6 +29,7 @@ export function enable(kernel: Kernel, resource: Resource, { attrs }: Element): 
   const outbox = new Outbox();
   const time = timeFor(kernel, attrs['max']);
   const isWanted = isTrue(attrs['resume']);
+  kernel.wiring.session(resource, { type: 'acks.enabled' });
   // Nobody can log in as an anonymous user again.
   if (isWanted && time > 0 && resource.account.exists === true) {
     // Unpredictable, and known to this client alone (XEP-0198 §5). The first part names it in traces.

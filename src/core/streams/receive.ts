@@ -5,7 +5,6 @@ import type { Element } from 'ltx';
 import type { StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import { exists, release, rosterOf } from '../accounts/account.ts';
 import { bindRequestOf } from '../sessions/binding.ts';
-import { suspend } from '../sessions/end.ts';
 import { proceed } from '../sessions/resumption.ts';
 import { isShowing } from '../messages/coming.ts';
 import { accept } from '../messages/accept.ts';
@@ -72,7 +71,7 @@ function interrupt(kernel: Kernel, stream: Stream, resource: Resource, condition
   // It does not read, such as a telephone without a network.
   if (condition === 'resource-constraint') return advanceStream(kernel, stream, { type: 'reader.stuck' });
   if (condition !== 'system-shutdown') return false;
-  suspend(kernel, resource);
+  kernel.wiring.session(resource, { type: 'session.suspended' });
   return true;
 }
 

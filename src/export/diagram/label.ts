@@ -1,5 +1,6 @@
 /** Sets transitions as lines of text, beneath each other: the labels of an edge, or the list inside a
  *  state. Sizes and places relative to the block's corner. @module */
+import { EMBEDDING_ONLY } from '../model.ts';
 import type { MachineTransition } from '../model.ts';
 import { shortened, widthOf, wrap } from './text.ts';
 import type { Face } from './text.ts';
@@ -80,6 +81,10 @@ function spansOf(transition: MachineTransition, most: number): readonly Span[] {
       y += LINE;
       spans.push({ text: line, as: 'guard', x: INDENT, y });
     }
+  }
+  if (transition.isForEmbedding) {
+    y += LINE;
+    spans.push({ text: `(${EMBEDDING_ONLY})`, as: 'guard', x: INDENT, y });
   }
   const words = effects.map((effect, index) => (index < effects.length - 1 ? `${effect},` : effect));
   for (const text of wrap(words, faces.effect, most - INDENT)) {

@@ -5,7 +5,7 @@ import { catalogue } from '../../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../../machines/catalogue.ts';
 import { wires } from '../../../machines/wires.ts';
 import type { Wire } from '../../../machines/wires.ts';
-import { escapeKey, pathOf } from '../../export/model.ts';
+import { embeddingOf, escapeKey, pathOf } from '../../export/model.ts';
 
 /** One state of a machine. */
 export interface StateSheet {
@@ -28,6 +28,8 @@ export interface TransitionSheet {
   readonly guard?: string;
   readonly effects: readonly string[];
   readonly spec: readonly string[];
+  /** The server never takes it. */
+  readonly isForEmbedding?: true;
 }
 
 /** One machine. */
@@ -96,6 +98,7 @@ function transitionsOf(node: AnyStateNode): TransitionSheet[] {
     // What only keeps something in the context orders nothing (machines/step.ts).
     effects: (actions as readonly Named[]).map(nameOf).filter((name) => !name.startsWith('note')),
     spec: sectionsOf(meta),
+    ...embeddingOf(meta),
   })));
 }
 

@@ -76,9 +76,9 @@ const orders = (effects: Step['effects'], type: string): boolean => effects.some
 
 function sessionText({ effects, event }: Step): string {
   if (orders(effects, 'drainRoute')) return 'The session ends in order. Its route accepts no new messages, but still delivers the answers that the client is waiting for.';
-  if (event.type !== 'session.abandoned') return 'The session and its route end. Nothing more can reach the client.';
-  const { reason = '' } = event as { readonly reason?: string };
-  const why = reason === 'resumptionTimeout' ? 'The client did not resume the session in time' : `The session can't be resumed any more (${reason.slice(0, 200)})`;
+  if (!orders(effects, 'retireRoute')) return 'The session and its route end. Nothing more can reach the client.';
+  const { reason = event.type } = event as { readonly reason?: string };
+  const why = reason.includes('resumptionTimeout') ? 'The client did not resume the session in time' : `The session can't be resumed any more (${reason.slice(0, 200)})`;
   return `${why}. First, the server delivered the unacknowledged messages elsewhere.`;
 }
 
@@ -130,14 +130,16 @@ function waiting(drains: Step | undefined, open: readonly string[]): Reason {
 
 function closeText({ event: { type }, effects }: Step, open: readonly string[], cause: Step | undefined): string {
   const spoken = open.length === 0 ? 'the rooms' : named(open);
-  if (orders(effects, 'speakForRooms')) {
+  if (orders(effects, 'speakForRooms') && type !== 'route.abandoned') {
     const why = type === 'route.displaced' ? 'Too many routes were draining (drainingLimit), and this was the oldest' : 'The deadline had passed (drainTimeoutMs)';
     return `${why}. The server sent the last presence on behalf of ${spoken}, with status 333, and closed the route.`;
   }
   switch (type) {
     case 'drain.begun': return 'The client was not waiting for any answer, so the route closed at once.';
     case 'answer.settled': return 'That was the last answer, so the route closed.';
-    default: return `${cause?.event.type === 'resource.replaced' ? 'The full JID has a new route' : 'Nothing can be delivered any more'}, so the route closed at once${open.length === 0 ? '' : `, without the last presence of ${spoken}`}.`;
+    default: return cause?.event.type === 'resource.replaced'
+      ? `The full JID has a new route, so the route closed at once${open.length === 0 ? '' : `, after the server had sent the last presence on behalf of ${spoken}`}.`
+      : `Nothing can be delivered any more, so the route closed at once${open.length === 0 ? '' : `, without the last presence of ${spoken}`}.`;
   }
 }
 

@@ -1,5 +1,8 @@
 /** A recovery in which the store fails is tried again while the core serves. Spec: THEOREMS T11, T15. @module */
 import { beforeEach, describe, expect, test } from 'vitest';
+import type { Observer, Transition } from '../../../src/core/kernel/observer.ts';
+import { HANDOFF_KEY } from '../../../src/core/shards.ts';
+import type { Note } from '../../../src/core/shards.ts';
 import type { Store } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { heard } from '../../world/heard.ts';
@@ -12,11 +15,12 @@ let failing: RegExp | undefined;
 let world: InProcess;
 
 /** Starts the next core a minute later. The former one ends as in a crash, unless it was stopped. */
-async function start(epoch: number): Promise<void> {
+async function start(epoch: number, observer?: Observer): Promise<void> {
   const perform = (request: { op: string }) =>
     failing?.test(request.op) === true ? Promise.reject(new Error('the disk fails')) : store.perform(request as never);
   const config = { archive: {}, recovery: { epoch, acrossRestarts: true } };
   world = new InProcess({ config, store: { ...store, perform } as Store });
+  if (observer !== undefined) world.core.observe(observer);
   world.now += epoch * 60_000;
   await order('server.starting');
   world.now += 1;
@@ -84,6 +88,31 @@ describe('messages of a detached session', () => {
     await start(2);
     failing = undefined;
     await retry();
+    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  });
+
+  test.each([
+    { when: 'after the start', epoch: 2 },
+    { when: 'before the start', epoch: 20 },
+  ])('go elsewhere first if release 0.3.0 has saved the session and its time ends $when', async ({ epoch }) => {
+    await order('server.stopping');
+    await order('server.stopped');
+    const notes = (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[];
+    const note = notes.find(({ owner, key }) => owner === 'juliet@localhost' && key === HANDOFF_KEY);
+    const text = note?.text.replace('"isAcknowledged":true,"isSuspended":false', '').replace(',"isReplaced":false', '');
+    expect(text).toContain('"session":{"value":"detached","context":{}}');
+    await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
+    const steps: Transition[] = [];
+    await start(epoch, { onTransition: (step) => void steps.push(step) });
+    for (const timer of [...world.timers.keys()]) if (timer.startsWith('session ')) world.fire(timer);
+    await world.settle();
+    const ending = steps.filter(({ machine }) => ['session', 'route', 'presence'].includes(machine));
+    expect(ending.map(({ event }) => event.type)).toEqual([
+      'xstate.after.resumptionTimeout.session.detached',
+      'route.retired',
+      'session.ended',
+      'route.abandoned',
+    ]);
     expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
   });
 

@@ -3,6 +3,7 @@
 import { parse } from 'ltx';
 import { stepNotification } from '../../../../machines/notification.ts';
 import type { NotificationEvent } from '../../../../machines/notification.ts';
+import { resumptionTimeout } from '../../../../machines/session.ts';
 import type { TimerEvent } from '../../../../machines/step.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Notice, Parcel, Receipt } from '../../state/outbox.ts';
@@ -124,7 +125,12 @@ export class PushSession implements SessionPush {
   /** A message is queued in memory only, and hidden from the account's other clients. Push doesn't prolong that. */
   #review(): void {
     if (!this.#hidesMessage()) return this.limitQueue();
-    this.#kernel.wiring.session(this.#resource, { type: 'session.abandoned', reason: 'resumptionTimeout' });
+    // A session that another stream has claimed has no timer that could run out.
+    const isClaimed = this.#resource.session.value === 'returning';
+    this.#kernel.wiring.session(
+      this.#resource,
+      isClaimed ? { type: 'session.abandoned', reason: 'resumptionTimeout' } : resumptionTimeout,
+    );
   }
 
   #hidesMessage(): boolean {

@@ -51,11 +51,12 @@ function stateDetails({ name, transitions }, { path, description, spec, isInitia
  *  @param {TransitionSheet} transition */
 function transitionDetails(sheet, transition) {
   const { name, states, wires } = sheet;
-  const { source, event, guard, target, effects, spec } = transition;
+  const { source, event, guard, target, effects, spec, isForEmbedding } = transition;
   const link = (/** @type {string} */ path) => h('a', { href: addressOf(name, path) }, h('code.state', {}, path));
   const after = states.find(({ path }) => path === (target ?? source));
   return [
     h('h2', {}, h('code', {}, eventName(event))),
+    ...(isForEmbedding ? [h('p', {}, 'Only for programs that embed the machine: the server never takes it.')] : []),
     h('dl.particulars', {},
       h('dt', {}, 'in'), h('dd', {}, link(source)),
       ...(guard === undefined ? [] : [h('dt', {}, 'if'), h('dd', {}, h('code', {}, guard))]),
