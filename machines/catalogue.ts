@@ -7,6 +7,7 @@ import { stepDelivery } from './delivery.ts';
 import { stepDirectedPresence } from './directed-presence.ts';
 import { stepFarewell } from './farewell.ts';
 import { stepHome } from './home.ts';
+import { stepInbox } from './inbox.ts';
 import { stepIq } from './iq.ts';
 import { stepLink } from './link.ts';
 import { stepNotification } from './notification.ts';
@@ -118,6 +119,16 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'messages.stored' }, { type: 'page.sent' }, { type: 'page.outdated' }, { type: 'page.confirmed' },
       { type: 'reading.ended' }, { type: 'socket.congested' }, { type: 'socket.drained', isBehind: false },
       { type: 'socket.drained', isBehind: true }, { type: 'route.closed' },
+    ],
+  }),
+  entry({
+    name: 'inbox', about: 'One message that an account is owed, until a client or the store has it.',
+    spec: 'RFC 6121 §8.5, XEP-0198 §4, DESIGN D7, D10, D11', step: stepInbox,
+    alphabet: [
+      { type: 'message.held' }, { type: 'turn.begun' }, { type: 'message.refused' }, { type: 'store.asked' },
+      { type: 'store.confirmed' }, { type: 'store.refused' }, { type: 'copy.sent' }, { type: 'copy.received' },
+      { type: 'copy.seen' }, { type: 'copy.lost' }, { type: 'sessions.changed' }, { type: 'receipt.restored' },
+      { type: 'client.available' },
     ],
   }),
   entry({

@@ -25,6 +25,8 @@ export { acknowledgedMachine, isWithin, stepAcknowledged } from './acknowledged.
 export type { AcknowledgedContext, AcknowledgedEvent } from './acknowledged.ts';
 export { componentMachine, stepComponent } from './component.ts';
 export type { ComponentEvent } from './component.ts';
+export { inboxMachine, stepInbox } from './inbox.ts';
+export type { InboxContext, InboxEvent } from './inbox.ts';
 export { deliveryMachine, stepDelivery } from './delivery.ts';
 export type { DeliveryContext, DeliveryEvent } from './delivery.ts';
 export { directedPresenceMachine, stepDirectedPresence } from './directed-presence.ts';

@@ -22,6 +22,8 @@ import { World } from './world.ts';
 import type { Wrappers } from './world.ts';
 
 const QUIET_MS = bounds.restMs.value;
+/** More stanzas of a flood than a connection parses at a time. */
+const STANZAS_PER_PIECE = 70;
 /** Longer than any deadline of a connection or a link that has failed. */
 const DEADLINES_MS = 140_000;
 
@@ -205,7 +207,10 @@ class Run {
   }
 
   async #settle(): Promise<void> {
-    do await this.world.loop.rest(QUIET_MS);
+    const { conditions, config, loop } = this.world;
+    // A connection that is over its rate pauses behind each piece of a flood, and no I/O shows that it will go on.
+    const rate = Math.min(config.limits.stanzasPerSecond, config.limits.stanzasPerSecondOfServers) || Infinity;
+    do await loop.rest(Math.max(QUIET_MS, conditions.isFlooded ? (1_000 * STANZAS_PER_PIECE) / rate : 0));
     while (this.world.sites.some(({ server }) => server.state !== 'running'));
   }
 }

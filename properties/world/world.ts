@@ -257,6 +257,7 @@ class World {
     const answer = isGone ? { type: 'store.failed', request: next.request } as const : this.#perform(next);
     this.#watch?.answer();
     this.#step(answer);
+    if (isGone && next.after !== undefined) this.#step({ type: 'stream.lost', stream: next.after });
     return true;
   }
 

@@ -15,6 +15,7 @@ import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
+import { advanceInbox } from './messages/inbox.ts';
 import { tidy } from './messages/tidy.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -122,6 +123,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     stream: (stream, event) => advanceStream(of, stream, event),
     session: (resource, event) => advanceSession(of, resource, event),
     route: (resource, event) => advanceRoute(of, resource, event),
+    inbox: (entry, event, copy) => advanceInbox(of, entry, event, copy),
     presence: (resource, event, stanza) => advancePresence(of, resource, event, stanza),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),

@@ -135,6 +135,10 @@ export const portable: Readonly<Record<string, Partial<Portable>>> = {
     guards: { isCongested: context('isCongested'), isBehind: all(on('socket.drained'), event('isBehind')) },
     updates: { noteCongested: { isCongested: true }, noteDrained: { isCongested: false } },
   },
+  inbox: {
+    guards: { isLast: { '<=': [context('copies'), 1] } },
+    updates: { noteSent: { copies: more('copies') }, noteSettled: { copies: less('copies') } },
+  },
   acknowledged: {
     guards: {
       isTooHigh: all(on('ack.received'), { or: [

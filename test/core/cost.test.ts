@@ -54,10 +54,11 @@ const friends = people.flatMap((who) => {
 
 test.each<readonly [string, Counts, readonly Act[], Act]>([
   ['a login', { inputs: 7, effects: 12, transitions: 6, requests: 1 }, [], connect(juliet)],
-  ['a message to somebody who is there', { inputs: 1, effects: 1, transitions: 0, requests: 0 }, both, message],
+  // Two transitions take a message through the inbox.
+  ['a message to somebody who is there', { inputs: 1, effects: 1, transitions: 2, requests: 0 }, both, message],
   [
     'an acknowledged message',
-    { inputs: 2, effects: 2, transitions: 3, requests: 0 },
+    { inputs: 2, effects: 2, transitions: 5, requests: 0 },
     [connect(juliet, true), connect(romeo, true), say(romeo, '<presence/>')],
     message,
   ],

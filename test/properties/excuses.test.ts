@@ -89,23 +89,6 @@ describe('each excuse and each known fault', () => {
       ],
       resumable,
     ),
-    'kept-by-a-sleeping-session': historyOf([login(JULIET), cut(JULIET), chat, login(DESK)], resumable),
-    'repeated-behind-a-sleeping-session': historyOf([login(JULIET), cut(JULIET), login(DESK), chat, crash], resumable),
-    'not-set-aside-by-a-saved-session': historyOf(
-      [login(JULIET), login(DESK), cut(JULIET, 'silence'), chat, { ...crash, signal: 'SIGTERM', then: 700 }],
-      { management: 'resumption' },
-      { config: { 'resumption.acrossRestarts': true } },
-    ),
-    'repeated-private-message': historyOf(
-      [
-        join(NURSE, 1),
-        ...[JULIET, DESK].map((by): Act => ({ do: 'join', by, room: 1, nick: 'shared', then })),
-        { ...close(JULIET), then: 'none' },
-        { do: 'moderate', by: NURSE, room: 1, to: 0, what: 'private', then },
-      ],
-      {},
-      { storeLatencyMs: 0 },
-    ),
     'stale-presence': historyOf([login(JULIET), login(NURSE), { ...crash, then: 130 }], available, {
       contacts: 'both',
     }),

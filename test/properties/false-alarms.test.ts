@@ -194,3 +194,37 @@ test('a session that a new password ends may drain for a room that has forgotten
   );
   expect(fault).toBeUndefined();
 });
+
+test('a flood that waits for its rate is not at rest', async () => {
+  const fault = await faultOf(
+    { seed: 146528055, config: { 'limits.stanzasPerSecond': 24 }, isPushDiscreet: true },
+    {},
+    [{ do: 'flood', by: ROMEO, to: JULIET, isFull: false, content: 'text', then: 'rest' }],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a clock that jumps ahead shortens the queue of a sleeping device', async () => {
+  const fault = await faultOf({ seed: 1037251004 }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'doze', by: JULIET, room: 0, how: 'frozen', then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'reset', step: 14, isAtStore: false, then: 'rest' },
+    { do: 'chatter', by: ROMEO, room: 0, then: 'moment' },
+    { do: 'clock', server: 0, aheadMs: 3456000000, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a message that a saved session has not confirmed goes to the next client', async () => {
+  const fault = await faultOf(
+    { seed: 1468485125, config: { 'resumption.acrossRestarts': true }, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { presence: 0 } },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -107,3 +107,23 @@ test('a message that a dead socket gives back is set aside for the next session 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a later client gets what is in the full socket of one without presence', async () => {
+  const fault = await faultOf({ seed: 99145736 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 0, content: 'away', then: 'none' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('an error that is held back during a release is released too', async () => {
+  const fault = await faultOf({ seed: 1316950677 }, {}, [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+    { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'headline', content: 'text', then: 'none' },
+    { do: 'message', by: JULIET, to: JULIET, isFull: false, type: 'groupchat', content: 'text', then: 'moment' },
+    { do: 'join', by: JULIET, room: 1, nick: 'shared', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -154,3 +154,41 @@ test('a login that is refused its overflowed session binds the same full JID aft
   );
   expect(fault).toBeUndefined();
 });
+
+test('a session that overflows as it is detached leaves nothing behind', async () => {
+  const fault = await faultOf(
+    {
+      seed: 1597152513,
+      config: { 'archive.accounts': false, 'resumption.queueBytes': 10000, 'offline.limit': 0 },
+      contacts: 'any',
+      latencyMs: 30,
+    },
+    {
+      [JULIET]: { login: 'scram', management: 'resumption', roster: true },
+      [JULIET_DESK]: { transport: 'starttls', management: 'resumption' },
+      [NURSE]: { management: 'resumption' },
+    },
+    [
+      { do: 'read', by: JULIET, speed: 'slow', then: 'rest' },
+      { do: 'visit', by: NURSE, room: 0, then: 'rest' },
+      { do: 'doze', by: NURSE, room: 0, how: 'silence', then: 'rest' },
+      { do: 'doze', by: JULIET_DESK, room: 0, how: 'silence', then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 20, then: 'rest' },
+      { do: 'visit', by: NURSE, room: 0, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 3, isAtStore: false, then: 'none' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+      { do: 'cut', by: JULIET, how: 'hang-up', step: 2, isAtStore: true, then: 'none' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 20, then: 'none' },
+      { do: 'visit', by: JULIET, room: 0, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a room whose queue is full lets its occupants leave', async () => {
+  const fault = await faultOf({ seed: 552495806, config: { 'rooms.limits.waiting': 1 } }, {}, [
+    { do: 'visit', by: JULIET_DESK, room: 0, then: 'none' },
+    { do: 'unavailable', by: JULIET_DESK, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

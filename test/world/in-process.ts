@@ -67,6 +67,8 @@ export class InProcess implements World {
   isHashingHeld = false;
   /** What is sent while this is set is never read: requests that wait for it to leave are not made. */
   isOutputStuck = false;
+  /** The same for single streams. */
+  readonly stuckStreams = new Set<StreamId>();
   readonly #peers = new Map<StreamId, Peer>();
   readonly #waiting: (() => void)[] = [];
   /** Requests that wait for a stream's output, which will not leave. */
@@ -274,7 +276,7 @@ export class InProcess implements World {
         break;
       case 'store': {
         const { request, operation, after } = effect;
-        if (after !== undefined && this.isOutputStuck) {
+        if (after !== undefined && (this.isOutputStuck || this.stuckStreams.has(after))) {
           this.#stuck.push({ request, after });
           break;
         }

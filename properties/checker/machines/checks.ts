@@ -6,6 +6,7 @@ import { deliveryCheck } from './delivery.ts';
 import { directedPresenceCheck } from './directed-presence.ts';
 import { farewellCheck } from './farewell.ts';
 import { homeCheck } from './home.ts';
+import { inboxCheck } from './inbox.ts';
 import { iqCheck } from './iq.ts';
 import { linkCheck } from './link.ts';
 import { notificationCheck } from './notification.ts';
@@ -24,8 +25,8 @@ import { wellFormedChecks } from './well-formed.ts';
 /** The machines that are checked alone; the order is that of the catalogue. */
 export const aloneChecks: readonly Check[] = [
   streamCheck, sessionCheck, presenceCheck, directedPresenceCheck, rosterCheck, iqCheck, farewellCheck, routeCheck,
-  deliveryCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck, transportCheck,
-  roomCheck, occupantCheck, homeCheck, shutdownCheck,
+  deliveryCheck, inboxCheck, acknowledgedCheck, notificationCheck, linkCheck, peerCheck, componentCheck,
+  transportCheck, roomCheck, occupantCheck, homeCheck, shutdownCheck,
 ];
 
 /** All checks of single machines. */

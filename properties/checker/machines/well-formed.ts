@@ -25,12 +25,13 @@ type Statement = keyof typeof statements;
 const total: Readonly<Record<string, string>> = { subscription: 'RFC 6121 §A.2 and §A.3 list every state and stanza' };
 
 /** States that behave alike, and why they are two. */
-export const alike: Readonly<Record<string, readonly { readonly states: readonly [string, string]; readonly reason: string }[]>> = {
+export const alike: Readonly<Record<string, readonly { readonly states: readonly string[]; readonly reason: string }[]>> = {
   stream: [{
     states: ['negotiating.unsecured', 'negotiating.unauthenticated'],
     reason: 'A client whose SASL has failed in the clear may do what it might before; the machine says that it has failed, and its count says how often.',
   }],
   iq: [{ states: ['answered', 'expired'], reason: 'Both are the end; whoever inspects a request wants to know which.' }],
+  inbox: [{ states: ['received', 'returned', 'stored', 'aside'], reason: 'All are ends; observers want to know which.' }],
   home: [{ states: ['packing', 'closing'], reason: 'Both only wait; the node gives a home that packs no input.' }],
 };
 
@@ -44,6 +45,7 @@ export const unending: Readonly<Record<string, string>> = {
 export const boundedByTheWorld: Readonly<Record<string, string>> = {
   route: 'one answer is owed by each room, and the core limits whom a resource may tell (directedLimit)',
   roster: 'each push is a request, and the core limits those (requestLimit)',
+  inbox: 'a session has one copy of a message, and the core limits the sessions of an account (resourceLimit)',
   farewell: 'a visit begins only when the client has left before, and the room answers in order',
 };
 
@@ -133,7 +135,7 @@ function twinRows(name: string, table: StepTable): ReadonlyMap<number, string> {
   const valueOf = (row: number): string => nameOf(table.rows[row]?.state.value);
   return new Map(table.rows.flatMap(({ state }, index) => {
     const pair = [valueOf(classes.indexOf(classes[index] ?? 0)), valueOf(index)] as const;
-    const isListed = (alike[name] ?? []).some(({ states }) => states.every((each) => pair.includes(each)));
+    const isListed = (alike[name] ?? []).some(({ states }) => pair.every((each) => states.includes(each)));
     return !isFollowed(state) || pair[0] === pair[1] || isListed ? [] : [[index, pair[0]] as const];
   }));
 }
@@ -160,7 +162,7 @@ const pinned: Readonly<Record<string, CheckScope['pinned']>> = {
   stream: [185, 5735, 14], session: [18, 180, 4], presence: [13, 91, 3], 'directed-presence': [3, 15, 1], subscription: [15, 120, 4], roster: [9, 24, 8], iq: [3, 9, 1], farewell: [1533, 8827, 32], route: [72, 680, 9], acknowledged: [343, 4459, 10],
   notification: [10, 100, 4],
   link: [13, 351, 4], peer: [35, 525, 7], component: [5, 45, 2], transport: [14, 210, 3],
-  delivery: [8, 72, 3], room: [4, 28, 1], occupant: [4, 108, 1],
+  delivery: [8, 72, 3], inbox: [27, 325, 8], room: [4, 28, 1], occupant: [4, 108, 1],
   home: [11, 44, 5], shutdown: [6, 30, 2],
 };
 

@@ -104,6 +104,9 @@ export class World implements Game<Move, Run> {
       this.#settle();
     }
     const { sessions } = this.#clients;
+    // Each stream ends with its connection, and only then is it known that nothing comes back from it.
+    if (this.#core.census().accounts > 0) for (const { stream } of sessions) this.#step({ type: 'stream.lost', stream });
+    this.#settle();
     const accounts = new Set(sessions.map(({ jid }) => bareOf(jid)));
     for (const { jid } of this.#programme.clients) accounts.add(bareOf(jid));
     const kept = new Map([...accounts].map((account) => [account, this.#store.keptFor(account).map((xml) => heardIn(xml, 0).id)]));

@@ -93,6 +93,7 @@ export const decidedAgain: Model = {
   histories: 30,
   async play(run) {
     const config = run.random.pick([{}, {}, { 'offline.limit': 1 }, { 'archive.accounts': false }]);
+    const hasLimit = 'offline.limit' in config;
     const scene = await Scene.start(run, { hasAcks: true, config });
     for (const random of run.steps(6)) {
       for (let left = random.below(3); left > 0; left -= 1) await scene.changeAccount(JULIET, random);
@@ -107,13 +108,14 @@ export const decidedAgain: Model = {
       deaf.session.stream.readAt(0);
       scene.predicted.deaf = deaf;
       const isSender = random.chance(0.35);
-      for (let left = random.between(1, 4); left > 0; left -= 1) {
+      // Behind an error that waits for its turn, another would be stored beyond the limit.
+      for (let left = isSender && hasLimit ? 1 : random.between(1, 4); left > 0; left -= 1) {
         const [from, to] = isSender
           ? [deaf.jid, random.pick([NOBODY, MALFORMED, `${ROMEO}/none`])]
           : [romeo.jid, random.pick([deaf.jid, deaf.jid, JULIET])];
         scene.send(withoutRelay(scene.draw(random, { origin: 'client', from, to })));
         // Behind a message on its way to the archive, another would be stored beyond the limit.
-        if (isSender || 'offline.limit' in config) await run.rest();
+        if (isSender || hasLimit) await run.rest();
       }
       await run.rest();
       await scene.leave(deaf, 'loses');

@@ -127,8 +127,8 @@ export const slices: Model = {
   number: 'T14',
   name: 'what a session leaves behind goes on in slices',
   statement:
-    'More than 100 messages that a session has not acknowledged go on 100 at a time, each time the store has answered '
-    + 'or failed. Later messages of their sender follow them, and it is not read from meanwhile. Others do not wait.',
+    'More than 100 messages that a session has not acknowledged go on 100 at a time, the rest whenever the store has '
+    + 'answered or failed. Later messages of their sender follow them, and it is not read from meanwhile. Others do not wait.',
   spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
   histories: 14,
   async play(run) {
@@ -174,12 +174,15 @@ export const slices: Model = {
       isPaused &&= left.length > 0;
       run.expect(`${romeo.name} is read from`, isAnswered(), !isPaused);
     };
+    /** What the sender has written since follows the last slice at once. */
+    const nextSlice = (size: number): string[] => left.splice(0, left[size]?.startsWith('m') ? size : Infinity);
     const answer = (outcome: 'perform' | 'fail'): Promise<void> => {
       run.say(`the store is to ${outcome} its request`);
       faults.release(outcome);
-      return judge(left.splice(0, SLICE));
+      return judge(nextSlice(SLICE));
     };
-    await judge(count > SLICE ? [] : left.splice(0));
+    // The first has had its turn already, and has waited for the desk.
+    await judge(nextSlice(SLICE + Number(isDeskFull)));
     for (const random of run.steps(4)) {
       const act = left.length === 0 ? 'nothing' : random.pick(['answer', 'nurse', 'romeo']);
       if (act === 'answer') await answer(random.pick(['perform', 'fail']));

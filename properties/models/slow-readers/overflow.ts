@@ -70,8 +70,8 @@ export const copiesUnderWay: Model = {
   number: 'T14',
   name: 'only so many copies wait for a slow store',
   statement:
-    'A client without presence gets its messages however slow the store is. Their copies are set aside while no more '
-    + 'than 4 MiB of them wait for the store, and again once that has answered or failed.',
+    'A client without presence gets its messages however slow the store is. At most 4 MiB of them are on their way '
+    + 'to be set aside, and the last 4 MiB wait in the inbox until the store has answered or failed.',
   spec: ['DESIGN D10', 'RFC 6120 §13.12'],
   histories: 1,
   async play(run) {
@@ -79,7 +79,7 @@ export const copiesUnderWay: Model = {
     const clients = new Clients(run, scene.world);
     const [script] = await clients.logIn([`${JULIET}/script`]);
     const aside: string[] = [];
-    for (const [round, count] of [MOST_COPIES + 1, 1].entries()) {
+    for (const [round, count] of [2 * MOST_COPIES + 1, 1].entries()) {
       const ids = Array.from({ length: count }, (_, index) => `m${round}${index}`);
       scene.faults.hold('offline.append');
       for (const id of ids) {
@@ -91,7 +91,12 @@ export const copiesUnderWay: Model = {
       const isFailed = round === 0 && run.random.chance(0.5);
       scene.faults.release(isFailed ? 'fail' : 'perform');
       await run.rest();
-      aside.push(...ids.slice(Number(isFailed), MOST_COPIES).map((id) => `${id} aside`));
+      aside.push(
+        ...ids
+          .toSpliced(MOST_COPIES, 1)
+          .slice(Number(isFailed))
+          .map((id) => `${id} aside`),
+      );
       run.expect('stored are', await scene.stored(), aside);
     }
   },

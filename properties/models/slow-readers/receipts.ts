@@ -40,6 +40,20 @@ export class Receipts {
   add(holder: Holder): void {
     this.holders.add(holder);
     holder.unread.push(...this.#stored.map(({ id }) => ({ label: `${id} delayed`, isStored: true })));
+    this.offer();
+  }
+
+  /** The sessions have changed: a text that nobody has goes to those that are chosen now, unless its own has it. */
+  offer(): void {
+    for (const message of this.messages) this.#offer(message);
+  }
+
+  #offer(message: Message): void {
+    const { id, kind, to, receivers, open } = message;
+    if (kind !== 'text' || receivers.size > 0 || open.size === 0 || [...open].some(({ jid }) => jid === to)) return;
+    const highest = Math.max(...[...this.holders].map(({ priority }) => priority));
+    for (const holder of this.holders)
+      if (holder.priority === highest && !open.has(holder)) this.#give(message, holder, `${id} delayed`);
   }
 
   /** A session reads, and acknowledges if it does that.
@@ -54,13 +68,15 @@ export class Receipts {
 
   /** What a session has not read comes back. A message is decided about again when nobody has it, and nobody will. */
   giveBack(holder: Holder): void {
-    for (const { message } of holder.unread.splice(0)) {
-      if (message === undefined) continue;
+    const unread = new Set(holder.unread.splice(0).map(({ message }) => message));
+    for (const message of this.messages) {
       const { receivers, open, reports } = message;
+      const isBack = unread.has(message);
       open.delete(holder);
-      if (receivers.delete(holder)) reports.push(`returned by ${holder.jid}${receivers.size > 0 ? '' : ', withdrawn'}`);
-      if (receivers.size + open.size > 0) continue;
-      if (message.kind === 'headline') reports.push('dropped session-ended');
+      if (isBack && receivers.delete(holder))
+        reports.push(`returned by ${holder.jid}${receivers.size > 0 ? '' : ', withdrawn'}`);
+      if (!isBack || receivers.size + open.size > 0) this.#offer(message);
+      else if (message.kind === 'headline') reports.push('dropped session-ended');
       else this.#decide(message, ' delayed');
     }
   }
@@ -78,10 +94,14 @@ export class Receipts {
     for (const holder of all) {
       const isCopy = !chosen.includes(holder);
       if (isCopy && (!holder.hasCarbons || kind === 'headline')) continue;
-      holder.unread.push({ label: `${id}${isCopy ? ' copy' : ''}${delay}`, message });
-      if (holder.acknowledges) message.open.add(holder);
-      else this.#receive(message, holder, 'written');
+      this.#give(message, holder, `${id}${isCopy ? ' copy' : ''}${delay}`);
     }
+  }
+
+  #give(message: Message, holder: Holder, label: string): void {
+    holder.unread.push({ label, message });
+    if (holder.acknowledges) message.open.add(holder);
+    else this.#receive(message, holder, 'written');
   }
 
   #receive({ receivers, reports }: Message, holder: Holder, reason: string): void {

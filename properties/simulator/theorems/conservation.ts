@@ -48,11 +48,27 @@ function awaiterOf(world: World, { id, from, to, sentAt, acceptedAt }: Message):
   });
 }
 
-/** Whether a message lies in the socket of a client without stream management that may yet go on reading. */
-function isInSocket({ sessions }: World, { id }: Message): boolean {
-  return sessions.some(({ counts, stream }) => {
-    const isPaused = counts === undefined && stream.deafSince !== undefined && stream.state !== 'over';
-    return isPaused && stream.isPending(`id="${id}"`);
+/** Whether a message was written to a client without stream management that doesn't read, and whose socket is open. */
+function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
+  const written = (reports.byId.get(id) ?? []).flatMap((report) => ('fate' in report && report.routes) || []);
+  return sessions.some(({ jid, counts, stream }) => {
+    const isOpen = stream.state !== 'over' || stream.releasedAt === undefined;
+    const isPaused = counts === undefined && stream.deafSince !== undefined && isOpen;
+    return isPaused && (stream.isPending(`id="${id}"`) || (written.includes(jid) && !stream.releasedAt));
+  });
+}
+
+/** Whether a client that doesn't read still has its connection, and comes before another for a message: by its
+ *  priority, or since this or an earlier message of the sender names it and is unread. */
+function isKeptByConnection(world: World, message: Message, other: Session): boolean {
+  const all = [...world.messages.values()];
+  const unread = all.slice(0, all.indexOf(message) + 1).filter((each) => {
+    return each.from.jid === message.from.jid && !isSettled(world, each);
+  });
+  return world.sessions.some(({ account, jid, streams, priority = -1, echoedPriority = -1 }) => {
+    const isStuck = streams.some(({ wasDeaf, wasSlow, releasedAt }) => (wasDeaf || wasSlow) && !releasedAt);
+    const isChosen = Math.max(priority, echoedPriority) > (other.priority ?? -1) || unread.some(({ to }) => to === jid);
+    return account === other.account && isStuck && isChosen;
   });
 }
 
@@ -62,9 +78,11 @@ export const promptness: Theorem = {
   statement:
     'An accepted chat or normal message is read or bounced by the first rest at which the failures on its way have '
     + 'healed, and its recipient has a client that is available, or that was connected when it was sent and has not '
-    + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session ends.',
+    + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session ends; '
+    + 'from a client that logs in later, only while the server has its connection and would choose it for this '
+    + 'message or an earlier one of the sender.',
   unless: 'as above',
-  excuses: [...MESSAGE_LOSSES, 'kept-by-a-sleeping-session'],
+  excuses: MESSAGE_LOSSES,
   spec: ['RFC 6121 §8.5', 'XEP-0160 §2', 'DESIGN D3'],
   judge: (world, ledger) => ({
     sent(message) {
@@ -77,20 +95,15 @@ export const promptness: Theorem = {
         fault: () => !isSettled(world, message) && `${describe(message)} waits, though a client is there for it`,
         isDue() {
           const awaiter = awaiterOf(world, message);
-          return awaiter !== undefined && (silence() === undefined || isNew(awaiter)) && !isInSocket(world, message);
+          if (awaiter === undefined || isInSocket(world, message)) return false;
+          return silence() === undefined || (isNew(awaiter) && !isKeptByConnection(world, message, awaiter));
         },
         isWaived: () => isWaived(world, message) || awaiterOf(world, message) === undefined,
-        excuse: () => excuseOfLoss(world, message) ?? citing('kept-by-a-sleeping-session', silence()),
+        excuse: () => excuseOfLoss(world, message),
       });
     },
   }),
 };
-
-/** The stop that may have saved a session of the recipient with a copy of a message that was read at a time. */
-function savingStopOf({ config, failures }: World, { to, sentAt }: Message, readAt: number): Failure | undefined {
-  if (config.resumption?.acrossRestarts !== true) return undefined;
-  return failures.find(['stop'], [to], sentAt, failures.settledAfter([to], readAt));
-}
 
 export const setAside: Theorem = {
   number: 'T3',
@@ -99,7 +112,7 @@ export const setAside: Theorem = {
     'A message to a bare JID that only clients without available presence have read waits for one with it, or for one '
     + 'of them under the same name.',
   unless: 'the store keeps less than by default, or is flooded; the recipient blocks the sender, or is removed',
-  excuses: [...LOSSES, 'dead-socket', 'expired', 'not-set-aside-by-a-saved-session'],
+  excuses: [...LOSSES, 'dead-socket', 'expired'],
   spec: ['DESIGN D10'],
   judge: (world, ledger) => ({
     rested(phase) {
@@ -120,8 +133,7 @@ export const setAside: Theorem = {
           () =>
             citing('dead-socket', deadSocketOf(world, id))
             ?? citing('expired', failures.find(['clock'], [to], sentAt))
-            ?? lostIn(failures.find(['crash', 'store'], [to], sentAt, failures.settledAfter([to], first.at)))
-            ?? citing('not-set-aside-by-a-saved-session', savingStopOf(world, message, first.at)),
+            ?? lostIn(failures.find(['crash', 'store'], [to], sentAt, failures.settledAfter([to], first.at))),
         );
       }
     },

@@ -13,7 +13,7 @@ import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { deadSocketOf } from './losses.ts';
 import { describe, partiesOf, readingsOf } from './messages.ts';
-import { brokenWriteOf, resendingOf, returnBesideCopyOf } from './repetitions.ts';
+import { brokenWriteOf, resendingOf } from './repetitions.ts';
 
 const AT_LINK = new Set(['link', 'server-acknowledgement']);
 
@@ -181,7 +181,7 @@ export const explanations: Theorem = {
         const crash = since === undefined ? undefined : world.failures.find(['crash'], partiesOf(message), since);
         const doubt = crash ?? doubtOf(world, message);
         if (isMissing) return lostIn(doubt);
-        return citing('repeated', resentAfter(world, message) ?? doubt ?? returnBesideCopyOf(world, message));
+        return citing('repeated', resentAfter(world, message) ?? doubt);
       });
     return {
       sent: (message) => void open.add(message),

@@ -85,7 +85,7 @@ export const woken: Theorem = {
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
     + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it.',
   unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
-  excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'kept-by-a-sleeping-session'],
+  excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
   judge: (world, ledger) => {
     const sent: Message[] = [];
@@ -115,7 +115,7 @@ export const woken: Theorem = {
         return (
           lostIn(disturbanceOf(world, device, message))
           ?? (visitor && excuseOfVisit(world, visitor, message.to))
-          ?? citing('kept-by-a-sleeping-session', isAbsent ? undefined : fullSocketBeside(world, device, message))
+          ?? citing('slow-reader', isAbsent ? undefined : fullSocketBeside(world, device, message))
         );
       });
     };

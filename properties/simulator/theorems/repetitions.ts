@@ -1,5 +1,4 @@
 /** T3: a message has one end, and comes to it once. @module */
-import { bareOf } from '../../../src/judges/presence.ts';
 import { batchLength } from '../../../src/runtime/connection/output.ts';
 import type { Message } from '../client/session.ts';
 import { citing } from '../excuses.ts';
@@ -9,7 +8,7 @@ import type { Failure } from '../failures.ts';
 import type { Obligations } from '../obligations.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
-import { describe, isArchived, partiesOf } from './messages.ts';
+import { describe, partiesOf } from './messages.ts';
 
 /** The failure for which one server may have sent a stanza to the other once more. A server that stops or crashes sends
  *  again what its store has not been able to forget.
@@ -34,34 +33,12 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
   return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
 }
 
-/** The rest by which a message has reached a client or the store. */
-const arrivalOf = ({ failures }: World, message: Message): number =>
-  failures.settledAfter(partiesOf(message), message.acceptedAt ?? message.sentAt);
-
-/** A copy that was set aside and the original from a dead socket are known as one only by their archive id. */
-function mayBeAsideUnarchived(world: World, message: Message): boolean {
-  const { failures, sessions } = world;
-  if (isArchived(world, message)) return false;
-  const since = failures.rests.findLast((rest) => rest <= message.sentAt) ?? 0;
-  const until = arrivalOf(world, message);
-  return sessions.some((session) => {
-    const { account, begunAt, availableSince = Infinity } = session;
-    const isWithoutPresence = availableSince >= since || world.refusalOf(session) !== undefined;
-    return account === bareOf(message.to) && begunAt < until && isWithoutPresence;
-  });
-}
-
-/** The dead socket that has given back such a message: its copy aside stays, whatever becomes of the original. */
-export function returnBesideCopyOf(world: World, message: Message): Failure | undefined {
-  const reports = world.reports.byId.get(message.id) ?? [];
-  const isReturned = reports.some((each) => 'event' in each && each.event.code === 'returned');
-  if (!isReturned || !mayBeAsideUnarchived(world, message)) return undefined;
-  return world.failures.find(['connection'], [message.to], message.sentAt, arrivalOf(world, message));
-}
-
 /** The rest by which a client that reads has told its server that it has a message. */
-const confirmedAt = ({ failures }: World, { at }: Reading): number =>
-  failures.rests.find((rest) => rest > at) ?? Infinity;
+function confirmedAt({ failures }: World, { session, at }: Reading): number {
+  const isConnectedAt = (rest: number): boolean =>
+    session.streams.some(({ openedAt, releasedAt = Infinity }) => openedAt < rest && releasedAt > rest);
+  return failures.rests.find((rest) => rest > at && isConnectedAt(rest)) ?? Infinity;
+}
 
 /** Whether a stop has waited for the acknowledgement of a reading, as it does for a session that could be resumed. */
 function isAwaited({ conditions, config, failures }: World, { session, at }: Reading): boolean {
@@ -85,33 +62,19 @@ function isRepetition(world: World, { target }: Message, first: Reading, again: 
   return target === 'account' && isConfirmed && again.session.begunAt >= restedAt;
 }
 
-/** The end of the session that a copy was addressed to, where another has read it. */
-function formerAddresseeOf({ sessions }: World, { message, session, at }: Reading): Failure | undefined {
-  const former = sessions.findLast(({ jid, begunAt }) => jid === message.attrs.to && begunAt < at);
-  if (former === undefined || former === session) return undefined;
-  return { kind: 'connection', at: former.name, from: former.stream.closedAt ?? at, until: at };
-}
-
 function excuseOfRepetition(world: World, message: Message, first: Reading, again: Reading): Excuse | undefined {
   const { failures } = world;
   const { to, sentAt, target } = message;
   const resent =
     resendingOf(world, partiesOf(message), sentAt, first.at)
     ?? resendingOf(world, [to, again.session.jid], sentAt, first.at);
-  if (resent === undefined && target === 'occupant')
-    return citing('repeated-private-message', formerAddresseeOf(world, first) ?? formerAddresseeOf(world, again));
   if (resent !== undefined || target !== 'account') return citing('repeated', resent);
   const until = failures.settledAfter([to], first.at);
   const forgotten =
     brokenWriteOf(first)
     ?? failures.find(['store'], [to], sentAt, until)
     ?? failures.find(['crash'], [to], sentAt, failures.settledAfter([siteOf(to)], first.at));
-  if (forgotten !== undefined) return citing('repeated', forgotten);
-  const silence = failures.find(['connection'], [to], sentAt, until);
-  const crash = failures.find(['crash'], [to], sentAt, until);
-  if (crash !== undefined || first.session !== again.session)
-    return citing('repeated-behind-a-sleeping-session', crash ?? silence);
-  return mayBeAsideUnarchived(world, message) ? citing('repeated', silence) : undefined;
+  return citing('repeated', forgotten);
 }
 
 function judgeErrors(world: World, ledger: Obligations, message: Message, live: readonly Reading[]): void {
@@ -135,7 +98,7 @@ function judgeErrors(world: World, ledger: Obligations, message: Message, live: 
   const reading = live.find(({ session }) => session.counts === undefined);
   ledger.check(
     reading && `${describe(message)} is bounced, and read by ${reading.session.name}`,
-    () => excuse() ?? citing('repeated', (reading && brokenWriteOf(reading)) ?? returnBesideCopyOf(world, message)),
+    () => excuse() ?? citing('repeated', reading && brokenWriteOf(reading)),
   );
 }
 
@@ -146,7 +109,7 @@ export const once: Theorem = {
     'No session reads a message or its error twice, also across a resumption. A message that an available client has '
     + 'confirmed does not come to a later session. A message that is bounced is not read. A stop waits for the '
     + 'confirmation of a client that could resume its session.',
-  excuses: ['repeated', 'repeated-behind-a-sleeping-session', 'repeated-private-message'],
+  excuses: ['repeated'],
   spec: ['DESIGN D7', 'DESIGN D11', 'XEP-0198 §5'],
   judge: (world, ledger) => ({
     rested(phase) {

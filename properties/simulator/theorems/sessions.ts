@@ -37,7 +37,7 @@ export const resumption: Theorem = {
   unless:
     'a new password, a removal or a closing tag has ended it; a login was cut off; a limit on sessions, queues '
     + 'or rates is lowered; the account has a part in a flood',
-  excuses: ['in-memory', 'store-refused'],
+  excuses: ['in-memory', 'store-refused', 'expired'],
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'DESIGN D6'],
   judge: (world, ledger) => ({
     loggedIn({ resuming }, session) {
@@ -51,9 +51,11 @@ export const resumption: Theorem = {
       const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
       const isInTime = awayMs < world.resumptionMs - bounds.timerSlackMs.value;
       if (!isInTime || hasCause(world, jid, stream.openedAt) || stream.hasClosingTag) return;
-      ledger.check(session !== resuming && `${name} can't resume its session after ${awayMs} ms`, () =>
-        excuseOfEnd(world, resuming),
-      );
+      ledger.check(session !== resuming && `${name} can't resume its session after ${awayMs} ms`, () => {
+        // By the time of day, a device with push has then been away for long, and less is kept for it.
+        const jump = world.conditions.hasChatter ? world.failures.find(['clock'], [jid], stream.openedAt) : undefined;
+        return excuseOfEnd(world, resuming) ?? citing('expired', jump);
+      });
     },
     heard({ name }, heard) {
       if (typeof heard === 'string' || heard.name !== 'enabled' || heard.attrs.id === undefined) return;

@@ -56,13 +56,13 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   let played = 0;
   let difference: string | undefined;
   let isBroken = false;
-  // Older records have no transitions of this machine.
-  const hasShutdown = steps.some(({ transitions }) => transitions.some(isOfShutdown));
+  // Older records have no transitions of these machines.
+  const lacking = ['shutdown', 'inbox'].filter((name) => !steps.some((step) => isMoved(step, name)));
   for (const fresh of replayer(trace)) {
     const line = encodeLine(fresh);
     const step = JSON.parse(line) as TraceStep; // as it would be read, with nothing undefined in it
     context.print(isText ? stepText(step, context) : line.trimEnd());
-    const transitions = step.transitions.filter((transition) => hasShutdown || !isOfShutdown(transition));
+    const transitions = step.transitions.filter(({ machine }) => !lacking.includes(machine));
     difference ??= differenceOf(steps[played], { ...step, transitions });
     isBroken ||= step.broken !== undefined && step.broken.length > 0;
     played += 1;
@@ -101,7 +101,8 @@ function differenceOf(recorded: TraceStep | undefined, step: TraceStep): string 
   return undefined;
 }
 
-const isOfShutdown = ({ machine }: { readonly machine: string }): boolean => machine === 'shutdown';
+const isMoved = ({ transitions }: TraceStep, name: string): boolean =>
+  transitions.some(({ machine }) => machine === name);
 const both = <T>(one: readonly T[] | undefined, other: readonly T[] | undefined): readonly [readonly T[], readonly T[]] => (one === undefined || other === undefined ? [[], []] : [one, other]);
 const wordsOf = (value: unknown): string => (value === undefined ? 'nothing' : printable(JSON.stringify(value)));
 

@@ -26,7 +26,7 @@ export function* acquire(kernel: Kernel, jid: BareJid): Task<Account> {
       if (guarded === true) yield* loadPrivacy(account);
       account.exists ??= exists;
       account.canSetAside = exists && aside !== undefined && kernel.config.offlineLimit > 0 && (kernel.config.asideTime ?? 0) > 0;
-      if (offline + (aside ?? 0) > 0) account.kept += 1;
+      if (offline + (aside ?? 0) > 0) account.inbox.noteStored();
     } catch (failure) {
       release(kernel, account);
       throw failure;
@@ -58,9 +58,10 @@ export function release(kernel: Kernel, account: Account): void {
   letGo(kernel, account);
 }
 
-/** Forgets an account that has no resource, and nobody at work on it. */
+/** Forgets an account that has no resource, no message in memory, and nobody at work on it. */
 export function letGo(kernel: Kernel, account: Account): void {
-  if (account.resources.size === 0 && account.users === 0 && kernel.accounts.get(account.jid) === account) {
+  const isIdle = account.resources.size === 0 && account.users === 0 && account.inbox.isEmpty;
+  if (isIdle && kernel.accounts.get(account.jid) === account) {
     kernel.accounts.delete(account.jid);
   }
 }

@@ -1,5 +1,5 @@
-/** A remote room sends a private message once for each of the user's clients in the room. These stanzas are archived as
- *  one message. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it (messages/accept.ts). @module */
+/** A remote room sends a private message once for each of the user's clients in the room. These stanzas are one message
+ *  in the archive and in the inbox. Spec: XEP-0313 §6.1.1, XEP-0045 §7.5. Not here: archiving it (messages/accept.ts). @module */
 import type { Element } from 'ltx';
 import { Recent } from '../recent.ts';
 import { readdressed } from '../stanzas/stanza.ts';
@@ -12,25 +12,27 @@ const MOST = 16;
 const TIME = 10_000;
 
 /** One private message. */
-export interface PrivateMessage {
+export interface PrivateMessage<Entry> {
   readonly at: number;
   /** The resources for which a copy has arrived. */
   readonly resources: Set<string>;
   /** The message's archive number, once it is archived. */
   number?: number;
+  /** The places of its stanzas in the inbox. */
+  readonly entries: Entry[];
 }
 
 /** The latest private messages for one account. */
-export class RecentPrivateMessages {
-  readonly recent = new Recent<PrivateMessage>(MOST);
+export class RecentPrivateMessages<Entry> {
+  readonly recent = new Recent<PrivateMessage<Entry>>(MOST);
 
   /** Finds the message of which a stanza is a copy. A second stanza for the same resource is a new message. */
-  note(stanza: Element, resource: string, at: number): PrivateMessage {
+  note(stanza: Element, resource: string, at: number): PrivateMessage<Entry> {
     const key = serialize(readdressed(stanza, { to: '' }));
     const known = this.recent.get(key);
     const message =
       known === undefined || known.resources.has(resource) || at - known.at > TIME
-        ? { at, resources: new Set<string>() }
+        ? { at, resources: new Set<string>(), entries: [] }
         : known;
     message.resources.add(detached(resource));
     this.recent.set(key, message);

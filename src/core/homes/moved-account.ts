@@ -7,15 +7,15 @@ import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { MOST_COPIED } from '../messages/carbons.ts';
-import { decideAgain, wait } from '../messages/deliver.ts';
+import { readmit, wait } from '../messages/deliver.ts';
+import { admit } from '../messages/entries.ts';
 import { hold, resume } from '../messages/held.ts';
 import { awaitStored } from '../messages/delivery.ts';
 import { mapEntries, packJid, refill, unpackJid } from '../kernel/moved.ts';
 import type { Entries, NoneUndecided } from '../kernel/moved.ts';
 import { holdProbe } from '../presence/probe.ts';
 import { Recent } from '../recent.ts';
-import type { Account, HeldStanza, Resource } from '../state/resources.ts';
-import type { HeldMessage } from '../state/backlog.ts';
+import type { Account, Entry, HeldMessage, HeldStanza, Resource } from '../state/resources.ts';
 import { packSession, unpackSession } from './moved-session.ts';
 import type { MovedSession } from './moved-session.ts';
 import { StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
@@ -35,35 +35,39 @@ export interface MovedAccount {
     Entries<{ readonly at: number; readonly resources: readonly string[]; readonly number?: number }> | undefined;
 }
 
-type FromStore = 'exists' | 'kept' | 'forgotten' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
+type FromStore = 'exists' | 'canSetAside' | 'privacy' | 'nodes' | 'photo' | 'ended';
 type WorkedOut = 'jid' | 'groups' | 'archiveIds' | 'shown' | 'listening';
-type NothingAtRest = 'isLeaving' | 'copying' | 'accepted' | 'arrived' | 'arriving' | 'undecided' | 'users';
-type Moved = keyof MovedAccount | 'privateMessages';
+type NothingAtRest = 'isLeaving' | 'users';
+type Moved = keyof MovedAccount | 'privateMessages' | 'inbox';
 export type AccountFields = NoneUndecided<Exclude<keyof Account, Moved | FromStore | WorkedOut | NothingAtRest>>;
 
-export function packAccount(
-  kernel: Kernel,
-  { resources, backlog, roster, copied, privateMessages }: Account,
-): MovedAccount {
+export function packAccount(kernel: Kernel, account: Account): MovedAccount {
+  const { resources, backlog, roster, copied, privateMessages } = account;
   // A deferred chat state moves without its receipt, so its fate is reported as if a newer one had replaced it. That
   // comes first: a copy for another session is then packed as one of a message that is owed no more.
   for (const { deferred } of resources.values()) for (const { receipt } of deferred?.values() ?? []) receipt?.(true);
-  const stanzas = new StanzaPacker();
+  const stanzas = new StanzaPacker(account);
   return {
     resources: [...resources.values()].map((resource) => packSession(kernel, resource, stanzas)),
-    backlog: backlog?.entries.map((held) => packHeld(held, stanzas)) ?? [],
+    backlog: backlog.all().flatMap((held) => packHeld(held, stanzas) ?? []),
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
     copied: copied?.entries(),
     whispers:
       privateMessages
-      && mapEntries(privateMessages.recent.entries(), (message) => ({ ...message, resources: [...message.resources] })),
+      && mapEntries(privateMessages.recent.entries(), ({ entries: _, ...message }) => ({
+        ...message,
+        resources: [...message.resources],
+      })),
   };
 }
 
-function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld {
-  if ('senders' in held) return { xml: held.written(), to: packJid(held.to) };
-  return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
+/** @returns undefined for a message that only waits to be offered to one more session: it moves with its copies */
+function packHeld(held: HeldMessage | HeldStanza, stanzas: StanzaPacker): MovedHeld | undefined {
+  if ('resource' in held)
+    return { ...stanzas.pack({ xml: held.xml, receipt: held.done }), resourcepart: held.resource.resourcepart };
+  const xml = held.entry?.state.value === 'lost' ? held.entry.xml : held.written?.();
+  return xml === undefined ? undefined : { xml, to: packJid(held.to) };
 }
 
 /** Restores all sessions of an account, or none if it throws.
@@ -74,15 +78,15 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   const sessions = moved.resources.map((session) => unpackSession(kernel, account, session, { stanzas, now }));
   const resources = sessions.map(({ resource }) => resource);
   const backlog = moved.backlog.map((held) => unpackHeld(kernel, account, held, { resources, stanzas }));
-  stanzas.finish(account);
+  stanzas.finish();
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
   account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
   if (moved.whispers !== undefined)
     refill(
-      (account.privateMessages = new RecentPrivateMessages()).recent,
-      mapEntries(moved.whispers, (message) => ({ ...message, resources: new Set(message.resources) })),
+      (account.privateMessages = new RecentPrivateMessages<Entry>()).recent,
+      mapEntries(moved.whispers, (message) => ({ ...message, resources: new Set(message.resources), entries: [] })),
     );
-  for (const { admit } of sessions) admit();
+  for (const session of sessions) session.admit();
   for (const holdAgain of backlog) holdAgain();
   return () => {
     for (const resource of account.resources.values()) awaitStored(kernel, resource);
@@ -98,7 +102,7 @@ export function abandonAccount(kernel: Kernel, { messages, backlog }: MovedAccou
   for (const owed of [...messages, ...held]) {
     const [stanza, to] = [parse(owed.xml), unpackJid(owed.to)];
     if (stanza.name === 'message' && idIn(stanza, to.bare) === undefined)
-      decideAgain(kernel, { xml: owed.xml, to, at: owed.at });
+      readmit(kernel, { xml: owed.xml, to, at: owed.at });
   }
 }
 
@@ -112,13 +116,17 @@ function unpackHeld(
   if ('to' in held) {
     const [stanza, to] = [parse(xml), unpackJid(held.to)];
     const prober = stanza.name === 'presence' ? unpackJid(stanza.attrs.from ?? '') : undefined;
-    return () =>
-      prober === undefined
-        ? wait(kernel, account, stanza, to)
-        : holdProbe(kernel, account, prober, to, stanza.attrs.id);
+    if (prober !== undefined) return () => holdProbe(kernel, account, prober, to, stanza.attrs.id);
+    return () => {
+      const entry = admit(kernel, stanza, to);
+      if (entry !== undefined) wait(kernel, entry, stanza);
+    };
   }
   const resource = resources.find(({ resourcepart }) => resourcepart === held.resourcepart);
   invariant(resource !== undefined, 'nothing is held back for a session that has ended');
   const unacknowledged = stanzas.unpack(resource, held);
-  return () => hold(kernel, account, { resource, length: xml.length, xml, done: unacknowledged.receipt });
+  return () => {
+    const position = account.inbox.nextPosition();
+    hold(kernel, account, { position, length: xml.length, resource, xml, done: unacknowledged.receipt });
+  };
 }

@@ -17,9 +17,8 @@ import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { mapEntries, packState, refill, unpackState } from '../kernel/moved.ts';
 import type { Entries, MovedState, NoneUndecided } from '../kernel/moved.ts';
-import { noneHad } from '../messages/had.ts';
+import { noneCopied } from '../messages/delivery.ts';
 import { Outbox } from '../state/outbox.ts';
-import { Recent } from '../recent.ts';
 import { Resource, Stream } from '../state/resources.ts';
 import type { Account } from '../state/resources.ts';
 import type { Farewell, Parting } from '../state/presence-records.ts';
@@ -68,8 +67,8 @@ export interface MovedSession extends Plain {
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
   readonly seen: number;
-  readonly coming?: number | undefined;
-  readonly had: Entries<true> | undefined;
+  /** Of former releases only: more names like those of `copied`. */
+  readonly had?: Entries<true>;
   readonly copied: Entries<true> | undefined;
   readonly fetched: Fetched['range'];
 }
@@ -85,9 +84,9 @@ type WorkedOut =
   | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
 type NothingWithoutStream = 'claim' | 'awaited' | 'written';
 /** As `flush`, and field by field. */
-type MovedOtherwise = 'delivery' | 'isHeldBack' | 'cursor';
+type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
-type Savings = 'upTo' | 'retryAt';
+type Savings = 'upTo' | 'retryAt' | 'since';
 /** Without them a message may come twice. */
 type OfPagesUnderWay = 'pages' | 'takeovers';
 export type ResourceFields = NoneUndecided<
@@ -117,7 +116,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     'a session moves when nothing of its stream is left',
   );
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
-  const { seen, coming, had, copied, fetched } = resource.cursor;
+  const { seen, copied, fetched } = resource.cursor;
   const deferred = resource.deferred?.take() ?? [];
   return {
     ...plainOf(resource),
@@ -150,8 +149,6 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     })),
     flush: resource.flush,
     seen,
-    coming,
-    had: had?.entries(),
     copied: copied?.entries(),
     fetched: fetched?.range,
   };
@@ -214,9 +211,8 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   } satisfies Partial<Resource>);
   Object.assign(resource.cursor, {
     seen: moved.seen,
-    coming: moved.coming,
-    had: had && refill(new Recent(kernel.config.offlineLimit), had),
-    copied: copied && refill(noneHad(kernel), copied),
+    since: 0,
+    copied: (had ?? copied) && refill(noneCopied(kernel), [...(had ?? []), ...(copied ?? [])]),
   } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();
   for (const xml of moved.deferred) resource.deferred.defer(xml, undefined, resource.jid);

@@ -5,12 +5,12 @@ import { parse } from 'ltx';
 import { returnError } from '../kernel/destination.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { recipientsOf } from '../messages/deliver.ts';
+import { admit } from '../messages/entries.ts';
 import { aboutOf } from '../messages/fate.ts';
-import { copyFor } from '../messages/offline.ts';
+import { addCopy, receiptOf } from '../messages/receipts.ts';
 import { packJid, unpackJid } from '../kernel/moved.ts';
 import type { OwedMessage, Parcel, Receipt } from '../state/outbox.ts';
-import type { Account, Resource } from '../state/resources.ts';
+import type { Account, Copy, Resource, SharedMessage } from '../state/resources.ts';
 
 export interface MovedStanza {
   readonly xml: string;
@@ -24,27 +24,39 @@ export interface MovedMessage {
   readonly to: string;
   readonly at: number;
   readonly isForAside: boolean;
+  /** The resourceparts of the clients without available presence that have received it. */
+  readonly seenBy?: readonly string[];
+  /** The index of the first message, where several are one shared message. */
+  readonly sharedWith?: number;
 }
+
+const isQueued = ({ isWritten }: Copy): boolean => !isWritten;
 
 /** For one account. */
 export class StanzaPacker {
-  readonly messages: MovedMessage[] = [];
-  readonly #places = new Map<OwedMessage, number>();
+  /** Those that sessions have copies of and that are still owed, in the order of the inbox. */
+  readonly messages: readonly MovedMessage[];
+  readonly #places: ReadonlyMap<OwedMessage | undefined, number>;
 
-  pack({ xml, receipt, isRead }: Parcel): MovedStanza {
-    const owed = receipt?.message;
-    return {
-      xml,
-      ...(isRead && { isRead }),
-      ...(owed !== undefined && owed.isReceived !== true && { message: this.#placeOf(owed) }),
-    };
+  constructor({ inbox }: Account) {
+    const entries = inbox.entries().filter(({ copies, isSettled }) => !isSettled && copies.some(isQueued));
+    const places = (this.#places = new Map(entries.map((entry, place) => [entry, place])));
+    this.messages = entries.map(({ xml, to, at, copies, receivers, siblings }) => {
+      const [sharedWith] = siblings.flatMap((sibling) => places.get(sibling) ?? []);
+      return {
+        xml,
+        to: packJid(to),
+        at,
+        isForAside: copies.some(({ wasAvailable }) => wasAvailable?.() === false),
+        ...(receivers.length > 0 && { seenBy: receivers }),
+        ...(sharedWith !== undefined && { sharedWith }),
+      };
+    });
   }
 
-  #placeOf(owed: OwedMessage): number {
-    const { xml, to, at, isForAside = false } = owed;
-    const place = this.#places.get(owed) ?? this.messages.push({ xml, to: packJid(to), at, isForAside }) - 1;
-    this.#places.set(owed, place);
-    return place;
+  pack({ xml, receipt, isRead }: Parcel): MovedStanza {
+    const message = this.#places.get(receipt?.message);
+    return { xml, ...(isRead && { isRead }), ...(message !== undefined && { message }) };
   }
 }
 
@@ -72,18 +84,23 @@ export class StanzaUnpacker {
     return unacknowledged;
   }
 
-  finish(account: Account): void {
+  /** Puts the messages into the inbox of their account. */
+  finish(): void {
     const kernel = this.#kernel;
-    for (const {
-      message: { xml, to: address, at, isForAside },
-      copies,
-    } of this.#messages) {
-      const [element, to, holders] = [parse(xml), unpackJid(address), [...copies.keys()]];
-      const setAside = isForAside ? copyFor(kernel, account, element, holders, at) : undefined;
-      const underWay = { xml, to, at, about: aboutOf(kernel, element, to) };
-      const recipients = recipientsOf(kernel, holders, underWay, { setAside, isAcknowledged: true });
-      for (const [resource, unacknowledged] of copies)
-        unacknowledged.receipt = recipients.receiptOf(resource, unacknowledged.xml);
+    const shared = new Map<number | undefined, SharedMessage>();
+    for (const { sharedWith } of this.#messages.map(({ message }) => message))
+      if (sharedWith !== undefined) shared.set(sharedWith, { entries: [] });
+    // All that can throw comes first, so that an account is restored whole or not at all.
+    const read = this.#messages.map((each) => [each, parse(each.message.xml), unpackJid(each.message.to)] as const);
+    for (const [{ message, copies }, element, to] of read) {
+      const { xml, at, isForAside, seenBy, sharedWith } = message;
+      const entry = admit(kernel, element, to, { at, shared: shared.get(sharedWith), receivers: seenBy });
+      invariant(entry !== undefined, 'an account is loaded before its sessions');
+      entry.xml = xml;
+      entry.about = aboutOf(kernel, element, to);
+      for (const [resource, parcel] of copies)
+        parcel.receipt = receiptOf(kernel, addCopy(kernel, entry, resource, parcel.xml, isForAside));
+      if (seenBy !== undefined) kernel.wiring.inbox(entry, { type: 'receipt.restored' });
     }
   }
 

@@ -17,20 +17,27 @@ export type RecoveryNote =
   | { readonly type: 'directed'; readonly from: string; readonly to: string }
   /** A session is an occupant of the room. */
   | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
-  /** The account's archived messages from this time on, and after this number, may not have been received. */
-  | { readonly type: 'unreceived'; readonly since: number; readonly after: number }
+  | UnreceivedNote
   /** This message, accepted at this time, may not have reached another server. */
   | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
 
-/** Messages that the archive has for an account, and that no client is known to have (messages/unreceived.ts). */
+/** The account's archived messages from a time on, and after a number, may not have been received. */
+export interface UnreceivedNote {
+  readonly type: 'unreceived';
+  readonly since: number;
+  readonly after: number;
+  /** Of those up to this number, only the ones that are `owed`. A release that doesn't know these repeats the rest. */
+  readonly upTo?: number;
+  readonly owed?: readonly number[];
+}
+
+/** An account whose inbox has a note (messages/unreceived.ts). */
 export interface Unreceived {
-  /** The number of messages on their way to the archive. */
-  pending: number;
-  /** The last message that was put on a route, and the last that was received. */
-  last: Extract<RecoveryNote, { type: 'unreceived' }>;
-  received: Unreceived['last'];
-  /** The number of clients and sockets whose confirmation is awaited. */
-  asked: number;
+  readonly since: number;
+  /** The highest archive number that has left the inbox. */
+  upTo: number;
+  /** A message has left since the note was written. */
+  isStale: boolean;
 }
 
 type NoteName = Omit<Note, 'text'>;

@@ -2,6 +2,7 @@
  *  (server.ts). @module */
 import type { Element } from 'ltx';
 import type { Observer } from './observer.ts';
+import type { InboxEvent } from '../../../machines/inbox.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
@@ -10,7 +11,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import type { Question } from './feature.ts';
 import type { Notice, OwedMessage } from '../state/outbox.ts';
-import type { Account, Resource, Stream } from '../state/resources.ts';
+import type { Account, Copy, Entry, Resource, Stream } from '../state/resources.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Input, StreamId } from '../input.ts';
 import type { Task } from '../store/task.ts';
@@ -32,6 +33,8 @@ export interface Wiring {
   stream(stream: Stream, event: StreamEvent | TimerEvent): boolean;
   session(resource: Resource, event: SessionEvent | TimerEvent): void;
   route(resource: Resource, event: RouteEvent | TimerEvent): void;
+  /** `copy`: the one that the event is about. */
+  inbox(entry: Entry, event: InboxEvent, copy?: Copy): void;
   /** `stanza`: the presence that the client has sent, if it has. */
   presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
   /** The stanza at hand is done with: the next one of the stream may be processed. */

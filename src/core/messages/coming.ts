@@ -32,7 +32,8 @@ export function isComing(resource: Resource): boolean {
 export function isAnyComing({ resources }: Account): boolean {
   let isAny = false;
   for (const resource of resources.values()) {
-    if (!isComing(resource)) continue;
+    // The presence that has waited for a resource is older than the messages.
+    if (resource.awaited === undefined && !isComing(resource)) continue;
     resource.awaited ??= { presence: [], length: 0 };
     isAny = true;
   }

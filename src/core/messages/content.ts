@@ -94,10 +94,13 @@ export function isForTheMoment(type: MessageType, read: () => Element): boolean 
 
 /** Whether a message belongs in an archive (XEP-0313 §6.1.1, XEP-0334 §4): what would wait for who is not there, and
  *  may stay. */
-export function isArchived(message: Element): boolean {
-  const { type } = message.attrs;
-  return type !== 'groupchat' && type !== 'headline' && type !== 'error' && isLasting(message);
-}
+export const isArchived = (message: Element): boolean => isOfUser(message) && isLasting(message);
+
+/** Whether a message would wait for who is not there. */
+export const isStorable = (message: Element): boolean => isOfUser(message) && passesBy(message) === undefined;
+
+const isOfUser = ({ attrs: { type } }: Element): boolean =>
+  type !== 'groupchat' && type !== 'headline' && type !== 'error';
 
 /** Whether what a message says is for later, too. */
 export const isLasting = (message: Element): boolean =>

@@ -14,12 +14,10 @@ import { itemAgainst } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';
 import type { Aside, OfflineMessage, OfflinePage } from '../store/store.ts';
 import { whenReceived, write } from '../kernel/write.ts';
-import { nameOf, noteHad } from './had.ts';
+import { Recent } from '../recent.ts';
+import { STORE_RETRY_MS } from '../store/task.ts';
 import { resume } from './held.ts';
 import { followUp } from './report.ts';
-
-/** Milliseconds before the store is asked again to read or forget what it could not. */
-const RETRY_AFTER = 10_000;
 
 /** Unconfirmed pages that a resource remembers. Mostly there is one; messages of an older one may come twice. */
 const MOST_PAGES = 4;
@@ -33,28 +31,19 @@ export function advanceDelivery(kernel: Kernel, resource: Resource, event: Deliv
   if (state.value === 'closed') kernel.cancelTimer(timerOf(resource));
   for (const { type } of effects) {
     if (type === 'readPage') readPage(kernel, resource);
-    if (type !== 'releaseHeld') continue;
-    resume(kernel, resource.account);
-    forgetComing(kernel, resource);
+    else if (type === 'releaseHeld') resume(kernel, resource.account);
   }
 }
 
 /** Whether the store may have messages that a resource has not had, and may be asked for them now. */
-export const isBehind = (kernel: Kernel, { account: { kept, forgotten }, cursor }: Resource): boolean =>
-  kept !== forgotten && kept !== cursor.upTo && !isWaiting(kernel.at, cursor.retryAt, RETRY_AFTER);
+export const isBehind = (kernel: Kernel, { account: { inbox }, cursor }: Resource): boolean =>
+  inbox.mayHaveStored && inbox.storedVersion !== cursor.upTo && !isWaiting(kernel.at, cursor.retryAt, STORE_RETRY_MS);
 
 /** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
  *  the store by itself, so one that does not read is in nobody's way. */
 export function flush(kernel: Kernel, resource: Resource): void {
   if (resource.isHeldBack || !isBehind(kernel, resource)) return;
   advanceDelivery(kernel, resource, { type: 'messages.stored' });
-}
-
-/** A resource has become available: it gets what is stored, and what was set aside is forgotten once it has that. */
-export function takeOver(kernel: Kernel, resource: Resource): void {
-  resource.cursor.takeovers += 1;
-  if (resource.account.canSetAside) resource.cursor.upTo = 0;
-  flush(kernel, resource);
 }
 
 /** Tells later whether a resource has been available at any time since this call. It may be unavailable again before
@@ -68,14 +57,10 @@ export function watchAvailability(resource: Resource): () => boolean {
 /** A session has come from another home: the stored messages that it was sent there are forgotten once it has them,
  *  and the next page follows. */
 export function awaitStored(kernel: Kernel, resource: Resource): void {
-  const {
-    account,
-    cursor: { seen, coming = Infinity },
-    isHeldBack,
-  } = resource;
-  if (seen !== 0 && account.kept !== account.forgotten) {
-    forget(kernel, resource, Math.min(seen, coming - 1), isHeldBack ? undefined : 0);
-  } else if (isHeldBack) endReading(kernel, resource);
+  const { account, cursor, isHeldBack } = resource;
+  if (cursor.seen !== 0 && account.inbox.mayHaveStored)
+    forget(kernel, resource, cursor.seen, isHeldBack ? undefined : 0);
+  else if (isHeldBack) endReading(kernel, resource);
 }
 
 const endReading = (kernel: Kernel, resource: Resource): void =>
@@ -87,7 +72,7 @@ const canFlush = (resource: Resource): boolean => !resource.isDraining && !resou
 /** Reads the oldest messages. Only one page is on its way at a time, so a full store does not fill the memory. */
 function readPage(kernel: Kernel, resource: Resource): void {
   const { account, cursor } = resource;
-  const request = { asked: account.kept, wasAvailable: watchAvailability(resource) };
+  const request = { asked: account.inbox.storedVersion, wasAvailable: watchAvailability(resource) };
   const replied = (page?: OfflinePage): void => {
     // After a failure the held messages go out without another attempt, or each would wait for the store again.
     if (page === undefined) cursor.retryAt = kernel.at + 1;
@@ -104,13 +89,13 @@ function readPage(kernel: Kernel, resource: Resource): void {
 /** The store has failed, and no later message may come that would have it read again. */
 function readLater(kernel: Kernel, resource: Resource): void {
   kernel.cancelTimer(timerOf(resource));
-  kernel.startTimer(timerOf(resource), '', () => void (canFlush(resource) && flush(kernel, resource)), RETRY_AFTER);
+  kernel.startTimer(timerOf(resource), '', () => void (canFlush(resource) && flush(kernel, resource)), STORE_RETRY_MS);
 }
 
 const timerOf = ({ generation }: Resource): string => `stored ${generation}`;
 
 interface PageRequest {
-  /** What `kept` of the account was when the page was asked for. */
+  /** The version of the stored part when the page was asked for. */
   readonly asked: number;
   /** Whether the resource has been available since. */
   readonly wasAvailable: () => boolean;
@@ -122,32 +107,30 @@ function sendPage(kernel: Kernel, resource: Resource, { messages, more }: Offlin
   const texts = messages.map((message) => textOf(kernel, account.jid, message));
   if (resource.outbox === undefined) cursor.pages = [...cursor.pages.slice(1 - MOST_PAGES), new Set(texts)];
   for (const [at, message] of messages.entries()) {
-    if (isOwed(kernel, resource, message)) {
-      // It comes once more if it turns out not to have left the socket of the client that had it first.
-      if (message.aside !== undefined) noteHad(kernel, resource, message.archived);
-      followUp(kernel, texts[at] ?? '', account.jid, { code: 'sent-from-store', session: resource.jid });
-      write(kernel, resource, texts[at] ?? '');
-      // A write that overflows the queue ends the session, and the emptied queue would pass for a receipt.
-      if (!canFlush(resource)) return endReading(kernel, resource);
-    } else if (cursor.had?.has(nameOf(message)) === true) cursor.coming ??= message.sequence;
+    if (!isOwed(kernel, resource, message)) continue;
+    followUp(kernel, texts[at] ?? '', account.jid, { code: 'sent-from-store', session: resource.jid });
+    write(kernel, resource, texts[at] ?? '');
+    // A write that overflows the queue ends the session, and the emptied queue would pass for a receipt.
+    if (!canFlush(resource)) return endReading(kernel, resource);
   }
   // Nothing new: what was set aside when this resource had it is still there, and may be its own by now.
   const upTo = messages.at(-1)?.sequence ?? (account.canSetAside ? cursor.seen : 0);
   cursor.seen = Math.max(cursor.seen, upTo);
-  if (upTo === 0) account.forgotten = Math.max(account.forgotten, asked);
-  else if (cursor.coming === undefined) forget(kernel, resource, upTo, more ? undefined : asked, wasAvailable);
-  else forget(kernel, resource, Math.min(upTo, cursor.coming - 1), more ? undefined : 0, wasAvailable);
+  if (upTo === 0) account.inbox.noteEmptied(asked);
+  else forget(kernel, resource, upTo, more ? undefined : asked, wasAvailable);
   if (more) return advanceDelivery(kernel, resource, { type: 'page.sent' });
   cursor.upTo = asked;
-  advanceDelivery(kernel, resource, { type: asked === account.kept ? 'reading.ended' : 'page.outdated' });
+  advanceDelivery(kernel, resource, {
+    type: asked === account.inbox.storedVersion ? 'reading.ended' : 'page.outdated',
+  });
 }
 
 /** Whether a resource has not had a message yet, also when it was here before, and may have it. */
 function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): boolean {
   const { sequence, xml, aside, archived } = message;
-  const { seen, had, copied, fetched } = resource.cursor;
+  const { seen, copied, fetched } = resource.cursor;
   if (sequence <= seen || fetched?.has(archived) === true) return false;
-  if (had?.has(nameOf(message)) === true || copied?.has(nameOf(message)) === true) return false;
+  if (archived !== undefined && copied?.has(nameOf(archived)) === true) return false;
   if (aside !== undefined && (aside.at < oldest(kernel) || aside.had.includes(resource.resourcepart))) return false;
   // What is stored is asked about once more: its sender may have been blocked since (XEP-0191 §3.3).
   const item = resource.account.privacy && itemAgainst(kernel, resource, parse(xml));
@@ -157,7 +140,7 @@ function isOwed(kernel: Kernel, resource: Resource, message: OfflineMessage): bo
 
 /** Has the store forget messages once they have been received, or set them aside unless the resource was available.
  *  If they do not leave, or are not forgotten, they are sent to another resource a second time rather than lost.
- *  @param all what `kept` was when these were all there were; undefined when another page follows */
+ *  @param all the version of the stored part when these were all there were; undefined when another page follows */
 function forget(
   kernel: Kernel,
   resource: Resource,
@@ -174,20 +157,20 @@ function forget(
   const forgotten = (): void => {
     cursor.pages = cursor.pages.filter((page) => !pages.includes(page));
     if (all === undefined) turnPage(canFlush(resource));
-    else if (aside === undefined) account.forgotten = Math.max(account.forgotten, all);
+    else if (aside === undefined) account.inbox.noteEmptied(all);
     release(kernel, account);
   };
   const failed = (): void => {
     // On a full disk the store can still be read. The next resource that reads it has these messages forgotten.
     cursor.upTo = 0;
     const goesOn = all === undefined && account.canSetAside && canFlush(resource);
-    if (!goesOn) cursor.retryAt = kernel.at + RETRY_AFTER;
+    if (!goesOn) cursor.retryAt = kernel.at + STORE_RETRY_MS;
     if (!goesOn && !resource.isDraining && resource.isReachable) readLater(kernel, resource);
     if (all === undefined) turnPage(goesOn);
     release(kernel, account);
   };
   const remove = (after?: StreamId): void => {
-    aside = account.canSetAside && !wasAvailable() ? asideOf(kernel, [resource]) : undefined;
+    aside = account.canSetAside && !wasAvailable() ? asideOf(kernel, [resource.resourcepart]) : undefined;
     kernel.ask({ op: 'offline.remove', account: account.jid, upTo, ...(aside && { aside }) }, forgotten, failed, after);
   };
   // A client that acknowledges has them when it says so; of others no more is known than that they were written.
@@ -195,17 +178,15 @@ function forget(
   else whenReceived(resource, (isReceived) => (isReceived ? remove() : failed()));
 }
 
-/** The held stanzas have gone out to a resource, so the store need not keep their copies for it. */
-function forgetComing(kernel: Kernel, resource: Resource): void {
-  const { cursor } = resource;
-  if (cursor.coming === undefined || resource.isHeldBack || resource.isDraining || !resource.isReachable) return;
-  cursor.coming = undefined;
-  forget(kernel, resource, cursor.seen, cursor.upTo);
-}
+/** Room for the names of all that the store can have for an account. */
+export const noneCopied = ({ config }: Kernel): Recent<true> => new Recent(2 * config.offlineLimit);
+
+/** An archived message as a resource remembers it; a handoff carries these names. */
+export const nameOf = (archived: number): string => `archived ${archived}`;
 
 /** Who has had what is to be set aside, and how long it is kept. */
-export const asideOf = (kernel: Kernel, had: readonly Resource[]): Aside => ({
-  had: had.map(({ resourcepart }) => resourcepart),
+export const asideOf = (kernel: Kernel, had: readonly string[]): Aside => ({
+  had,
   at: kernel.at,
   since: oldest(kernel),
   limit: kernel.config.offlineLimit,

@@ -13,14 +13,12 @@ import type { Fate } from '../kernel/observer.ts';
 import type { FateReason } from '../kernel/reason.ts';
 import { StanzaError, bounceOf, conditionOf } from '../stanzas/error.ts';
 import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
+import type { About } from '../state/outbox.ts';
 import { deliver, isOfDomain, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
 
 /** What the code that decides says about the end of a message. */
 export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
-
-/** What a fate says of its message. */
-export type About = Omit<Fate, 'fate' | 'to'>;
 
 type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 

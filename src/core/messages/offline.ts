@@ -2,20 +2,15 @@
  *  them (THEOREMS T4); and those that only resources without available presence have had, which are set aside
  *  for the first with it (DESIGN D10, decision 0022). Spec: XEP-0160, XEP-0203, RFC 6120 §10.1. Not here: whether a message is stored
  *  (machines/whether.ts, content.ts), how stored ones go out (delivery.ts), what waits for them (held.ts). @module */
-import { Element } from 'ltx';
+import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { whetherToBare } from '../../../machines/whether.ts';
 import { numberIn } from '../archive/marked.ts';
-import { passesBy } from './content.ts';
-import { asideOf, flush, watchAvailability } from './delivery.ts';
-import { nameOf, noteHad } from './had.ts';
-import type { SetAside } from './recipients.ts';
+import { isStorable } from './content.ts';
+import { asideOf, flush, nameOf, noneCopied } from './delivery.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { NS } from '../xml/namespaces.ts';
 import { admits } from '../privacy/filter.ts';
-import { Recent } from '../recent.ts';
-import type { Account, Resource } from '../state/resources.ts';
-import { messageTypeOf } from '../stanzas/stanza.ts';
+import type { Account, Entry, Resource } from '../state/resources.ts';
 import { timeOf } from '../stanzas/time.ts';
 import type { StoreOperations, StoreReply } from '../store/store.ts';
 import { StoreFailure, ask } from '../store/task.ts';
@@ -73,8 +68,7 @@ function* hasExpired(owner: BareJid, id: number): Task<boolean> {
 
 /** To be called in the step in which the store is asked to keep messages for an account. */
 export function noteKept(kernel: Kernel, account: BareJid): void {
-  const present = kernel.accounts.get(account);
-  if (present !== undefined) present.kept += 1;
+  kernel.accounts.get(account)?.inbox.noteStored();
   kernel.kept += 1;
 }
 
@@ -103,53 +97,39 @@ function sinceOf({ at: now, config: { domain } }: Kernel, message: Element, at =
   return timeOf(message.getChildren('delay', NS.delay).find(({ attrs: { from } }) => from === domain)?.attrs.stamp) ?? at;
 }
 
-/** What sets aside a message that goes out on these routes, once it is received; undefined when it need not be: it would not be stored without
- *  them, or all of them have shown themselves. Nobody waits for the store: the message is delivered, whatever becomes
- *  of this.
- *  @param at when the message has arrived */
-export function copyFor(
-  kernel: Kernel, account: Account, message: Element, routes: readonly Resource[], at = kernel.at,
-): SetAside | undefined {
-  if (!account.canSetAside || routes.every(({ isAvailable }) => isAvailable)) return undefined;
-  if (whetherToBare(messageTypeOf(message), []).reach !== 'store' || passesBy(message) !== undefined) return undefined;
-  if (account.privacy !== undefined && !admits(kernel, account, message)) return undefined;
+/** Whether a message for the user is set aside if only clients without available presence receive it: it would be
+ *  stored without them. */
+export const isForAside = (kernel: Kernel, account: Account, message: Element): boolean =>
+  account.canSetAside && isStorable(message) && (account.privacy === undefined || admits(kernel, account, message));
+
+/** Has the store keep a message for the first client that becomes available. Nobody waits for the store: the message is
+ *  delivered, whatever becomes of this. */
+export function setAside(kernel: Kernel, { account, archived, receivers, xml: sent, at: accepted }: Entry): void {
+  const { jid, inbox } = account;
+  const message = parse(sent);
+  const xml = archived === undefined ? stamped(kernel, message, accepted) : '';
+  if (kernel.accounts.get(jid) !== account || inbox.asideLength + xml.length > COPYING_LENGTH) return;
+  const sessions = [...account.resources.values()];
   // Whom a privacy list has kept it from is not to have it later.
-  const denied = account.privacy === undefined ? [] : [...account.resources.values()].filter((resource) => !admits(kernel, resource, message));
-  const archived = numberIn(kernel, message, account.jid);
-  const xml = archived === undefined ? stamped(kernel, message, at) : '';
-  const name = nameOf({ xml, archived });
-  // It may take a while until somebody has received it.
-  const since = sinceOf(kernel, message, at);
-  const shown = new Map(routes.map((route) => [route, watchAvailability(route)]));
-  return (by, open) => {
-    const isShown = [...by, ...open].some((route) => shown.get(route)?.());
-    if (isShown || account.copying + xml.length > COPYING_LENGTH) return false;
-    account.copying += xml.length;
-    // The others have it when they come back, or when their turn comes; if they go before, the next session under their name is to have it.
-    const later = routes.filter((route) => !by.includes(route));
-    const had = [...denied, ...by];
-    // Those that have had all before it have had all with it.
-    const upToDate = routes.filter(({ isHeldBack, cursor: { upTo } }) =>
-      !isHeldBack && (upTo === account.kept || account.forgotten === account.kept));
-    account.kept += 1;
-    for (const route of upToDate) route.cursor.upTo = account.kept;
-    const done = (): void => void (account.copying -= xml.length);
-    const aside = asideOf(kernel, had);
-    const stored = (): void => {
-      // With the store's limit and at its pace, so that a resource remembers every message that a page can bring.
-      for (const route of later) (route.cursor.had ??= new Recent(aside.limit)).set(name, true);
-      done();
-    };
-    kernel.ask({ op: 'offline.append', account: account.jid, at: since, xml, limit: aside.limit, screened: true, aside, ...(archived !== undefined && { archived }) }, stored, done);
-    // Somebody may have shown himself before it was received, and waits for nothing more.
-    const others = [...account.resources.values()].filter((other) => !had.includes(other) && !shown.has(other));
-    for (const other of others) if (other.isAvailable && !other.hasOptedOut) flush(kernel, other);
-    return true;
-  };
+  const denied = sessions.filter((session) => account.privacy !== undefined && !admits(kernel, session, message));
+  const aside = asideOf(kernel, [...denied.map(({ resourcepart }) => resourcepart), ...receivers]);
+  const hasHad = ({ resourcepart }: Resource): boolean => aside.had.includes(resourcepart);
+  // Those that have had all before it have had all with it, and need not read the store.
+  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean =>
+    !isHeldBack && (cursor.upTo === inbox.storedVersion || !inbox.mayHaveStored);
+  const upToDate = sessions.filter((session) => hasHad(session) && isUpToDate(session));
+  inbox.noteStored();
+  for (const { cursor } of upToDate) cursor.upTo = inbox.storedVersion;
+  inbox.asideLength += xml.length;
+  const done = (): void => void (inbox.asideLength -= xml.length);
+  const stored = { account: jid, at: sinceOf(kernel, message, accepted), xml, limit: aside.limit, screened: true };
+  kernel.ask({ op: 'offline.append', ...stored, aside, ...(archived !== undefined && { archived }) }, done, done);
+  for (const other of sessions) if (!hasHad(other) && other.isAvailable && !other.hasOptedOut) flush(kernel, other);
 }
 
-/** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only where the archive has it: the store
- *  forgets it then, and a copy that is lost is not sent again. */
-export function noteCopied(kernel: Kernel, resource: Resource, message: Element): void {
-  if (!resource.isHeldBack) noteHad(kernel, resource, numberIn(kernel, message, resource.account.jid));
+/** A resource that has opted out was sent a copy of a stored message, and is spared the message when it opts in. Only
+ *  where the archive has it: the store forgets it then, and a copy that is lost is not sent again. */
+export function noteCopied(kernel: Kernel, { account, cursor, isHeldBack }: Resource, message: Element): void {
+  const archived = isHeldBack ? undefined : numberIn(kernel, message, account.jid);
+  if (archived !== undefined) (cursor.copied ??= noneCopied(kernel)).set(nameOf(archived), true);
 }

@@ -8,8 +8,9 @@ import { itemAgainst } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { messageTypeOf } from '../stanzas/stanza.ts';
 import type { OwedMessage } from '../state/outbox.ts';
-import type { Resource } from '../state/resources.ts';
+import type { Copy, Resource } from '../state/resources.ts';
 import { NS } from '../xml/namespaces.ts';
+import { fateOf } from './fate.ts';
 import type { Ending } from './fate.ts';
 
 /** A start tag without its closing bracket. */
@@ -19,10 +20,22 @@ const written = { code: 'written' } as const;
 const acknowledged = { code: 'acknowledged' } as const;
 const deferred = { code: 'deferred' } as const;
 
-/** The end of a message that was handed to sessions, with no acknowledgement to wait for. */
-export function writtenTo(routes: readonly Resource[], xml: string): Ending {
-  const isDeferred = routes.every((route) => route.deferred?.mayReplace(xml));
-  return { fate: 'delivered', routes: routes.map(({ jid }) => jid), reason: isDeferred ? deferred : written };
+/** The end of a stanza of a private message that another one stands in for. */
+export const superfluous: Ending = {
+  fate: 'dropped',
+  rule: 'XEP-0045 §7.5: the user has the same private message in another session',
+  reason: { code: 'session-ended' },
+};
+
+/** Reports the fate of a message at the first receipt of a copy. Where no session acknowledges, it names all that are
+ *  written to in this step. */
+export function reportDelivery({ onFate }: Kernel, { entry, route, xml }: Copy): void {
+  const { about, copies, to } = entry;
+  if (onFate === undefined || about === undefined) return;
+  const ending = deliveredTo(route, xml);
+  const isWritten = ending.reason === written && xml === entry.xml && copies.every((copy) => !copy.route.outbox);
+  const all = isWritten && copies.length > 1 && copies.filter((copy) => copy.xml === xml && !copy.route.isHeldBack);
+  onFate(fateOf(about, to, all ? { ...ending, routes: all.map((copy) => copy.route.jid) } : ending));
 }
 
 /** The end of a message whose receipt on a route was positive. So is that of a chat state which another replaces. */

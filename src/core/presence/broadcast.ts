@@ -9,7 +9,7 @@ import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contac
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { put, releasePresence } from '../messages/held.ts';
-import { takeOver } from '../messages/delivery.ts';
+import { takeOver } from '../messages/offer.ts';
 import { write } from '../kernel/write.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';

@@ -27,7 +27,10 @@ const LENGTH = 256;
 export function holdProbe(kernel: Kernel, account: Account, from: Jid, to: Jid, id: string | undefined): void {
   const sender = from.full ?? from.bare;
   const written = (): string => serialize(presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) }));
-  hold(kernel, account, { senders: [sender], length: LENGTH, to, written, decide: () => kernel.run(answerProbe(kernel, from, to, id)) });
+  const decide = (): void =>
+    isAnyComing(account) ? hold(kernel, account, held) : kernel.run(answerProbe(kernel, from, to, id));
+  const held = { position: account.inbox.nextPosition(), length: LENGTH, senders: [sender], to, written, decide };
+  hold(kernel, account, held);
 }
 
 /** Answers a probe; an entity that may not know is told no more than that it is not subscribed. */

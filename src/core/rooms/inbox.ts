@@ -18,6 +18,8 @@ interface Receiver {
   readonly dispatch: (received: Received) => void;
   /** The stanza has been processed or refused. */
   readonly finished: (received: Received) => void;
+  /** Whether its sender is in its room. */
+  readonly isOfOccupant: (received: Received) => boolean;
 }
 
 /** The stanzas that the room service has yet to process. */
@@ -56,16 +58,27 @@ export class RoomInbox {
     return this.#waiting.has(key);
   }
 
-  /** Holds a stanza until {@link resume} or {@link fail} is called with the key; refuses it beyond the limit.
+  /** Holds a stanza until {@link resume} or {@link fail} is called with the key; refuses it beyond the limit,
+   *  unless it ends a visit.
    *  @param start begins what the stanza waits for; called only for the first stanza under the key */
   wait(key: string, received: Received, start?: () => void): void {
     const waiting = this.#waiting.get(key);
-    this.#isDeferred = waiting === undefined || waiting.length < this.#limit;
+    this.#isDeferred = waiting === undefined || waiting.length < this.#limit || this.#endsVisit(waiting, received);
     if (waiting === undefined) {
       this.#waiting.set(key, [received]);
       start?.();
     } else if (this.#isDeferred) waiting.push(received);
     else this.answer(received, refuse(received, beyond(this.#limit, 'stanzas that wait for a room')));
+  }
+
+  /** Whether a stanza is the one with which its sender leaves. Refusing that would keep it in the room for good. */
+  #endsVisit(waiting: readonly Received[], received: Received): boolean {
+    const { stanza, from, to } = received;
+    if (stanza.name !== 'presence' || stanza.attrs.type !== 'unavailable') return false;
+    const last = waiting.findLast(
+      (each) => each.stanza.name === 'presence' && each.from.full === from.full && each.to.bare === to.bare,
+    );
+    return last === undefined ? this.#receiver.isOfOccupant(received) : last.stanza.attrs.type !== 'unavailable';
   }
 
   /** Dispatches the stanzas that have waited, in their order and before all others. */

@@ -30,7 +30,7 @@ import { record } from './state/members.ts';
 import { advanceOccupant } from './state/occupants.ts';
 import { receive } from './use-cases/receive.ts';
 import { retractionOf } from './use-cases/retraction.ts';
-import { Room, occupantJid } from './state/room.ts';
+import { Room, occupantJid, addressOf } from './state/room.ts';
 import type { Received, Sent, Surroundings } from './state/room.ts';
 import { receiveForService, serviceName } from './service-disco.ts';
 import type { Survey } from '../kernel/shard-request.ts';
@@ -82,6 +82,7 @@ class Rooms implements Service, RoomsAtHome {
     });
     this.#inbox = new RoomInbox(kernel, limits.waiting, {
       dispatch: (received) => this.#dispatch(received),
+      isOfOccupant: ({ from, to }) => this.loaded.get(to.bare)?.sessions.has(addressOf(from)) === true,
       finished: ({ to, done }) => done && this.#archiving.whenSent(to.bare, done),
     });
     const { secrets, config: { archive } } = kernel;

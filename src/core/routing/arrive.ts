@@ -4,7 +4,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { accept, acceptCopies } from '../messages/accept.ts';
-import { deliverCopy, deliverMessage } from '../messages/deliver.ts';
+import { deliverCopy } from '../messages/deliver.ts';
 import { bounce } from '../messages/fate.ts';
 import { isForArchive } from '../messages/reach.ts';
 import { hearRoom, isLateWelcome, isSpokenFor } from '../presence/farewells.ts';
@@ -64,7 +64,7 @@ export function copier(kernel: Kernel, stanza: Element, doubtedSince: number | u
     const [first] = recipients;
     if (!isArchived || first === undefined || !isLocal(kernel, first)) return void writeCopies(kernel, stanza, recipients, write);
     return (function* (): Task {
-      if (doubtedSince === undefined || !(yield* hasAlready(kernel, stanza, first, doubtedSince))) yield* acceptCopies(kernel, stanza, recipients) ?? [];
+      if (doubtedSince === undefined || !(yield* hasAlready(kernel, stanza, first, doubtedSince))) yield* acceptCopies(kernel, stanza, recipients);
     })();
   };
 }
@@ -73,7 +73,7 @@ function writeCopies(kernel: Kernel, stanza: Element, recipients: readonly Jid[]
   for (const to of recipients) {
     if (!isLocal(kernel, to)) deliver(kernel, readdressed(stanza, { to: to.full ?? to.bare }), to);
     else if (stanza.name === 'presence') takePresence(kernel, to, stanza, write);
-    else run(kernel, deliverMessage(kernel, stanza, to, write));
+    else run(kernel, deliverCopy(kernel, stanza, to, write));
   }
 }
 

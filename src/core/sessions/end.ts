@@ -15,8 +15,9 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
-import { aheadOfBacklog, pace, releasePresence, SLICE } from '../messages/held.ts';
-import { watchSocket } from '../messages/unreceived.ts';
+import { releasePresence, withoutReleasing } from '../messages/held.ts';
+import { offerUnreceived } from '../messages/offer.ts';
+import { watchSocket } from '../messages/receipts.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import type { Resource } from '../state/resources.ts';
@@ -118,6 +119,7 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
         kernel.detached.delete(resource);
         resumeRequests(kernel, resource);
         sendAgain(kernel, resource, resource.outbox?.returnedWith ?? 0);
+        offerUnreceived(kernel, resource.account);
         break;
       case 'redistributeQueue':
         kernel.detached.delete(resource);
@@ -132,19 +134,23 @@ export function advanceRoute(kernel: Kernel, resource: Resource, event: RouteEve
 function releaseOutbox(kernel: Kernel, resource: Resource): void {
   const { outbox, account } = resource;
   if (outbox === undefined) return;
-  if (outbox.written.length + outbox.waiting.length > SLICE) pace(kernel, account, outbox.length);
-  aheadOfBacklog(kernel, account, () => advanceOutbox(kernel, resource, { type: 'queue.released' }));
+  withoutReleasing(kernel, account, () => {
+    advanceOutbox(kernel, resource, { type: 'queue.released' });
+    offerUnreceived(kernel, account);
+  });
 }
 
 /** The stream is lost, or another one is to have the session. */
 function detach(kernel: Kernel, resource: Resource): void {
   kernel.carry(wires.session.detachRoute, resource);
   keepForReturn(kernel, resource);
+  // First, since what is written from here on may overflow the queue and end the session.
+  kernel.detached.add(resource);
   // The socket may have been full since before the client enabled acknowledgements, and will never drain.
   relieve(kernel, resource);
   suspendRequests(kernel, resource);
-  kernel.detached.add(resource);
   limitAway(kernel, resource.account);
+  if (resource.claim === undefined) offerUnreceived(kernel, resource.account);
 }
 
 /** Only so many routes drain at a time; when there are more, the oldest is told in the rooms' names. */
@@ -170,6 +176,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
   dropDeferred(resource);
   advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);
+  offerUnreceived(kernel, account);
   forgetLater(kernel, resource.jid);
   letGo(kernel, account);
   kernel.carry(wires.route.closeRoute, resource);

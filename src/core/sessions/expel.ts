@@ -3,6 +3,7 @@
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
 import { revokeStored } from '../accounts/push-services.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { loseSocket } from '../messages/congested.ts';
 import { endDirected } from '../presence/directed.ts';
 import { regroupLater } from '../presence/groups.ts';
 import type { Resource, Stream } from '../state/resources.ts';
@@ -72,7 +73,7 @@ export function expel(kernel: Kernel, account: BareJid): void {
       account: { jid },
     },
   ] of kernel.sockets)
-    if (jid === account) kernel.sockets.delete(stream);
+    if (jid === account) loseSocket(kernel, stream);
   for (const times of [kernel.lastLogin, kernel.lastUnavailable]) times.take(account);
   kernel.noteDeparture(account);
   partFrom(kernel, account);

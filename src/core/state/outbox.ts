@@ -2,7 +2,7 @@
  *  to it (write.ts), the counts (machines/acknowledged.ts). @module */
 import { stepAcknowledged } from '../../../machines/acknowledged.ts';
 import { MODULUS } from '../stanzas/acknowledgements.ts';
-import type { MessageType } from '../../../machines/vocabulary.ts';
+import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 
 /** Told once whether a stanza has been received: acknowledged, where the client does that, or else written. */
@@ -17,6 +17,13 @@ export interface MessageHead {
   readonly type: MessageType;
   readonly id: string | undefined;
   readonly from: string | undefined;
+}
+
+/** What a fate says of its message. */
+export interface About extends MessageHead {
+  readonly archived?: string;
+  readonly copies?: readonly string[];
+  readonly condition?: StanzaErrorCondition;
 }
 
 /** One message that is worth a notification. It goes along when the message is decided about again, so that no device
@@ -36,13 +43,11 @@ export interface Notice {
 export interface OwedMessage {
   readonly xml: string;
   readonly to: Jid;
-  readonly about?: MessageHead;
+  readonly about?: MessageHead | undefined;
   /** When it was accepted, in milliseconds since the epoch. */
   readonly at: number;
-  /** It is set aside once it is received (decision 0022). */
-  readonly isForAside?: boolean;
   /** One of several clients has it. */
-  isReceived?: boolean;
+  readonly isReceived?: boolean;
   readonly notice?: Notice | undefined;
 }
 
@@ -51,17 +56,6 @@ export interface Parcel {
   receipt: Receipt | undefined;
   /** The client has answered a ping that came behind it. */
   isRead?: true;
-}
-
-/** Messages that were written to a client that doesn't acknowledge, and went to other clients too, until they are known
- *  to have left the process (messages/recipients.ts). */
-export interface WrittenMessages {
-  /** Oldest first. `revoke` says that one has not left, and gives the message if no other client has it. */
-  readonly records: { readonly xml: string; readonly revoke: () => OwedMessage | undefined }[];
-  /** Characters of the records. */
-  length: number;
-  /** The core has asked whether they have left. */
-  isConfirming: boolean;
 }
 
 /** What is on its way to a client that acknowledges. */

@@ -19,7 +19,9 @@ import type { RecentPrivateMessages } from '../archive/private-messages.ts';
 import type { DeferredStanzas } from './client-state.ts';
 import type { SharedGroups } from '../groups.ts';
 import type { Channel, Input, StreamId } from '../input.ts';
-import type { Outbox, WrittenMessages } from './outbox.ts';
+import { InboxOf } from './inbox.ts';
+import type { CopyOf, EntryOf, SharedMessageOf } from './inbox.ts';
+import type { Outbox } from './outbox.ts';
 import type { Privacy } from '../privacy/list.ts';
 import type { Collection, Node } from '../pubsub/nodes.ts';
 import type { Recent } from '../recent.ts';
@@ -28,7 +30,8 @@ import type { SessionPush } from './session-push.ts';
 import { StoreCursor } from './store-cursor.ts';
 import type { Login } from './login.ts';
 import type { AwaitedPresence, Parting, Roster } from './presence-records.ts';
-import type { BacklogOf, HeldStanzaOf } from './backlog.ts';
+import { BacklogOf } from './backlog.ts';
+import type { HeldMessageOf, HeldStanzaOf } from './backlog.ts';
 
 /** Inputs of one stream that are processed in order, each after the one before it is done with. */
 export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 'stream.broken' | 'stream.lost' }>;
@@ -107,11 +110,22 @@ export interface Ended {
   readonly at: number;
 }
 
-/** A stanza that is held back for one resource. */
+/** The parts of an inbox and of a backlog, for the resources of this file. */
+export type Entry = EntryOf<Resource>;
+export type Copy = CopyOf<Resource>;
+export type SharedMessage = SharedMessageOf<Resource>;
+export type HeldMessage = HeldMessageOf<Entry>;
 export type HeldStanza = HeldStanzaOf<Resource>;
 
-/** What is held back for an account. */
-export type Backlog = BacklogOf<Resource>;
+/** Copies in the socket of a client that doesn't acknowledge, until they are known to have left the process. */
+export interface WrittenCopies {
+  /** Oldest first. */
+  copies: Copy[];
+  /** Their characters. */
+  length: number;
+  /** The core has asked whether they have left. */
+  isConfirming: boolean;
+}
 
 /** An account while somebody needs it. */
 export class Account {
@@ -123,14 +137,12 @@ export class Account {
   exists: boolean | undefined;
   /** It is being removed: nobody gets in, and who writes to it is told that there is no such account. */
   isLeaving = false;
-  /** Grows with each message that the store may have kept for it; 0 when it never had any. */
-  kept = 0;
-  /** Up to which of these the store has none any more. */
-  forgotten = 0;
+  /** The messages that it is owed. */
+  readonly inbox: InboxOf<Resource> = new InboxOf<Resource>(this);
+  /** What waits for its turn. */
+  readonly backlog = new BacklogOf<Resource, Entry>();
   /** Whether the store sets aside what only resources without available presence have had (decision 0022). */
   canSetAside = false;
-  /** Characters of such messages on their way to the store. */
-  copying = 0;
   /** Absent when there are no privacy lists: then nothing is asked of them. The roster is at hand where they are. */
   privacy: Privacy | undefined;
   /** The groups of the server, once the account is at hand. */
@@ -143,18 +155,10 @@ export class Account {
   photo: { readonly id: string; readonly node: Node | undefined } | undefined;
   /** The identifiers of its archive, once they are needed. */
   archiveIds: ArchiveIds | undefined;
-  /** Messages for it that were given to the archive, and how many of them are in there; and the last of those on their way, by who has said it. */
-  accepted = 0;
-  arrived = 0;
-  readonly arriving = new Map<string, number>();
-  /** The same of those that are decided about when the archive has them. */
-  readonly undecided = new Map<string, number>();
   /** Messages that were copied of late, each with the other party: their errors concern all clients (XEP-0280 §6.1). */
   copied: Recent<true> | undefined;
   /** What occupants of rooms have said to it in private of late. */
-  privateMessages: RecentPrivateMessages | undefined;
-  /** What waits for what is stored; absent when nothing does. */
-  backlog: Backlog | undefined;
+  privateMessages: RecentPrivateMessages<Entry> | undefined;
   /** Sessions that have ended while their clients were away (sessions/ended.ts); absent until somebody asks. */
   ended: readonly Ended[] | undefined;
   /** Tasks that are at work on the account. */
@@ -190,8 +194,8 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   stream: Stream;
   /** Once the client acknowledges what it gets. */
   outbox: Outbox | undefined;
-  /** Until then, once it shares a message with another client. */
-  written: WrittenMessages | undefined;
+  /** Until then, while something depends on what its socket has taken. */
+  written: WrittenCopies | undefined;
   /** The installation of the client, where it has named itself (`Stream.client`). */
   readonly client: string | undefined;
   claim: Claim | undefined;
@@ -259,6 +263,11 @@ export class Resource implements Eligibility, PresenceView, ResourceView {
   get isHeldBack(): boolean {
     const { value } = this.delivery;
     return value !== 'live' && value !== 'closed';
+  }
+
+  /** The delivery machine knows that its socket takes no more. */
+  get isCongested(): boolean {
+    return this.delivery.value === 'congested' || this.delivery.context.isCongested;
   }
 
   /** The state of `delivery` under the names that extensions and other cluster nodes know. */

@@ -38,7 +38,9 @@ export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generat
   for (const account of kernel.accounts.values()) yield* placesOfAccount(account);
 }
 
-function* placesOfAccount({ jid, roster, resources }: Account): Generator<Place> {
+function* placesOfAccount({ jid, roster, resources, inbox }: Account): Generator<Place> {
+  for (const { position, state } of firstOf(inbox.entries()))
+    yield { machine: 'inbox', of: `${jid} ${position}`, state: state.value, waiting: 0 };
   for (const { jid: full, directed } of resources.values()) {
     for (const [peer, { value }] of firstOf(directed ?? [])) yield { machine: 'directed-presence', of: `${full} ${peer}`, state: value, waiting: 0 };
   }
@@ -76,5 +78,6 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
 function heldFor(resource: Resource): number {
   const { account: { backlog }, isHeldBack, awaited } = resource;
   const isWaitedFor = isHeldBack || awaited !== undefined;
-  return (awaited?.presence.length ?? 0) + (backlog?.entries.filter((held) => ('senders' in held ? isWaitedFor : held.resource === resource)).length ?? 0);
+  const messages = isWaitedFor ? backlog.all().filter((held) => 'decide' in held).length : 0;
+  return (awaited?.presence.length ?? 0) + backlog.stanzasFor(resource).length + messages;
 }

@@ -11,7 +11,7 @@ import { isKeptError } from '../messages/reach.ts';
 import { mayBeReturn } from '../messages/returned.ts';
 import { messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/outbox.ts';
-import type { Account, Resource } from '../state/resources.ts';
+import type { Account, HeldMessage, Resource } from '../state/resources.ts';
 import type { AnyRequest } from '../store/operations.ts';
 import { unpack } from '../xml/packed.ts';
 
@@ -23,7 +23,7 @@ type Request = AnyRequest | { readonly op: 'home.ask'; readonly errand: ShardReq
 export function* waitingMessagesIn(kernel: Kernel, federated: Iterable<WaitingMessage>): Generator<WaitingMessage> {
   for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
   yield* federated;
-  for (const account of kernel.accounts.values()) if (account.backlog !== undefined) yield* heldFor(account);
+  for (const account of kernel.accounts.values()) if (!account.backlog.isEmpty) yield* heldFor(account);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
   for (const request of kernel.pendingRequests()) yield* carriedBy(request);
   for (const { queue, resource } of kernel.streams.values()) {
@@ -82,24 +82,28 @@ function owedIn({ xml, receipt }: Parcel, { account }: Resource): MessageName | 
 /** What is in the backlog of an account. */
 function* heldFor(account: Account): Generator<WaitingMessage> {
   const sessions = [...account.resources.values()];
-  for (const held of account.backlog?.entries ?? []) {
+  for (const held of account.backlog.all()) {
     if ('resource' in held) {
       const name = owedIn({ xml: held.xml, receipt: held.done }, held.resource);
       if (name) yield { ...name, since: held.done?.message?.at, wait: waitFor(held.resource) };
       continue;
     }
-    if (held.shown === undefined) continue;
+    const { entry, senders } = held;
+    // One that the archive takes, or that has copies, is listed there.
+    if (entry?.state.value !== 'queued' && entry?.state.value !== 'lost') continue;
     const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
     const cause = busy.find(({ jid }) => jid === held.to.full) ?? busy[0];
-    const isInLine = cause === undefined || (held.behind ?? 0) > account.arrived;
+    const isInLine =
+      cause === undefined || senders.some((sender) => isArchiving(account.backlog.messagesFrom(sender)[0]));
     const wait = isInLine ? ({ code: 'earlier-message' } as const) : waitFor(cause);
-    yield { ...messageNameOf(held.shown.xml, account.jid), since: held.shown.at, wait };
+    yield { ...messageNameOf(entry.xml, account.jid), since: entry.at, wait };
   }
 }
 
-function waitFor({ jid: session, isHeldBack, delivery }: Resource): Wait {
+const isArchiving = (held: HeldMessage | undefined): boolean => held !== undefined && held.decide === undefined;
+
+function waitFor({ jid: session, isHeldBack, isCongested }: Resource): Wait {
   if (!isHeldBack) return { code: 'first-presence', session };
-  const isCongested = delivery.value === 'congested' || delivery.context.isCongested;
   return { code: isCongested ? 'slow-reader' : 'stored-first', session };
 }
 

@@ -28,7 +28,7 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   session: 'orange', notification: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
-  route: 'vermilion', delivery: 'vermilion',
+  route: 'vermilion', delivery: 'vermilion', inbox: 'vermilion',
   room: 'sky', occupant: 'sky', farewell: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };

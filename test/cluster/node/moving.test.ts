@@ -267,7 +267,7 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
 
   test('keeps the time that it had left; then its messages are stored once, and requests refused', async () => {
     const { town, she, he } = await verona();
-    const other = await town.come(juliet, 'chamber', carbons);
+    const other = await town.come(juliet, 'chamber', carbons, '<presence/>');
     she.drop();
     await town.does(he, chat(juliet, 'copy received'));
     await town.forget();
@@ -280,7 +280,7 @@ describe('a session that can be resumed (XEP-0198 §5)', () => {
     for (const [timer] of town.absences) town.fire(timer);
     await town.rest();
     expect(he.stanzas.filter(({ name }) => name === 'iq').map(({ attrs }) => attrs.type)).toEqual(['error']);
-    expect(goodbyes(he)).toEqual(herAddresses);
+    expect(goodbyes(he)).toEqual([...herAddresses, other.jid]);
     expect(messages(await town.come(juliet, 'tomb', '<presence/>'))).toEqual(['owed']);
   });
 

@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ArchivingRequest, ArchivingStore } from '../../../src/core/store/archive-operations.ts';
+import { BacklogOf } from '../../../src/core/state/backlog.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { InProcess } from '../../world/in-process.ts';
@@ -135,16 +136,15 @@ test.each([
     const stream = world.core.standing().find(({ jid }) => jid === 'juliet@localhost/balcony')?.stream ?? '';
     world.feed({ type: 'stream.congested', stream });
     const ids: string[] = [];
-    // Each time that a message is put into the line its sender is added to a set: a measure of work that is the same on
-    // every machine.
+    // How often the backlog takes a message in or looks at one is a measure of work that is the same on every machine.
     const workFor = async (pairs: number): Promise<number> => {
-      const add = vi.spyOn(Set.prototype, 'add');
+      const spies = ['add', 'isFirst'].map((method) => vi.spyOn(BacklogOf.prototype, method as 'add'));
       for (let n = 0; n < pairs; n += 1) {
         for (const more of ['', hint]) submit(chat(String(ids.push(String(ids.length + 1))), more));
         await world.settle();
       }
-      const work = add.mock.calls.filter(([sender]) => sender === 'localhost').length;
-      add.mockRestore();
+      const work = spies.flatMap(({ mock }) => mock.calls).length;
+      for (const spy of spies) spy.mockRestore();
       return work;
     };
     const first = await workFor(10);

@@ -98,7 +98,7 @@ describe('messages that only a script has had', () => {
   });
 
   test.each([
-    { what: 'is lost before their turn comes', acts: ['read', 'drop', 'read'], expected: ['live'] },
+    { what: 'is lost before their turn comes', acts: ['drop', 'read'], expected: ['stored', 'before', 'live'] },
     { what: 'has had them', acts: ['read', 'read', 'wait', 'drop'], expected: [] },
   ])('and that wait behind what is stored for another one, which $what, are for the next session under its name if it had none', async ({ acts, expected }) => {
     const inner = memoryStore();

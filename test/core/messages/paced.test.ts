@@ -58,12 +58,13 @@ test('another client gets them a slice at a time, and their sender is read from 
   await world.settle();
   say(String(many + 1));
   expect(await heard(desktop)).toEqual(ids(many + 2));
-  expect(most.fates).toBe(SLICE);
+  // The later message follows the last slice in its step.
+  expect(most.fates).toBe(SLICE + 1);
 });
 
 test('a stop waits for them: a request to the store is pending until the last is stored', async () => {
   world.feed({ type: 'server.stopping' });
-  expect(world.core.census()).toMatchObject({ held: many, requests: 1 });
+  expect(world.core.census()).toMatchObject({ held: many - SLICE, requests: SLICE + 1 });
   await world.settle();
   expect(world.core.census().held).toBe(0);
 });

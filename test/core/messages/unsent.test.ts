@@ -7,11 +7,12 @@ import type { Client } from '../../world/world.ts';
 
 let world: InProcess;
 let romeo: Client;
-beforeEach(async () => {
-  world = new InProcess({ config: { archive: {} } });
+async function begin(config = {}) {
+  world = new InProcess({ config: { archive: {}, ...config } });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
-});
+}
+beforeEach(() => begin());
 afterEach(async () => {
   expect(world.core.census().held).toBe(0);
   await world.dispose();
@@ -37,7 +38,10 @@ async function logIn(resource: string, first = '<presence/>') {
     ...client,
     stream,
     /** What is written from now on does not leave. */
-    stall: () => void (stuckAt = world.effects.length),
+    stall() {
+      stuckAt = world.effects.length;
+      world.stuckStreams.add(stream);
+    },
     congest: () => world.feed({ type: 'stream.congested', stream }),
     async die() {
       const stanzas = world.effects
@@ -156,6 +160,8 @@ describe('who has received it is recorded', () => {
     ['only the desktop', '', '<presence/>'],
     ['neither', '', ''],
   ])('a desktop that logs in later gets each once, when %s sent presence', async (_who, ofPhone, ofDesktop) => {
+    // Only a core with notes keeps a message for a single socket in the inbox.
+    await begin({ recovery: { epoch: 1, acrossRestarts: false } });
     const phone = await logIn('phone', ofPhone);
     phone.stall();
     await say(bare, '1', '2');
