@@ -16,7 +16,7 @@ import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { advanceInbox } from './messages/inbox.ts';
-import { tidy } from './messages/tidy.ts';
+import { tidy } from './archive/tidy.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
 import { observing } from './watching/observers.ts';

@@ -29,6 +29,8 @@ export class Receipts {
   readonly messages: Message[] = [];
   readonly holders = new Set<Holder>();
   #stored: Message[] = [];
+  /** The index of the last text that was decided for each session. */
+  readonly #lastText = new Map<Holder, number>();
 
   send(id: string, kind: Message['kind'], to: string): void {
     const message = { id, kind, to, receivers: new Set<Holder>(), open: new Set<Holder>(), reports: [] };
@@ -53,7 +55,12 @@ export class Receipts {
     if (kind !== 'text' || receivers.size > 0 || open.size === 0 || [...open].some(({ jid }) => jid === to)) return;
     const highest = Math.max(...[...this.holders].map(({ priority }) => priority));
     for (const holder of this.holders)
-      if (holder.priority === highest && !open.has(holder)) this.#give(message, holder, `${id} delayed`);
+      if (holder.priority === highest && !open.has(holder) && !this.#hasLater(holder, message))
+        this.#give(message, holder, `${id} delayed`);
+  }
+
+  #hasLater(holder: Holder, message: Message): boolean {
+    return (this.#lastText.get(holder) ?? -1) > this.messages.indexOf(message);
   }
 
   /** A session reads, and acknowledges if it does that.
@@ -94,6 +101,7 @@ export class Receipts {
     for (const holder of all) {
       const isCopy = !chosen.includes(holder);
       if (isCopy && (!holder.hasCarbons || kind === 'headline')) continue;
+      if (kind === 'text') this.#lastText.set(holder, this.messages.indexOf(message));
       this.#give(message, holder, `${id}${isCopy ? ' copy' : ''}${delay}`);
     }
   }

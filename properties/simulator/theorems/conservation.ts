@@ -5,10 +5,10 @@ import { messageIn } from '../../world/copies.ts';
 import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
-import { LOSSY } from '../failures.ts';
+import { LOSSY, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
-import type { World } from '../world.ts';
+import type { Reading, World } from '../world.ts';
 import { MESSAGE_LOSSES, deadSocketOf, excuseOfLoss, isSettled, isWaived } from './losses.ts';
 import { describe, isDurable, partiesOf, readingsOf } from './messages.ts';
 
@@ -59,16 +59,20 @@ function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
 }
 
 /** Whether a client that doesn't read still has its connection, and comes before another for a message: by its
- *  priority, or since this or an earlier message of the sender names it and is unread. */
+ *  priority, since this or an earlier message of the sender names it and is unread, or since the other has later ones. */
 function isKeptByConnection(world: World, message: Message, other: Session): boolean {
   const all = [...world.messages.values()];
+  const isOfOther = ({ session }: Reading): boolean => session === other;
   const unread = all.slice(0, all.indexOf(message) + 1).filter((each) => {
     return each.from.jid === message.from.jid && !isSettled(world, each);
   });
+  // Its error waits for earlier messages of whoever has made it, such as the server's own.
+  const isBounced = world.reportedBounces.has(message.id);
+  const hasLater = all.slice(all.indexOf(message)).some((each) => readingsOf(world, each).some(isOfOther));
   return world.sessions.some(({ account, jid, streams, priority = -1, echoedPriority = -1 }) => {
     const isStuck = streams.some(({ wasDeaf, wasSlow, releasedAt }) => (wasDeaf || wasSlow) && !releasedAt);
     const isChosen = Math.max(priority, echoedPriority) > (other.priority ?? -1) || unread.some(({ to }) => to === jid);
-    return account === other.account && isStuck && isChosen;
+    return account === other.account && isStuck && (isChosen || isBounced || hasLater);
   });
 }
 
@@ -89,7 +93,10 @@ export const promptness: Theorem = {
       if (!isDurable(message)) return;
       const { to, sentAt } = message;
       const silence = (): Failure | undefined => world.failures.find(['connection'], [to], world.loop.now);
-      const isNew = (session: Session): boolean => session.begunAt > (message.acceptedAt ?? sentAt);
+      // A message for one session goes only to clients that have come after it.
+      const isNew = ({ begunAt }: Session, { acceptedAt = sentAt, from } = message): boolean =>
+        begunAt
+        > (to === bareOf(to) ? acceptedAt : world.failures.settledAfter([from.jid, to].map(siteOf), acceptedAt));
       ledger.owe({
         parties: partiesOf(message),
         fault: () => !isSettled(world, message) && `${describe(message)} waits, though a client is there for it`,

@@ -86,13 +86,17 @@ type NothingWithoutStream = 'claim' | 'awaited' | 'written';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
-type Savings = 'upTo' | 'retryAt' | 'since';
+type Savings = 'upTo' | 'retryAt';
 /** Without them a message may come twice. */
 type OfPagesUnderWay = 'pages' | 'takeovers';
+/** Positions begin anew in the next inbox. */
+type Positions = 'since' | 'lastSent' | 'lastUnrecorded';
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
-export type CursorFields = NoneUndecided<Exclude<keyof StoreCursor, keyof MovedSession | Savings | OfPagesUnderWay>>;
+export type CursorFields = NoneUndecided<
+  Exclude<keyof StoreCursor, keyof MovedSession | Savings | OfPagesUnderWay | Positions>
+>;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<
   Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>

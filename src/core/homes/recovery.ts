@@ -13,7 +13,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { askNotes } from '../kernel/notes.ts';
 import type { Notes, RecoveryNote } from '../kernel/notes.ts';
 import { stamp } from '../messages/offline.ts';
-import { storeUnreceived, watchOn } from '../messages/unreceived.ts';
+import { watchOn } from '../messages/unreceived.ts';
 import { hearsBroadcast } from '../presence/broadcast.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -25,6 +25,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import { presence } from '../stanzas/stanza.ts';
 import type { Task } from '../store/task.ts';
 import { abandonHandoffState, restoreHandoffState } from './handoff-state.ts';
+import { storeUnreceived } from './recovered-inbox.ts';
 
 /** How far a recovery has come, so that another attempt does nothing twice. */
 export interface Progress {

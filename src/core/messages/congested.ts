@@ -48,8 +48,9 @@ export function takeBack(kernel: Kernel, stream: StreamId, stanzas: readonly str
     for (const { entry } of copies) reportReturn(kernel, entry, resource, !entry.isDelivered);
     kernel.push?.returned(resource, lost);
     if (unsent.length > 0) congest(kernel, resource);
-    const positions = sole.map(() => account.inbox.firstPosition());
-    for (const owed of sole) readmit(kernel, owed, positions.pop());
+    // They enter again in their order, and the last at its former position.
+    const { lastUnrecorded } = resource.cursor;
+    for (const [at, owed] of sole.entries()) readmit(kernel, owed, lastUnrecorded - (sole.length - 1 - at) / 1e6);
     for (const copy of copies) settleCopy(kernel, copy, false);
     offerUnreceived(kernel, account);
   });

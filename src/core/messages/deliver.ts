@@ -18,15 +18,15 @@ import { detached } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copiesOf, isPrivate } from './carbons.ts';
 import { isAnyComing } from './coming.ts';
-import { isForTheMoment, passesBy, unstorableKindOf } from './content.ts';
+import { isForTheMoment, isStorable, passesBy, unstorableKindOf } from './content.ts';
 import { decisionOf } from './decision.ts';
 import { admit, sharedOf } from './entries.ts';
-import { aboutOf, bounce, bounceOverLimit, bounceUnstored, refuseUnknown, settle } from './fate.ts';
+import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { hold, isAwaited, put, sendersOf, withoutReleasing } from './held.ts';
 import { catchUp } from './offer.ts';
 import { isForAside, keep, noteCopied, stamp } from './offline.ts';
-import { isKeptError, reachOf } from './reach.ts';
-import type { Refusing, Verdict } from './reach.ts';
+import { isKeptError, isRefusal, reachOf } from './reach.ts';
+import type { Verdict } from './reach.ts';
 import { addCopy, putCopy, receiptOf, tracked } from './receipts.ts';
 import { deliveredTo, followUp, lostOn, superfluous } from './report.ts';
 import { isSigned, mayBeReturn, signError } from './returned.ts';
@@ -51,9 +51,15 @@ export function deliverMessage(
     settle(kernel, message, to, superfluous);
     return noteRefused(kernel, entry);
   }
+  if (isRefusal(reach)) {
+    // An error whose session has ended while it was held back is accepted anew, for the archive.
+    const isKept = reach.reason.code === 'no-such-session' && mayBeReturn(kernel, message, to);
+    if (!isKept) refuse(kernel, message, to, reach);
+    noteRefused(kernel, entry);
+    return isKept ? route(kernel, message, to) : undefined;
+  }
   kernel.onDecision?.(decisionOf(kernel, message, to, reach));
   if (reach.reach === 'store') return store(kernel, message, to, entry);
-  if (reach.reach === 'bounce' || reach.reach === 'drop') return refuseAccepted(kernel, message, to, reach, entry);
   invariant(entry !== undefined, 'an account with a session has an inbox');
   const isForAnybody = reach.reach === 'eligible';
   // Who is about to say that it is available may be the one to get it, or say that it wants none.
@@ -80,21 +86,6 @@ const isSuperfluous = (entry: Entry, reach: Verdict): boolean =>
 /** A message that is bounced or dropped leaves the inbox, if it is in one. */
 export const noteRefused = (kernel: Kernel, entry: Entry | undefined): undefined =>
   void (entry && kernel.wiring.inbox(entry, { type: 'message.refused' }));
-
-function refuseAccepted(kernel: Kernel, message: Element, to: Jid, reach: Refusing, entry?: Entry): Task | undefined {
-  const { reason } = reach;
-  const isArchived = idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true;
-  // An error whose session has ended while it was held back is accepted anew, for the archive.
-  const isKept = reach.reach === 'drop' && reason.code === 'no-such-session' && mayBeReturn(kernel, message, to);
-  if (reach.reach === 'bounce' && !isArchived) bounce(kernel, message, to, reason);
-  else if (!isKept) {
-    // The archive has it, so an error would be false. It shares the fate of a stored message whose sender is blocked.
-    const rule = reach.reach === 'drop' ? reach.rule : 'XEP-0191 §3.3: its sender was blocked after it was accepted';
-    settle(kernel, message, to, { fate: 'dropped', rule, reason });
-  }
-  noteRefused(kernel, entry);
-  return isKept ? route(kernel, message, to) : undefined;
-}
 
 /** Delivers one of many copies. What is for the moment, and for a resource that waits for nothing, needs neither an
  *  element of its own nor a place in the inbox; any other copy is a message like others.
@@ -159,6 +150,7 @@ function deliverTo(kernel: Kernel, entry: Entry, message: Element, routes: reado
   const mayBeAside = isForAnybody && !holders.every((each) => each.isAvailable) && isForAside(kernel, account, message);
   const copies = routes.map((each) => addCopy(kernel, entry, each, xml, mayBeAside));
   for (const carbon of carbons) copies.push(addCopy(kernel, entry, carbon.route, carbon.xml, mayBeAside));
+  if (account.resources.size > 1 && isStorable(message)) for (const { cursor } of holders) cursor.lastSent = position;
   for (const copy of copies) putCopy(kernel, copy);
 }
 

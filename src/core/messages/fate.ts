@@ -24,11 +24,14 @@ type Writable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 const neverAnswered = 'RFC 6120 §8.3.1: an error is not answered';
 
-/** Ends a message that could be neither delivered nor stored when it was accepted. */
+/** Ends a message that can be neither delivered nor stored. */
 export function refuse(kernel: Kernel, message: Element, to: Jid, reach: Refusing): undefined {
   kernel.onDecision?.(decisionOf(kernel, message, to, reach));
-  if (reach.reach === 'drop') settle(kernel, message, to, { fate: 'dropped', rule: reach.rule, reason: reach.reason });
-  else bounce(kernel, message, to, reach.reason);
+  // Where the archive has it, an error would be false. It shares the fate of a stored message whose sender is blocked.
+  const isArchived = idIn(message, to.bare) !== undefined && kernel.accounts.get(to.bare)?.isLeaving !== true;
+  const rule = reach.reach === 'drop' ? reach.rule : 'XEP-0191 §3.3: its sender was blocked after it was accepted';
+  if (reach.reach === 'bounce' && !isArchived) bounce(kernel, message, to, reach.reason);
+  else settle(kernel, message, to, { fate: 'dropped', rule, reason: reach.reason });
 }
 
 /** Bounces or drops a message to an account that does not exist, as RFC 6121 §8.5.1 says for its type. */

@@ -31,7 +31,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
 function requeue(kernel: Kernel, entry: Entry): void {
   const { account, position, senders, to, xml } = entry;
   const decide = (): void => void (entry.hasLeft || advanceInbox(kernel, entry, { type: 'turn.begun' }));
-  if (!account.backlog.hasAt(senders[0] ?? '', position))
+  if (!account.backlog.has(entry))
     hold(kernel, account, { position, length: xml.length, senders, to, entry, decide, isRepeated: true });
   resume(kernel, account);
 }

@@ -67,9 +67,12 @@ function takersOf(kernel: Kernel, entry: Entry): readonly Resource[] {
     && !route.hasOptedOut
     && (account.privacy === undefined || admits(kernel, route, (message ??= parse(entry.xml))));
   const [first, ...rest] = isForAny ? [...account.resources.values()].filter(isEligible) : [];
-  const isNew = ({ cursor: { since = -Infinity } }: Resource): boolean => addressee === undefined || position <= since;
+  // While a connected session has a copy, the message is not worth coming behind later ones.
+  const isStranded = copies.every(({ route }) => route.isDetached || route.isHeldBack || route.isDraining);
+  const isInTime = ({ cursor: { since = -Infinity, lastSent } }: Resource): boolean =>
+    (addressee === undefined || position <= since) && (isStranded || entry.isDelivered || position > lastSent);
   const chosen = first === undefined ? [] : which('chat', [first, ...rest]);
-  return chosen.filter((route) => !route.isDetached && isNew(route) && !entry.hasReached(route));
+  return chosen.filter((route) => !route.isDetached && isInTime(route) && !entry.hasReached(route));
 }
 
 /** Gives a message to those sessions. */

@@ -46,8 +46,10 @@ export const tracked = <R extends Receipt | undefined>(
 export function receiptOf(kernel: Kernel, copy: Copy): Receipt {
   const receipt: Receipt = (isReceived) => {
     if (isReceived && !copy.entry.isDelivered) reportDelivery(kernel, copy);
-    if (isReceived && copy.route.outbox === undefined && needsRecord(kernel, copy)) noteWritten(kernel, copy);
-    else settleCopy(kernel, copy, isReceived);
+    const isWritten = isReceived && copy.route.outbox === undefined;
+    if (isWritten && needsRecord(kernel, copy)) return noteWritten(kernel, copy);
+    if (isWritten) copy.route.cursor.lastUnrecorded = copy.entry.position;
+    settleCopy(kernel, copy, isReceived);
   };
   receipt.message = copy.entry;
   return receipt;

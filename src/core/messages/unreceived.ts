@@ -1,21 +1,13 @@
 /** The part of an inbox that is in memory dies with its core. A note says which archived messages may be in it, and the
  *  next core stores those. The note lags by up to a second, so some come twice, with the same identifier. Spec:
- *  XEP-0198 §4, XEP-0359 §3, THEOREMS T15. @module */
-import { parse } from 'ltx';
+ *  XEP-0198 §4, XEP-0359 §3, THEOREMS T15. Not here: that recovery (homes/recovered-inbox.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { pageLengthOf } from '../config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes, Unreceived, UnreceivedNote } from '../kernel/notes.ts';
-import { parseJid } from '../stanzas/jid.ts';
 import type { Entry } from '../state/resources.ts';
-import type { ArchivePage } from '../store/archive-operations.ts';
-import { ask } from '../store/task.ts';
-import type { Task } from '../store/task.ts';
-import { NO_LIMIT, noteKept, offerStored } from './offline.ts';
 
 const TIMER = 'unreceived';
 const PAUSE = 500;
-const PAGE = 250;
 /** How many messages a note names one by one. From the next on, a crash repeats also those that were received. */
 const MOST_LISTED = 1_000;
 
@@ -80,51 +72,4 @@ function noteOf({ since, upTo: last }: Unreceived, owed: readonly number[]): Unr
   return first === undefined
     ? { type: 'unreceived', since, after: upTo }
     : { type: 'unreceived', since, after: first - 1, upTo, owed: listed };
-}
-
-/** Stores what a former core may not have delivered.
- *  @param until the time from which on the archive has this core's own messages, where it serves already */
-export function* storeUnreceived(kernel: Kernel, account: BareJid, noted: UnreceivedNote, until?: number): Task {
-  const { since, upTo = noted.after } = noted;
-  const listed = new Set(noted.owed);
-  const stored = yield* storedFor(kernel, account);
-  let last: number | undefined;
-  do {
-    const page: ArchivePage | null = yield* ask({
-      op: 'archive.read',
-      owner: account,
-      start: since,
-      // A clock that has gone back can't tell whose they are, and a repetition is better than a loss.
-      ...(until !== undefined && until >= since && { end: until }),
-      ...(last !== undefined && { after: last }),
-      isLast: false,
-      limit: PAGE,
-      maxLength: pageLengthOf(kernel.config),
-    });
-    const owed = (page?.messages ?? [])
-      .filter(({ id }) => (id > upTo || listed.has(id)) && !stored.has(id))
-      .filter(({ xml }) => parseJid(parse(xml).attrs.to ?? account)?.bare === account);
-    // They were accepted, so there is no limit. All are asked for at once, and the store answers in order.
-    const requests = owed.map(({ id, at }) =>
-      ask({ op: 'offline.append', account, at, xml: '', archived: id, limit: NO_LIMIT, screened: true }),
-    );
-    if (requests.length > 0) noteKept(kernel, account);
-    try {
-      yield* kernel.all(requests);
-    } finally {
-      offerStored(kernel, account);
-    }
-    last = page?.more === true ? page.messages.at(-1)?.id : undefined;
-  } while (last !== undefined);
-}
-
-/** The numbers in the archive of the messages that are stored or set aside already. */
-function* storedFor({ config }: Kernel, account: BareJid): Task<ReadonlySet<number | undefined>> {
-  const numbers = new Set<number | undefined>();
-  for (let after = 0, more = true; more;) {
-    const page = yield* ask({ op: 'offline.read', account, after, maxBytes: pageLengthOf(config) });
-    for (const { archived } of page.messages) numbers.add(archived);
-    [after, more] = [page.messages.at(-1)?.sequence ?? after, page.more];
-  }
-  return numbers;
 }

@@ -17,7 +17,7 @@ import { childIn } from '../stanzas/stanza.ts';
 import { ask } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { audit } from '../kernel/audit.ts';
-import { retentionOf } from '../messages/tidy.ts';
+import { retentionOf } from '../archive/tidy.ts';
 import { refuse } from './state/answer.ts';
 import { answerLater } from './use-cases/archive.ts';
 import { isCreation } from './use-cases/backend.ts';

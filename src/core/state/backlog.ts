@@ -103,10 +103,10 @@ export class BacklogOf<R, E> {
     return (this.#queues.get(key)?.[0]?.position ?? position) < position;
   }
 
-  /** Whether a message of a sender waits at a position. */
-  hasAt(sender: string, position: number): boolean {
-    const queue = this.messagesFrom(sender);
-    return queue[indexOf(queue, position) - 1]?.position === position;
+  /** Whether a message waits at its position. */
+  has(entry: E & Pick<HeldMessageOf<E>, 'position' | 'senders'>): boolean {
+    const queue = this.messagesFrom(entry.senders[0] ?? '');
+    return queue[indexOf(queue, entry.position) - 1]?.entry === entry;
   }
 
   /** Whether something waits still, and behind nothing else. */

@@ -151,7 +151,6 @@ export class InboxOf<R extends Session> {
   asideLength = 0;
   readonly #account: R['account'];
   readonly #entries = new Set<EntryOf<R>>();
-  #first = 0;
   #last = 0;
   #version = 0;
   #emptyAt = 0;
@@ -173,11 +172,6 @@ export class InboxOf<R extends Session> {
   /** A position behind all others. */
   nextPosition(): number {
     return (this.#last += 1);
-  }
-
-  /** A position before all others. */
-  firstPosition(): number {
-    return (this.#first -= 1);
   }
 
   add(arrival: Arrival<R>, position = this.nextPosition()): EntryOf<R> {

@@ -20,6 +20,10 @@ export class StoreCursor {
   /** The last position of the inbox when the resource became available, or got its first message for the bare JID;
    *  -Infinity after one for its full JID only. */
   since: number | undefined;
+  /** The position of the last message of a person that it was sent beside other sessions. */
+  lastSent = -Infinity;
+  /** That of the last message that left the inbox when it was written to its socket. */
+  lastUnrecorded = 0;
   /** Stored messages that the resource is not sent: it has had a carbon of them while it took no messages. */
   copied: Recent<true> | undefined;
   /** What the resource has read of the archive. */
