@@ -65,6 +65,8 @@ export interface Reading extends HeardMessage {
   readonly offset: number;
   /** The client had sent available presence with a priority that is not negative, and it was not refused. */
   readonly wasAvailable: boolean;
+  /** It had also read its own available presence. */
+  readonly wasEchoed: boolean;
 }
 
 export class World implements DeviceHost {
@@ -387,6 +389,7 @@ export class World implements DeviceHost {
         at: this.loop.now,
         offset: session.stream.bytesRead,
         wasAvailable,
+        wasEchoed: session.echoedPriority !== undefined,
       });
     } else if (heard.how === 'live')
       append(this.bounces, sent.id, { error: heard.message, session, at: this.loop.now });

@@ -228,3 +228,69 @@ test('a message that a saved session has not confirmed goes to the next client',
   );
   expect(fault).toBeUndefined();
 });
+
+test('a client that opts out at once leaves what was set aside', async () => {
+  const fault = await faultOf(
+    { seed: 35552087, storeLatencyMs: 2, latencyMs: 2 },
+    {
+      [JULIET]: { login: 'scram', carbons: true },
+      [JULIET_DESK]: { management: 'resumption', push: true },
+      [ROMEO]: { login: 'token' },
+      [NURSE_DESK]: { transport: 'websocket', presence: 0 },
+    },
+    [
+      { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: -1, content: 'away', then: 'moment' },
+      { do: 'message', by: ROMEO, to: NURSE_DESK, isFull: false, type: 'chat', content: 'reaction', then: 'none' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'moment' },
+      { do: 'presence', by: NURSE_DESK, priority: -1, content: 'plain', then: 'none' },
+      {
+        do: 'message',
+        by: NURSE_DESK,
+        to: JULIET_DESK,
+        isFull: false,
+        type: 'normal',
+        content: 'text',
+        then: 'moment',
+      },
+      { do: 'burst', by: JULIET, to: JULIET_DESK, isFull: true, count: 20, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a reading over a silent line is not confirmed', async () => {
+  const fault = await faultOf(
+    { seed: 11597284, servers: 2, contacts: 'both' },
+    { [JULIET]: { management: 'resumption', presence: 0 }, [JULIET_DESK]: { presence: 0 } },
+    [
+      { do: 'login', by: JULIET, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'cut', by: JULIET, how: 'silence', step: 4, isAtStore: false, then: 'rest' },
+      { do: 'keepalive', by: JULIET_DESK, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a room answers a repetition whose first answer was lost', async () => {
+  const fault = await faultOf({ seed: 861542258, servers: 2, config: { 'limits.maxQueuedBytes': 65540 } }, {}, [
+    { do: 'chatter', by: ROMEO, room: 1, then: 'moment' },
+    { do: 'visit', by: NURSE, room: 1, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a message that would be bounced goes to no later client', async () => {
+  const fault = await faultOf(
+    { seed: 406099977, config: { 'resumption.acrossRestarts': true } },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'presence', by: JULIET, priority: 0, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 4, then: 'rest' },
+      { do: 'assortment', by: NURSE_DESK, to: NURSE, isFull: true, type: 'normal', then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: 0, content: 'plain', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -127,3 +127,34 @@ test('an error that is held back during a release is released too', async () => 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a client that has a later message is offered no earlier one', async () => {
+  const fault = await faultOf(
+    { seed: 1120385559, servers: 2, latencyMs: 30 },
+    {
+      [JULIET]: { management: 'acks', presence: 0 },
+      [JULIET_DESK]: { management: 'resumption', presence: 1 },
+      [NURSE]: { transport: 'starttls', login: 'token' },
+    },
+    [
+      { do: 'directed', by: JULIET_DESK, to: NURSE, isReversed: true, isFull: true, type: 'available', then: 'none' },
+      { do: 'unavailable', by: NURSE, then: 'rest' },
+      { do: 'unavailable', by: JULIET, then: 'rest' },
+      { do: 'invisible', by: NURSE, is: true, probe: false, then: 'rest' },
+      { do: 'invisible', by: JULIET, is: false, probe: false, then: 'rest' },
+      { do: 'invisible', by: JULIET_DESK, is: false, probe: true, then: 'rest' },
+      { do: 'directed', by: JULIET, to: NURSE, isReversed: true, isFull: false, type: 'probe', then: 'rest' },
+      { do: 'invisible', by: JULIET_DESK, is: true, probe: true, then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET, isFull: true, type: 'groupchat', content: 'text', then: 'rest' },
+      { do: 'message', by: NURSE, to: NURSE, isFull: true, type: 'normal', content: 'text', then: 'moment' },
+      { do: 'login', by: NURSE, then: 'moment' },
+      { do: 'message', by: NURSE, to: NURSE, isFull: true, type: 'chat', content: 'invitation', then: 'moment' },
+      { do: 'invisible', by: NURSE, is: true, probe: true, then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'directed', by: NURSE, to: JULIET, isReversed: false, isFull: true, type: 'probe', then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'no-copy', then: 'none' },
+      { do: 'presence', by: JULIET, priority: 5, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

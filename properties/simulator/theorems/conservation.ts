@@ -10,7 +10,7 @@ import type { Failure } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { MESSAGE_LOSSES, deadSocketOf, excuseOfLoss, isSettled, isWaived } from './losses.ts';
-import { describe, isDurable, partiesOf, readingsOf } from './messages.ts';
+import { describe, isArchived, isDurable, partiesOf, readingsOf } from './messages.ts';
 
 export const conservation: Theorem = {
   number: 'T3',
@@ -93,7 +93,8 @@ export const promptness: Theorem = {
       if (!isDurable(message)) return;
       const { to, sentAt } = message;
       const silence = (): Failure | undefined => world.failures.find(['connection'], [to], world.loop.now);
-      // A message for one session goes only to clients that have come after it.
+      // A message for one session goes only to clients that have come after it, and only if it would not be bounced.
+      const isForAny = to === bareOf(to) || message.type === 'chat' || isArchived(world, message);
       const isNew = ({ begunAt }: Session, { acceptedAt = sentAt, from } = message): boolean =>
         begunAt
         > (to === bareOf(to) ? acceptedAt : world.failures.settledAfter([from.jid, to].map(siteOf), acceptedAt));
@@ -103,7 +104,9 @@ export const promptness: Theorem = {
         isDue() {
           const awaiter = awaiterOf(world, message);
           if (awaiter === undefined || isInSocket(world, message)) return false;
-          return silence() === undefined || (isNew(awaiter) && !isKeptByConnection(world, message, awaiter));
+          return (
+            silence() === undefined || (isForAny && isNew(awaiter) && !isKeptByConnection(world, message, awaiter))
+          );
         },
         isWaived: () => isWaived(world, message) || awaiterOf(world, message) === undefined,
         excuse: () => excuseOfLoss(world, message),

@@ -55,7 +55,9 @@ function excuseOfResending(world: World, message: Message, reader: Session): Exc
     streams.some(({ wasDeaf, wasSlow, releasedAt = Infinity }) => (wasDeaf || wasSlow) && releasedAt >= sentAt);
   const isRival = (other: Session): boolean =>
     other !== reader && other.account === reader.account && (isBehind(other) || mayHaveHad(world, other, message));
-  if (!world.reportedBounces.has(id) && !world.sessions.some(isRival)) return undefined;
+  // A room's first answer may be lost with the link, and it answers the repetition too.
+  const mayBeNew = message.target !== 'account' || world.reportedBounces.has(id);
+  if (!mayBeNew && !world.sessions.some(isRival)) return undefined;
   return citing('repeated', resendingOf(world, partiesOf(message), sentAt, sentAt));
 }
 

@@ -36,7 +36,9 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
 /** The rest by which a client that reads has told its server that it has a message. */
 function confirmedAt({ failures }: World, { session, at }: Reading): number {
   const isConnectedAt = (rest: number): boolean =>
-    session.streams.some(({ openedAt, releasedAt = Infinity }) => openedAt < rest && releasedAt > rest);
+    session.streams.some(({ openedAt, releasedAt = Infinity, deafSince = Infinity }) => {
+      return openedAt < rest && Math.min(releasedAt, deafSince) > rest;
+    });
   return failures.rests.find((rest) => rest > at && isConnectedAt(rest)) ?? Infinity;
 }
 
@@ -55,6 +57,8 @@ function isAwaited({ conditions, config, failures }: World, { session, at }: Rea
  *  once an available one has confirmed it. */
 function isRepetition(world: World, { target }: Message, first: Reading, again: Reading): boolean {
   if (first.session === again.session) return true;
+  // What came before its presence was set aside, and a client that opts out at once doesn't get to take it over.
+  if (!first.wasEchoed && first.session.hasOptedOutEver) return false;
   const isLater = again.session.stream.server !== first.session.stream.server;
   if (target === 'account' && first.wasAvailable && isLater && isAwaited(world, first)) return true;
   const restedAt = confirmedAt(world, first);

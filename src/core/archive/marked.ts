@@ -31,8 +31,10 @@ const markXml = (by: BareJid, id: string): string =>
 const isMarkBy = ({ name, attrs }: Element, by: BareJid): boolean =>
   name === 'stanza-id' && attrs.xmlns === NS.stanzaIds && (attrs.by === by || isSpellingOf(attrs.by ?? '', by));
 
-const markIn = ({ children }: Element, by: BareJid): Element | undefined =>
-  children.find((child): child is Element => typeof child !== 'string' && isMarkBy(child, by));
+function markIn({ children }: Element, by: BareJid): Element | undefined {
+  for (const child of children) if (typeof child !== 'string' && isMarkBy(child, by)) return child;
+  return undefined;
+}
 
 /** Whether a text is the account's JID after normalisation, which is how clients compare it (RFC 7622 §3). */
 function isSpellingOf(text: string, account: BareJid): boolean {

@@ -3,6 +3,7 @@
  *  (homes/recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { HomeConfig, Note, NoteOperations, NoteRequest } from '../shards.ts';
+import type { Resource } from '../state/resources.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { STORE_RETRY_MS } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
@@ -34,8 +35,10 @@ export interface UnreceivedNote {
 /** An account whose inbox has a note (messages/unreceived.ts). */
 export interface Unreceived {
   readonly since: number;
-  /** The highest archive number that has left the inbox. */
+  /** The highest archive number that is owed no more. */
   upTo: number;
+  /** The numbers that have left the inbox and may not have left the process, by the resource whose socket has them. */
+  readonly sockets: Map<Resource, { readonly numbers: number[]; isAsked: boolean }>;
   /** A message has left since the note was written. */
   isStale: boolean;
 }

@@ -118,12 +118,13 @@ function entryFor(kernel: Kernel, message: Element, to: Jid, xml: string): Archi
   const entry = { owner: to.bare, peer: message.attrs.from ?? '', at: kernel.at, xml };
   const { reach } = reachOf(kernel, message, to, message.attrs.type === 'error');
   if (reach === 'bounce' || reach === 'drop') return undefined;
+  if (reach !== 'store') return entry;
   // Behind a message that may yet be stored, this one is decided about later.
   const isUndecided = (sender: string): boolean => {
     const last = account?.backlog.messagesFrom(sender).at(-1);
     return last !== undefined && last.entry?.state.value !== 'storing';
   };
-  if (reach !== 'store' || sendersOf(message).some(isUndecided)) return entry;
+  if (sendersOf(message).some(isUndecided)) return entry;
   // Whoever comes while it is written had no part in this.
   kernel.onDecision?.(decisionOf(kernel, message, to, { reach }));
   const screened = account?.exists !== undefined;

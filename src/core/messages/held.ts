@@ -38,8 +38,10 @@ export function sendersOf({ attrs: { from = '', type } }: Pick<Element, 'attrs'>
 }
 
 /** Whether a message waits that must be decided about before one at a position. */
-export const isAwaited = ({ backlog }: Account, senders: readonly string[], position = Infinity): boolean =>
-  senders.some((sender) => backlog.hasBefore(sender, position));
+export function isAwaited({ backlog }: Account, senders: readonly string[], position = Infinity): boolean {
+  for (const sender of senders) if (backlog.hasBefore(sender, position)) return true;
+  return false;
+}
 
 /** Holds something back until its turn has come. */
 export function hold(kernel: Kernel, account: Account, held: HeldMessage | HeldStanza): void {

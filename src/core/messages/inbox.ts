@@ -4,6 +4,7 @@ import { stepInbox } from '../../../machines/inbox.ts';
 import type { InboxEvent } from '../../../machines/inbox.ts';
 import { letGo } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { memoized } from '../kernel/memoized-step.ts';
 import type { Copy, Entry } from '../state/resources.ts';
 import { decideAgain } from './deliver.ts';
 import { hold, resume } from './held.ts';
@@ -11,11 +12,19 @@ import { offer } from './offer.ts';
 import { setAside } from './offline.ts';
 import { noteLeft } from './unreceived.ts';
 
+const stepEntry = memoized(stepInbox);
+
 /** Advances a message by one event and carries out what follows.
  *  @param copy the one that the event is about */
 export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, copy?: Copy): void {
   const { account } = entry;
-  const step = kernel.transit('inbox', `${account.jid} ${entry.position}`, stepInbox, entry.state, event);
+  const step = kernel.transit(
+    'inbox',
+    (entry.name ??= `${account.jid} ${entry.position}`),
+    stepEntry,
+    entry.state,
+    event,
+  );
   account.inbox.apply(entry, event, step, copy);
   for (const { type } of step.effects) {
     if (type === 'requeue') requeue(kernel, entry);
@@ -24,7 +33,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
     else if (type === 'setAside') setAside(kernel, entry);
   }
   if (step.state.status !== 'done') return;
-  noteLeft(kernel, entry);
+  noteLeft(kernel, entry, event.type === 'copy.received' ? copy : undefined);
   letGo(kernel, account);
 }
 

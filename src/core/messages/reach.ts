@@ -106,7 +106,7 @@ export const isForArchive = (kernel: Kernel, message: Element): boolean =>
   kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
 
 /** Whether a first-level element is a message that goes to the store as things stand. */
-export function isForStore(kernel: Kernel, element: Element): boolean {
+export function isForStore(kernel: Kernel, element: Element, willBeArchived = isForArchive(kernel, element)): boolean {
   // What an extension asks of the store first may be answered in another order.
   if (
     kernel.interceptors.length > 0
@@ -120,7 +120,7 @@ export function isForStore(kernel: Kernel, element: Element): boolean {
   // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
   const account = kernel.accounts.get(to.bare);
   const isGuarded = account !== undefined && (account.exists === undefined || account.privacy !== undefined);
-  if (isForArchive(kernel, element)) return !isGuarded || account.resources.size > 0;
+  if (willBeArchived) return !isGuarded || account.resources.size > 0;
   if (to.local === undefined || !isLocal(kernel, to) || isGuarded) return false;
   return reachOf(kernel, element, to).reach === 'store';
 }

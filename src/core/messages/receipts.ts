@@ -8,7 +8,7 @@ import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { watchAvailability } from './delivery.ts';
 import { put } from './held.ts';
 import { reportDelivery } from './report.ts';
-import { isNoted, updateNote } from './unreceived.ts';
+import { askSocket, isNoted } from './unreceived.ts';
 
 /** So many copies, or characters of them, gather in one socket before the core asks whether they have left. */
 const MOST_COPIES = 64;
@@ -47,7 +47,7 @@ export function receiptOf(kernel: Kernel, copy: Copy): Receipt {
   const receipt: Receipt = (isReceived) => {
     if (isReceived && !copy.entry.isDelivered) reportDelivery(kernel, copy);
     const isWritten = isReceived && copy.route.outbox === undefined;
-    if (isWritten && needsRecord(kernel, copy)) return noteWritten(kernel, copy);
+    if (isWritten && needsRecord(copy)) return noteWritten(kernel, copy);
     if (isWritten) copy.route.cursor.lastUnrecorded = copy.entry.position;
     settleCopy(kernel, copy, isReceived);
   };
@@ -62,11 +62,11 @@ export function settleCopy(kernel: Kernel, copy: Copy, isReceived: boolean): voi
   kernel.wiring.inbox(copy.entry, { type }, copy);
 }
 
-/** Whether anything depends on a copy's leaving the process. If not, its message leaves the inbox at once, and enters
- *  anew if the socket gives it back. */
-function needsRecord(kernel: Kernel, { entry, route, wasAvailable }: Copy): boolean {
+/** Whether more than the note depends on a copy's leaving the process. If not, its message leaves the inbox at once,
+ *  and enters anew if the socket gives it back: a record of each would cost a tenth of the server's speed. */
+function needsRecord({ entry, route, wasAvailable }: Copy): boolean {
   const isOnly = entry.copies.length === 1 && entry.siblings.length === 0 && entry.receivers.length === 0;
-  return !isOnly || route.written !== undefined || wasAvailable !== undefined || isNoted(kernel, entry);
+  return !isOnly || wasAvailable !== undefined || route.written !== undefined;
 }
 
 function noteWritten(kernel: Kernel, copy: Copy): void {
@@ -106,9 +106,10 @@ function confirm(kernel: Kernel, route: Resource): void {
   });
 }
 
-/** A route closes: the messages in its socket stay in the inbox until they have left, or are given back. */
+/** A route closes: the messages in its socket stay in the inbox or the note until they have left, or are given back. */
 export function watchSocket(kernel: Kernel, route: Resource): void {
   if (route.written?.copies.some(({ entry }) => !entry.hasLeft) === true) confirm(kernel, route);
+  askSocket(kernel, route);
 }
 
 /** The first copies in the socket of a route have left the process. */
@@ -121,5 +122,4 @@ export function settleWritten(kernel: Kernel, route: Resource, count = Infinity)
     written.length -= copy.xml.length;
     settleCopy(kernel, copy, true);
   }
-  updateNote(kernel, route.account.jid);
 }

@@ -38,7 +38,10 @@ export function childElements(element: Element): Element[] {
 
 /** The first child of this name that declares this namespace. */
 export function childIn(element: Element, name: string, xmlns: string): Element | undefined {
-  return element.children.find((child): child is Element => typeof child !== 'string' && child.name === name && child.attrs.xmlns === xmlns);
+  // Each message is asked a dozen times, so no function is made for it.
+  for (const child of element.children)
+    if (typeof child !== 'string' && child.name === name && child.attrs.xmlns === xmlns) return child;
+  return undefined;
 }
 
 /** A presence stanza without content. */

@@ -66,6 +66,7 @@ export class BacklogOf<R, E> {
     for (const key of keysOf(held)) {
       const queue = this.#queues.get(key);
       if (queue === undefined) this.#queues.set(key, [held]);
+      else if ((queue.at(-1)?.position ?? 0) <= held.position) queue.push(held);
       else queue.splice(indexOf(queue, held.position), 0, held);
     }
   }

@@ -66,12 +66,17 @@ export class EntryOf<R extends Session> implements OwedMessage {
   readonly senders: readonly string[];
   /** The message, once it is held or sent. */
   xml = '';
+  /** What observers call its machine. */
+  name: string | undefined;
   about: About | undefined;
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
   /** The entries of a shared message, this one included. They share their receipts. */
   readonly siblings: readonly EntryOf<R>[];
+  /** Its neighbours, which only {@link InboxOf} sets. A `Set` would keep entries alive in the tables that it outgrows. */
+  previous: EntryOf<R> | undefined;
+  next: EntryOf<R> | undefined;
   #state = stepInbox.initial;
   #copies: readonly CopyOf<R>[] = NONE;
   #receivers: readonly string[];
@@ -99,14 +104,16 @@ export class EntryOf<R extends Session> implements OwedMessage {
     return this.#copies;
   }
 
-  /** The resourceparts of the clients that have received it. */
+  /** The resourceparts of the clients that have seen it; of a shared message also those that have received it. */
   get receivers(): readonly string[] {
     return this.#receivers;
   }
 
   /** Whether its fate is that it was delivered: some client has it, or has it in its socket. */
   get isDelivered(): boolean {
-    return this.#receivers.length > 0 || this.#copies.some(({ isWritten }) => isWritten);
+    return (
+      this.#state.value === 'received' || this.#receivers.length > 0 || this.#copies.some(({ isWritten }) => isWritten)
+    );
   }
 
   /** The same of it or of a sibling. */
@@ -134,10 +141,11 @@ export class EntryOf<R extends Session> implements OwedMessage {
     invariant(!ignored, 'a message of an inbox has an answer to each of its events');
     this.#state = state;
     if (copy !== undefined && type === 'copy.sent') {
-      invariant(!this.#copies.some(({ route }) => route === copy.route), 'a session has one copy of a message');
-      this.#copies = [...this.#copies, copy];
+      for (const { route } of this.#copies) invariant(route !== copy.route, 'a session has one copy of a message');
+      this.#copies = this.#copies === NONE ? [copy] : [...this.#copies, copy];
     } else if (copy !== undefined) {
-      if (type !== 'copy.lost') this.#receivers = [...this.#receivers, copy.route.resourcepart];
+      if (type === 'copy.seen' || (type === 'copy.received' && this.siblings !== NONE))
+        this.#receivers = [...this.#receivers, copy.route.resourcepart];
       if (!this.hasLeft) this.#copies = this.#copies.filter((each) => each !== copy);
     }
     // A copy in a sleeping session must not keep the other sessions in memory.
@@ -150,7 +158,7 @@ export class InboxOf<R extends Session> {
   /** Characters on their way to the store of what is set aside. */
   asideLength = 0;
   readonly #account: R['account'];
-  readonly #entries = new Set<EntryOf<R>>();
+  #newest: EntryOf<R> | undefined;
   #last = 0;
   #version = 0;
   #emptyAt = 0;
@@ -161,7 +169,7 @@ export class InboxOf<R extends Session> {
 
   /** Whether no message is in memory. */
   get isEmpty(): boolean {
-    return this.#entries.size === 0;
+    return this.#newest === undefined;
   }
 
   /** The position of the newest message or held stanza. */
@@ -176,7 +184,9 @@ export class InboxOf<R extends Session> {
 
   add(arrival: Arrival<R>, position = this.nextPosition()): EntryOf<R> {
     const entry = new EntryOf<R>(this.#account, position, arrival);
-    this.#entries.add(entry);
+    entry.previous = this.#newest;
+    if (this.#newest !== undefined) this.#newest.next = entry;
+    this.#newest = entry;
     arrival.shared?.entries.push(entry);
     return entry;
   }
@@ -186,12 +196,19 @@ export class InboxOf<R extends Session> {
   apply(entry: EntryOf<R>, event: InboxEvent, step: InboxStep, copy?: CopyOf<R>): void {
     invariant(!entry.hasLeft && entry.account === this.#account, 'a message leaves its inbox once');
     entry.follow(event, step, copy);
-    if (entry.hasLeft) this.#entries.delete(entry);
+    if (step.state.status !== 'done') return;
+    const { previous, next } = entry;
+    if (previous !== undefined) previous.next = next;
+    if (next === undefined) this.#newest = previous;
+    else next.previous = previous;
+    entry.previous = entry.next = undefined;
   }
 
   /** The messages in memory, by position. */
   entries(): readonly EntryOf<R>[] {
-    return [...this.#entries].sort((a, b) => a.position - b.position);
+    const entries = [];
+    for (let entry = this.#newest; entry !== undefined; entry = entry.previous) entries.push(entry);
+    return entries.reverse().sort((a, b) => a.position - b.position);
   }
 
   /** The version of the stored part: it grows whenever the store is asked to keep something. */

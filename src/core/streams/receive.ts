@@ -93,11 +93,12 @@ function receiveBound(kernel: Kernel, stream: Stream, element: Element): void {
   }
   const task = receiveStanza(kernel, stream, resource, element);
   if (task === undefined) return countHandled(kernel, resource, stream.tasks);
-  const isStoring = !isRepeating(kernel, resource) && (isHandedOver(kernel, element) || isForStore(kernel, element) || isWrite(kernel, resource, element));
+  const isArchived = isForArchive(kernel, element);
+  const mayShare = (!isArchived && isHandedOver(kernel, element)) || isForStore(kernel, element, isArchived);
+  const isStoring = !isRepeating(kernel, resource) && (mayShare || isWrite(kernel, resource, element));
   stream.isBusy = true;
   stream.isStoring = isStoring;
-  stream.isHandingOver =
-    kernel.notes !== undefined && (stream.tasks === 0 || stream.isHandingOver) && !isForArchive(kernel, element);
+  stream.isHandingOver = kernel.notes !== undefined && (stream.tasks === 0 || stream.isHandingOver) && !isArchived;
   stream.isShowing = isShowing(element);
   stream.tasks += 1;
   // The account stays in memory for the task, should its last resource go meanwhile.
