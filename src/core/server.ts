@@ -16,6 +16,7 @@ import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
 import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { advanceInbox } from './messages/inbox.ts';
+import { confirm } from './messages/receipts.ts';
 import { tidy } from './archive/tidy.ts';
 import type { PeerStream } from './kernel/wiring.ts';
 import { advanceStream, beginStream, receiveHeader, receiveSuccess } from './streams/negotiation.ts';
@@ -124,6 +125,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     session: (resource, event) => advanceSession(of, resource, event),
     route: (resource, event) => advanceRoute(of, resource, event),
     inbox: (entry, event, copy) => advanceInbox(of, entry, event, copy),
+    confirm: (resource) => confirm(of, resource),
     presence: (resource, event, stanza) => advancePresence(of, resource, event, stanza),
     whenIdle: (stream) => whenIdle(of, stream),
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),

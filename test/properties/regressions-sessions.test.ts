@@ -192,3 +192,16 @@ test('a room whose queue is full lets its occupants leave', async () => {
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a session that overflows as it is detached leaves no timer', async () => {
+  const fault = await faultOf(
+    { seed: 1880226244, config: { 'resumption.waitingBytes': 10004, 's2s.idleMs': 5000 } },
+    { [JULIET]: { management: 'resumption' }, [JULIET_DESK]: { management: 'resumption', presence: 0 } },
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 48, then: 'rest' },
+      { do: 'invisible', by: JULIET_DESK, is: false, probe: false, then: 130 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

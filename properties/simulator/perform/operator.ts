@@ -53,8 +53,10 @@ function submissionOf(world: World, act: ActOf<'announce' | 'call'>, number: num
   const from =
     { 'the domain': device.domain, 'no account': `news@${device.domain}`, 'a user': user }[sender] ?? device.domain;
   const to = isFull ? device.jid : device.account;
-  if (homeOf(world, device).server.state === 'running')
-    world.submitted({ id, from, to, type, content, sentAt: world.loop.now });
+  const submission = { id, from, to, type, content, sentAt: world.loop.now };
+  // A server that is stopping owes nothing for it, but may still deliver it.
+  if (homeOf(world, device).server.state === 'running') world.submitted(submission);
+  else world.submissions.set(id, submission);
   const children = contents[content].xml.replace('<body>', `<body>${id} `);
   return `<message from="${from}" to="${to}" type="${type}" id="${id}">${children}</message>`;
 }

@@ -58,8 +58,6 @@ export class Kernel extends TaskRunner implements Host {
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
    *  while it writes, and may then give messages back (messages/congested.ts). */
   readonly sockets = new Map<StreamId, Resource>();
-  /** Sockets that are about to be asked whether their copies have left the process (messages/receipts.ts). */
-  readonly unconfirmed = new Set<Resource>();
   readonly accounts = new Map<BareJid, Account>();
   /** By account, who waits for its privacy lists, in order; each is told whether they were loaded (screening.ts). */
   readonly screening = new Map<BareJid, ((isLoaded: boolean) => void)[]>();

@@ -37,8 +37,8 @@ export interface Unreceived {
   readonly since: number;
   /** The highest archive number that is owed no more. */
   upTo: number;
-  /** The numbers that have left the inbox and may not have left the process, by the resource whose socket has them. */
-  readonly sockets: Map<Resource, { readonly numbers: number[]; isAsked: boolean }>;
+  /** The resources whose sockets have archived messages that may not have left the process. */
+  readonly sockets: Set<Resource>;
   /** A message has left since the note was written. */
   isStale: boolean;
 }

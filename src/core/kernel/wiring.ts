@@ -35,6 +35,8 @@ export interface Wiring {
   route(resource: Resource, event: RouteEvent | TimerEvent): void;
   /** `copy`: the one that the event is about. */
   inbox(entry: Entry, event: InboxEvent, copy?: Copy): void;
+  /** Asks whether what is in a socket has left the process; false where there is nothing new to ask. */
+  confirm(resource: Resource): boolean;
   /** `stanza`: the presence that the client has sent, if it has. */
   presence(resource: Resource, event: PresenceEvent, stanza?: Element): void;
   /** The stanza at hand is done with: the next one of the stream may be processed. */

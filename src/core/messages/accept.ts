@@ -50,21 +50,15 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
       ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
       : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
-  const onward: Onward = isHere ? (theirs === undefined ? refuseOrAccept : deliverMessage) : forwardMessage;
-  if (own !== undefined || theirs !== undefined)
-    return archive(kernel, message, to, { author, own, theirs, xml, onward });
+  if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
-  return onward(kernel, message, to, undefined, xml);
+  return passOn(kernel, message, to);
 }
 
-/** Where a message goes once it is archived.
- *  @param entry its place in the inbox of the recipient
- *  @param xml the message, written */
-type Onward = (kernel: Kernel, message: Element, to: Jid, entry: Entry | undefined, xml: string) => Task | undefined;
-
-/** A message that reached nobody when it came: its recipient may have connected while the sender's archive took it, and
- *  is to have it archived, too. */
-function refuseOrAccept(kernel: Kernel, message: Element, to: Jid): Task | undefined {
+/** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
+ *  so now that the sender's archive has it, and is then accepted anew. */
+function passOn(kernel: Kernel, message: Element, to: Jid): Task | undefined {
+  if (!isLocal(kernel, to)) return forwardMessage(kernel, message, to);
   const reach = reachOf(kernel, message, to);
   return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
 }
@@ -74,17 +68,8 @@ function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
   const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
   const xml = flat(serialize(error));
   const theirs = isReturn ? entryFor(kernel, error, to, xml) : undefined;
-  if (theirs === undefined) return yield* refuseOrDeliver(kernel, error, to, undefined, xml) ?? [];
-  yield* archive(kernel, error, to, { theirs, xml, onward: refuseOrDeliver });
+  yield* (theirs ? archive(kernel, error, to, { theirs, xml }) : deliverMessage(kernel, error, to)) ?? [];
 }
-
-/** An error that the archive has not taken gets no second attempt. */
-const refuseOrDeliver: Onward = (kernel, error, to, entry, xml) => {
-  const reach = reachOf(kernel, error, to);
-  if (!isRefusal(reach)) return deliverMessage(kernel, error, to, entry, xml);
-  refuse(kernel, error, to, reach);
-  return noteRefused(kernel, entry);
-};
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;
 
@@ -107,7 +92,7 @@ function acceptShared(kernel: Kernel, message: Element, to: Jid, shared: SharedM
   const xml = flat(serialize(message));
   const isFirst = shared.entries.length === 0 && shared.number === undefined;
   const theirs = isFirst ? entryFor(kernel, message, to, xml) : undefined;
-  if (theirs !== undefined) return archive(kernel, message, to, { theirs, xml, onward: deliverMessage, shared });
+  if (theirs !== undefined) return archive(kernel, message, to, { theirs, xml, shared });
   return deliverMessage(kernel, message, to, admit(kernel, message, to, isFirst ? {} : { shared }));
 }
 
@@ -139,12 +124,10 @@ interface Sides {
   readonly own?: ArchiveEntry | undefined;
   /** For that of the recipient. */
   readonly theirs: ArchiveEntry | undefined;
-  readonly onward: Onward;
   readonly shared?: SharedMessage;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task {
-  const { author, own, theirs, xml, shared } = sides;
+function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, shared }: Sides): Task {
   const isStoring = theirs?.offline !== undefined;
   const entry = theirs && admit(kernel, message, to, { shared });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
@@ -167,10 +150,11 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   if (author !== undefined) copySent(kernel, author, message, to, () => numbered(kernel, xml, author.account, ownId));
   const outcome = theirs && (own === undefined ? first : second);
   if (place !== undefined) place.entry.account.backlog.remove(place);
+  if (typeof outcome === 'object' && outcome.id !== 0) entry?.noteArchived(outcome.id);
   // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
-  const isOvertaken = outcome === undefined && isStoring && kept !== kernel.kept;
+  const result = outcome ?? (isStoring && kept !== kernel.kept ? 'overtaken' : undefined);
   try {
-    const rest = hasArrived(kernel, message, to, sides, { outcome, entry, isOvertaken });
+    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to);
     if (rest !== undefined) yield* rest;
   } finally {
     if (entry !== undefined) releaseNext(kernel, entry);
@@ -180,32 +164,23 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
 const numbered = (kernel: Kernel, xml: string, owner: BareJid, outcome: ArchiveOutcome | undefined): string =>
   typeof outcome === 'object' ? marked(kernel, xml, owner, outcome.id) : xml;
 
-interface Arrival {
-  /** Of the recipient's archive. */
-  readonly outcome: ArchiveOutcome | undefined;
-  readonly entry: Entry | undefined;
-  readonly isOvertaken: boolean;
-}
+type Result = ArchiveOutcome | 'overtaken' | undefined;
 
-/** Sends on what is archived, or could not be. */
-function hasArrived(kernel: Kernel, message: Element, to: Jid, sides: Sides, arrival: Arrival): Task | undefined {
-  const { outcome, entry, isOvertaken } = arrival;
-  const { shared, onward } = sides;
-  if (outcome === 'guarded' && entry === undefined)
+/** Sends on what the archive of its recipient has, or has not taken. */
+function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, entry: Entry | undefined, result: Result) {
+  if (result === 'guarded' && entry === undefined)
     return whenScreenable(kernel, message, to, () => accept(kernel, message, to));
-  const { id = 0, waits = false } = typeof outcome === 'object' ? outcome : {};
-  const xml = id === 0 ? sides.xml : mark(kernel, message, sides.xml, to.bare, id);
-  if (id !== 0 && entry !== undefined) entry.archived = id;
-  if (id !== 0 && shared !== undefined) for (const each of shared.entries) each.archived = shared.number = id;
+  const id = typeof result === 'object' ? result.id : undefined;
+  const xml = id ? mark(kernel, message, text, to.bare, id) : text;
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
-  if (id !== 0 && waits) return hasBeenStored(kernel, message, to, entry);
+  if (typeof result === 'object' && id && result.waits) return hasBeenStored(kernel, message, to, entry);
   if (entry?.state.value === 'storing') kernel.wiring.inbox(entry, { type: 'store.refused' });
   // An anonymous user has sessions, and no archive (XEP-0175 §3).
   const isAnonymous = entry?.account.exists === false && entry.account.resources.size > 0;
-  if (outcome === 'no-owner' && !isAnonymous) refuseUnknown(kernel, message, to);
-  else if (isOvertaken || outcome === 'guarded') bounceUnstored(kernel, message, to);
-  else if (typeof outcome === 'object' && id === 0) bounceOverLimit(kernel, message, to);
-  else return onward(kernel, message, to, entry, xml);
+  if (result === 'no-owner' && !isAnonymous) refuseUnknown(kernel, message, to);
+  else if (result === 'overtaken' || result === 'guarded') bounceUnstored(kernel, message, to);
+  else if (id === 0) bounceOverLimit(kernel, message, to);
+  else return deliverMessage(kernel, message, to, entry, xml);
   return noteRefused(kernel, entry);
 }
 

@@ -17,7 +17,6 @@ import { withoutReleasing } from './held.ts';
 import { offerUnreceived } from './offer.ts';
 import { settleCopy, settleWritten } from './receipts.ts';
 import { reportReturn } from './report.ts';
-import { noteSent } from './unreceived.ts';
 
 /** The socket of a client takes no more: it is full, or dead. */
 export function congest(kernel: Kernel, resource: Resource | undefined): void {
@@ -75,9 +74,7 @@ export function loseSocket(kernel: Kernel, stream: StreamId): void {
   kernel.sockets.delete(stream);
   congest(kernel, resource);
   // What it has not given back has left.
-  if (resource === undefined) return;
-  settleWritten(kernel, resource);
-  noteSent(kernel, resource);
+  if (resource !== undefined) settleWritten(kernel, resource);
 }
 
 /** Those that were written before the client enabled acknowledgements; the others have receipts (write.ts). */

@@ -53,7 +53,8 @@ export function deliverMessage(
   }
   if (isRefusal(reach)) {
     // An error whose session has ended while it was held back is accepted anew, for the archive.
-    const isKept = reach.reason.code === 'no-such-session' && mayBeReturn(kernel, message, to);
+    const isKept =
+      entry?.state.value === 'queued' && reach.reason.code === 'no-such-session' && mayBeReturn(kernel, message, to);
     if (!isKept) refuse(kernel, message, to, reach);
     noteRefused(kernel, entry);
     return isKept ? route(kernel, message, to) : undefined;

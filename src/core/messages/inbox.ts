@@ -33,7 +33,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
     else if (type === 'setAside') setAside(kernel, entry);
   }
   if (step.state.status !== 'done') return;
-  noteLeft(kernel, entry, event.type === 'copy.received' ? copy : undefined);
+  noteLeft(kernel, entry);
   letGo(kernel, account);
 }
 

@@ -8,16 +8,13 @@ import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { watchAvailability } from './delivery.ts';
 import { put } from './held.ts';
 import { reportDelivery } from './report.ts';
-import { askSocket, isNoted } from './unreceived.ts';
+import { noteSent, watchSocket } from './unreceived.ts';
 
 /** So many copies, or characters of them, gather in one socket before the core asks whether they have left. */
 const MOST_COPIES = 64;
 const MOST_CHARACTERS = 32_768;
 /** While the store doesn't answer, a copy counts as gone once so many characters follow it: no socket holds as much. */
 const MOST_UNCONFIRMED = 4_194_304;
-/** Where a note waits for them, it asks after so many milliseconds at the latest. */
-const PAUSE = 500;
-const TIMER = 'unconfirmed';
 
 /** Gives a session a copy, which is still to be written. Add all copies of a message before the first is written: one
  *  that is lost at once must not pass for the last.
@@ -46,10 +43,8 @@ export const tracked = <R extends Receipt | undefined>(
 export function receiptOf(kernel: Kernel, copy: Copy): Receipt {
   const receipt: Receipt = (isReceived) => {
     if (isReceived && !copy.entry.isDelivered) reportDelivery(kernel, copy);
-    const isWritten = isReceived && copy.route.outbox === undefined;
-    if (isWritten && needsRecord(copy)) return noteWritten(kernel, copy);
-    if (isWritten) copy.route.cursor.lastUnrecorded = copy.entry.position;
-    settleCopy(kernel, copy, isReceived);
+    if (isReceived && copy.route.outbox === undefined) noteWritten(kernel, copy);
+    else settleCopy(kernel, copy, isReceived);
   };
   receipt.message = copy.entry;
   return receipt;
@@ -62,64 +57,54 @@ export function settleCopy(kernel: Kernel, copy: Copy, isReceived: boolean): voi
   kernel.wiring.inbox(copy.entry, { type }, copy);
 }
 
-/** Whether more than the note depends on a copy's leaving the process. If not, its message leaves the inbox at once,
- *  and enters anew if the socket gives it back: a record of each would cost a tenth of the server's speed. */
-function needsRecord({ entry, route, wasAvailable }: Copy): boolean {
-  const isOnly = entry.copies.length === 1 && entry.siblings.length === 0 && entry.receivers.length === 0;
-  return !isOnly || wasAvailable !== undefined || route.written !== undefined;
-}
-
+/** A copy is in the socket of a client that doesn't acknowledge. The only copy leaves the inbox at once, and enters anew
+ *  if the socket gives it back: a record of each would make chat much dearer. The note keeps its number. */
 function noteWritten(kernel: Kernel, copy: Copy): void {
-  const written = (copy.route.written ??= { copies: [], length: 0, isConfirming: false });
+  const { entry, route, xml, wasAvailable } = copy;
+  const written = (route.written ??= { copies: [], numbers: [], length: 0, isConfirming: false });
+  const isNoted = entry.archived !== undefined && watchSocket(kernel, route);
+  const isOnly = entry.copies.length === 1 && entry.siblings.length === 0 && entry.receivers.length === 0;
+  if (isOnly && wasAvailable === undefined && written.copies.length === 0) {
+    if (isNoted) written.numbers.push(entry.archived ?? 0);
+    route.cursor.lastUnrecorded = entry.position;
+    // The note must not pass the number as the message leaves.
+    entry.archived = undefined;
+    return settleCopy(kernel, copy, true);
+  }
   copy.isWritten = true;
   written.copies.push(copy);
-  written.length += copy.xml.length;
-  while (written.length > MOST_UNCONFIRMED && written.copies.length > 1) settleWritten(kernel, copy.route, 1);
-  const isMuch = written.copies.length >= MOST_COPIES || written.length >= MOST_CHARACTERS;
-  if (isMuch || copy.wasAvailable !== undefined) confirm(kernel, copy.route);
-  else if (isNoted(kernel, copy.entry)) confirmLater(kernel, copy.route);
+  written.length += xml.length;
+  while (written.length > MOST_UNCONFIRMED && written.copies.length > 1) settleWritten(kernel, route, 1, 0);
+  if (written.copies.length >= MOST_COPIES || written.length >= MOST_CHARACTERS || wasAvailable) confirm(kernel, route);
 }
 
-function confirmLater(kernel: Kernel, route: Resource): void {
-  const confirmAll = (): void => {
-    for (const each of kernel.unconfirmed) confirm(kernel, each);
-    kernel.unconfirmed.clear();
-  };
-  kernel.unconfirmed.add(route);
-  if (!kernel.hasTimer(TIMER)) kernel.startTimer(TIMER, '', confirmAll, PAUSE);
-}
-
-/** Asks whether the copies in the socket of a route have left the process. */
-function confirm(kernel: Kernel, route: Resource): void {
+/** Asks whether the copies in the socket of a route have left the process, if anything depends on that.
+ *  @returns whether it has; not while the question is open */
+export function confirm(kernel: Kernel, route: Resource): boolean {
   const { written } = route;
-  if (written === undefined || written.isConfirming) return;
-  const last = written.copies.at(-1);
+  if (written === undefined || written.isConfirming) return false;
+  const { copies, numbers } = written;
+  const isOwed = numbers.length > 0 || copies.some(({ entry }) => !entry.hasLeft);
+  if (route.route.value === 'closed' ? !isOwed : numbers.length + copies.length === 0) return false;
+  const [last, count] = [copies.at(-1), numbers.length];
   written.isConfirming = true;
   whenSent(kernel, route, (isSent) => {
     written.isConfirming = false;
-    if (isSent && last !== undefined) settleWritten(kernel, route, written.copies.indexOf(last) + 1);
-    const open = route.written?.copies.filter(({ entry }) => !entry.hasLeft) ?? [];
-    const isUrgent = route.route.value === 'closed' || open.some(({ wasAvailable }) => wasAvailable !== undefined);
-    if (open.length > 0 && isUrgent && isSent) confirm(kernel, route);
-    // After a failure a note tries again; the end of the socket settles any other.
-    else if (open.some(({ entry }) => isNoted(kernel, entry))) confirmLater(kernel, route);
+    // After a failure only a note asks again; the end of the socket settles the rest.
+    if (!isSent) return noteSent(kernel, route, []);
+    settleWritten(kernel, route, written.copies.findLastIndex((copy) => copy === last) + 1, count);
+    if (route.route.value === 'closed' || written.copies.some((copy) => copy.wasAvailable)) confirm(kernel, route);
   });
+  return true;
 }
 
-/** A route closes: the messages in its socket stay in the inbox or the note until they have left, or are given back. */
-export function watchSocket(kernel: Kernel, route: Resource): void {
-  if (route.written?.copies.some(({ entry }) => !entry.hasLeft) === true) confirm(kernel, route);
-  askSocket(kernel, route);
-}
-
-/** The first copies in the socket of a route have left the process. */
-export function settleWritten(kernel: Kernel, route: Resource, count = Infinity): void {
+/** The first copies and numbers in the socket of a route have left the process. */
+export function settleWritten(kernel: Kernel, route: Resource, copies = Infinity, numbers = Infinity): void {
   const { written } = route;
   if (written === undefined) return;
-  const copies = written.copies.splice(0, count);
-  if (written.copies.length === 0) route.written = undefined;
-  for (const copy of copies) {
+  for (const copy of written.copies.splice(0, copies)) {
     written.length -= copy.xml.length;
     settleCopy(kernel, copy, true);
   }
+  noteSent(kernel, route, written.numbers.splice(0, numbers));
 }

@@ -17,7 +17,7 @@ import { relieve } from '../messages/congested.ts';
 import { advanceDelivery } from '../messages/delivery.ts';
 import { releasePresence, withoutReleasing } from '../messages/held.ts';
 import { offerUnreceived } from '../messages/offer.ts';
-import { watchSocket } from '../messages/receipts.ts';
+import { confirm } from '../messages/receipts.ts';
 import { ackXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox, dropDeferred, keepForReturn, sendAgain, whenReceived } from '../kernel/write.ts';
 import type { Resource } from '../state/resources.ts';
@@ -32,6 +32,8 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   const notice = state.value === before ? undefined : notificationWires[state.value];
   if (notice !== undefined) resource.push?.advance(notice);
   for (const effect of effects) {
+    // An effect may end the session, for example by overflowing its queue.
+    if (resource.session.value !== state.value) return;
     switch (effect.type) {
       case 'startTimer':
         awaitReturn(kernel, resource);
@@ -172,7 +174,8 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
     if (resource.stream.state.value === 'suspended') remember(kernel, resource);
   }
   releaseOutbox(kernel, resource);
-  watchSocket(kernel, resource);
+  // The messages in its socket stay in the inbox or the note until they have left, or are given back.
+  confirm(kernel, resource);
   dropDeferred(resource);
   advanceDelivery(kernel, resource, { type: 'route.closed' });
   arriveOrNot(kernel, resource);

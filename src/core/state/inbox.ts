@@ -72,8 +72,7 @@ export class EntryOf<R extends Session> implements OwedMessage {
   notice: Notice | undefined;
   /** Its number in the account's archive. */
   archived: number | undefined;
-  /** The entries of a shared message, this one included. They share their receipts. */
-  readonly siblings: readonly EntryOf<R>[];
+  readonly #shared: SharedMessageOf<R> | undefined;
   /** Its neighbours, which only {@link InboxOf} sets. A `Set` would keep entries alive in the tables that it outgrows. */
   previous: EntryOf<R> | undefined;
   next: EntryOf<R> | undefined;
@@ -88,11 +87,23 @@ export class EntryOf<R extends Session> implements OwedMessage {
     this.at = at;
     this.senders = senders;
     this.#receivers = receivers;
-    this.siblings = shared?.entries ?? NONE;
+    this.#shared = shared;
   }
 
   get state(): InboxStep['state'] {
     return this.#state;
+  }
+
+  /** The entries of a shared message, this one included. They share their receipts. */
+  get siblings(): readonly EntryOf<R>[] {
+    return this.#shared?.entries ?? NONE;
+  }
+
+  /** The archive has the message, and so all its siblings, under a number. */
+  noteArchived(number: number): void {
+    this.archived = number;
+    if (this.#shared !== undefined) this.#shared.number = number;
+    for (const sibling of this.siblings) sibling.archived = number;
   }
 
   get hasLeft(): boolean {

@@ -123,6 +123,8 @@ export interface WrittenCopies {
   copies: Copy[];
   /** Their characters. */
   length: number;
+  /** The archive numbers of those before them that have no record. */
+  readonly numbers: number[];
   /** The core has asked whether they have left. */
   isConfirming: boolean;
 }

@@ -65,8 +65,7 @@ async function fire(timers: RegExp): Promise<void> {
 
 const endSleepingSessions = () => fire(/session \d+$/);
 async function updateNotes(): Promise<void> {
-  await fire(/unconfirmed$/);
-  await fire(/unreceived$/);
+  for (let round = 0; round < 2; round += 1) await fire(/unreceived$/);
 }
 
 afterEach(() => world.dispose());
