@@ -103,7 +103,7 @@ export function resume(kernel: Kernel, account: Account): void {
     while (backlog.isStale) {
       backlog.isStale = false;
       for (const held of backlog.all()) {
-        if (!backlog.isFirst(held) || ('senders' in held ? !held.decide : held.resource.isHeldBack)) continue;
+        if (!backlog.isFirst(held) || ('senders' in held ? !held.decide : isBlocked(held.resource))) continue;
         if ('isRepeated' in held && (backlog.awaitsSlice || (slice -= 1) < 0)) awaitSlice(kernel, account);
         else releaseOne(kernel, account, held);
       }
@@ -115,11 +115,14 @@ export function resume(kernel: Kernel, account: Account): void {
   for (const stream of kernel.reading.pausedFor('held')) kernel.effects.push(...kernel.reading.resume(stream, 'held'));
 }
 
+/** A route that drains gives up what is held for it, since those copies are older than the messages that wait. */
+const isBlocked = ({ isHeldBack, isDraining }: Resource): boolean => isHeldBack && !isDraining;
+
 function releaseOne(kernel: Kernel, { backlog }: Account, held: HeldMessage | HeldStanza): void {
   backlog.remove(held);
   count(kernel, held, -1);
   if ('senders' in held) held.decide?.();
-  else if (held.done !== undefined && held.resource.isDraining) held.done(false);
+  else if (held.resource.isDraining && (held.done !== undefined || held.resource.isHeldBack)) held.done?.(false);
   else write(kernel, held.resource, held.xml, held.done);
 }
 
