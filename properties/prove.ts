@@ -30,7 +30,7 @@ const { values } = readCommandLine({
 });
 
 const parts: Readonly<Record<Part, string>> = {
-  initially: 'it holds when a resource is bound',
+  initially: 'it holds at first',
   preserved: 'every step preserves it',
   implied: 'the theorem follows from it',
 };
@@ -51,7 +51,8 @@ async function isProved(ask: Solver, theorem: ProvedTheorem, wrong: WrongServer 
   const { name, statement, invariants, lemmas = [], assumes } = theorem;
   console.log(`\n${name}: ${statement}\n  Invariant:`);
   for (const { words, formula } of invariants) console.log(`    ${words}\n      ${readable(formula)}`);
-  console.log(`  Assumed:\n${[...assumptions, ...assumes].map((each) => `    ${each}`).join('\n')}`);
+  const assumed = theorem.isAboutMessage ? assumes : [...assumptions, ...assumes];
+  console.log(`  Assumed:\n${assumed.map((each) => `    ${each}`).join('\n')}`);
   const taken = clock();
   const { failing, ways } = await prove(ask, theorem, wrong, (part) =>
     console.log(`  holds   ${parts[part]}   (${taken()})`),

@@ -33,7 +33,7 @@ export function theoremsPage(data: TheoremsSheet): string {
     'proofs and checks work, and what they are not, is told in [what is proved](../explanation/what-is-proved.md). The statements have',
     'the numbers T1 to T16; a statement that is checked in several ways stands in several tables.', '',
     '## Proved', '',
-    `\`npm run prove\`, for any number of users, rooms, messages and steps. All proofs assume: ${assumptions.join(' ')}`, '',
+    `\`npm run prove\`, for any number of users, rooms, messages and steps. The proofs about a resource, which are all but those of T3, assume: ${assumptions.join(' ')}`, '',
     table(['Theorem', 'In words', 'Also assumed'], provedTheorems.map(({ name, statement, assumes }) => [name, statement, assumes.join(' ')])), '',
     `## ${ways.machines}`, '',
     '`npm run explore`. *Mutants* counts the wrong machines that the statement refutes in scopes of at most 33,000 states (`npm run mutants -- --every-killer`).', '',

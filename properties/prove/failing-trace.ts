@@ -9,17 +9,19 @@ import type { Failing, Proof, Values } from './induction.ts';
  *  @param fault what is wrong with the server, if that is known
  *  @example
  *  writeFileSync(file, encodeTrace(failingTrace(theorem, failing))); */
-export function failingTrace({ name, statement }: Proof['theorem'], failing: Failing, fault?: string): Trace {
+export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?: string): Trace {
+  const { name, statement, isAboutMessage } = theorem;
+  const [of, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
   const why = broken.length === 0 ? `The invariant doesn't imply ${name}.` : `Not so afterwards: ${broken.join(' ')}`;
   const begin: TraceStep = {
     step: 1,
-    label: part === 'initially' ? 'a resource is bound' : 'a resource is in a state that the invariant allows',
+    label: `${of} ${part === 'initially' ? begins : 'is in a state that the invariant allows'}`,
     note: noteOf(first),
     transitions: [],
     shown: [],
-    begun: machinesIn(first).map(([machine, state]) => ({ machine, of: 'a resource', state })),
+    begun: machinesIn(first).map(([machine, state]) => ({ machine, of, state })),
   };
   const steps: readonly TraceStep[] =
     label === undefined
@@ -36,7 +38,7 @@ export function failingTrace({ name, statement }: Proof['theorem'], failing: Fai
               const [, from] = machinesIn(before)[index] ?? [];
               return JSON.stringify(from) === JSON.stringify(to)
                 ? []
-                : [{ machine, of: 'a resource', event: { type: label }, from, to, effects: [], ignored: false }];
+                : [{ machine, of, event: { type: label }, from, to, effects: [], ignored: false }];
             }),
           },
         ];

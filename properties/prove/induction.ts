@@ -1,10 +1,11 @@
 /** A proof by induction: an invariant holds at first, every step preserves it, and the theorem follows from it. The
  *  solver looks for a state and a step for which that is not so; when there is none, the theorem holds for any number
- *  of steps. Not here: what can happen (resource.ts), what must hold (theorems.ts). @module */
+ *  of steps. Not here: what can happen (resource.ts, message.ts), what must hold (theorems.ts). @module */
 import type { Substitutes } from '../checker/check.ts';
 import type { Output, Variant } from '../checker/generation.ts';
+import { AnyMessage } from './message.ts';
 import { AnyResource } from './resource.ts';
-import type { Way } from './resource.ts';
+import type { Room, Way } from './resource.ts';
 import type { Solver } from './solver.ts';
 import { conjunctsOf, termOf, textOfTerm } from './terms.ts';
 import type { ProvedTheorem } from './theorems.ts';
@@ -43,7 +44,17 @@ export interface Proved {
   readonly substitutes?: Substitutes;
 }
 
-/** Tries to prove a theorem of the composed machines.
+/** What a proof is about: its variables, their first values, and its steps. */
+type System = Pick<AnyResource, 'variables' | 'states' | 'first' | 'ways'>;
+
+/** The systems of which a theorem must hold. */
+function systemsOf(theorem: ProvedTheorem, { variant, substitutes }: Proved): readonly [System, ...System[]] {
+  if (theorem.isAboutMessage) return [new AnyMessage(substitutes)];
+  const resource = (room: Room): System => new AnyResource(conjunction(theorem), room, variant, substitutes);
+  return theorem.isAboutRooms ? [resource('remote'), resource('local')] : [resource('none')];
+}
+
+/** Tries to prove a theorem of the machines.
  *  @param done called when a part of the proof is done, and holds
  *  @throws Error when the solver doesn't know
  *  @example
@@ -51,13 +62,10 @@ export interface Proved {
 export async function prove(
   ask: Solver,
   theorem: ProvedTheorem,
-  { variant = {}, substitutes }: Proved = {},
+  server: Proved = {},
   done?: (part: Part) => void,
 ): Promise<Proof> {
-  const rooms = theorem.isAboutRooms ? (['remote', 'local'] as const) : (['none'] as const);
-  const inductions = rooms.map(
-    (room) => new Induction(ask, theorem, new AnyResource(conjunction(theorem), room, variant, substitutes), variant),
-  );
+  const inductions = systemsOf(theorem, server).map((each) => new Induction(ask, theorem, each, server.variant ?? {}));
   for (const part of ['initially', 'preserved', 'implied'] as const) {
     for (const induction of inductions) {
       const failing = await induction[part]();
@@ -73,12 +81,7 @@ export async function prove(
  *  @example
  *  await impossible(await startSolver(), provedTheorems[0]); // [] */
 export async function impossible(ask: Solver, theorem: ProvedTheorem): Promise<readonly string[]> {
-  return new Induction(
-    ask,
-    theorem,
-    new AnyResource(conjunction(theorem), theorem.isAboutRooms ? 'remote' : 'none'),
-    {},
-  ).impossible();
+  return new Induction(ask, theorem, systemsOf(theorem, {})[0], {}).impossible();
 }
 
 const waysOf = (inductions: readonly Induction[]): number => inductions.reduce((sum, { ways }) => sum + ways, 0);
@@ -103,11 +106,11 @@ const AT_ONCE = 100;
 const conjunction = ({ invariants }: ProvedTheorem): string =>
   `(and ${invariants.map(({ formula }) => formula).join(' ')})`;
 
-/** The proof for one resource and one kind of room. */
+/** The proof for one system. */
 class Induction {
   readonly #ask: Solver;
   readonly #theorem: ProvedTheorem;
-  readonly #resource: AnyResource;
+  readonly #system: System;
   readonly #invariant: string;
   readonly #conjuncts: readonly { readonly formula: string; readonly names: ReadonlySet<string> }[];
   readonly #eligible: Variant['eligible'];
@@ -116,23 +119,23 @@ class Induction {
   readonly #relevant: readonly string[];
   #ways: readonly Way[] | undefined;
 
-  constructor(ask: Solver, theorem: ProvedTheorem, resource: AnyResource, { eligible }: Variant) {
+  constructor(ask: Solver, theorem: ProvedTheorem, system: System, { eligible }: Variant) {
     this.#ask = ask;
     this.#theorem = theorem;
-    this.#resource = resource;
+    this.#system = system;
     this.#invariant = conjunction(theorem);
     this.#conjuncts = conjunctsOf(termOf(this.#invariant))
       .map(textOfTerm)
       .map((formula) => ({ formula, names: namesIn(formula) }));
     this.#eligible = eligible;
     const used = namesIn(`${this.#invariant} ${theorem.always?.(eligible)} ${theorem.step}`);
-    this.#relevant = Object.keys(resource.variables).filter((name) => used.has(name) || used.has(`next.${name}`));
+    this.#relevant = Object.keys(system.variables).filter((name) => used.has(name) || used.has(`next.${name}`));
     this.#declarations = [
-      ...Object.entries(resource.states).map(
+      ...Object.entries(system.states).map(
         ([machine, states]) =>
           `(declare-datatype ${machine}.states (${states.map((state) => `(${machine}.${state})`).join(' ')}))`,
       ),
-      ...Object.entries({ ...resource.variables, ...brought, way: 'Int' }).map(
+      ...Object.entries({ ...system.variables, ...brought, way: 'Int' }).map(
         ([name, sort]) => `(declare-const ${name} ${sort})`,
       ),
     ].join('\n');
@@ -145,7 +148,7 @@ class Induction {
 
   /** The invariant holds in the first state. */
   async initially(): Promise<Failing | undefined> {
-    const first = this.#resource.first();
+    const first = this.#system.first();
     const values = await this.#ask(`${this.#declarations}\n(assert (not ${withValues(first, this.#invariant)}))`);
     return values === undefined
       ? undefined
@@ -186,7 +189,7 @@ class Induction {
   /** Happenings no way of which is possible. */
   async impossible(): Promise<readonly string[]> {
     const never: string[] = [];
-    for (const [label, ways] of Map.groupBy(this.#resource.ways(), (way) => way.label)) {
+    for (const [label, ways] of Map.groupBy(this.#system.ways(), (way) => way.label)) {
       const values = await this.#ask(
         `${this.#declarations}\n(assert ${this.#invariant})\n`
           + `(assert (or ${ways.map(({ conditions }) => `(and true ${conditions.join(' ')})`).join('\n')}))`,
@@ -198,7 +201,7 @@ class Induction {
 
   /** Looks for a step after which a formula doesn't hold. */
   async #steps(part: Part, formulaOf: (way: Way) => string): Promise<Failing | undefined> {
-    this.#ways ??= this.#distinct([...this.#resource.ways()]);
+    this.#ways ??= this.#distinct([...this.#system.ways()]);
     for (let from = 0; from < this.#ways.length; from += AT_ONCE) {
       const some = this.#ways.slice(from, from + AT_ONCE);
       const wrong = some.map(
@@ -244,7 +247,7 @@ class Induction {
   /** The values of some formulas in a certain state. */
   async #worked(values: Values, next: Values): Promise<Values> {
     const variables = Object.entries(next).filter(([name]) => this.#relevant.includes(name));
-    const sorts = this.#resource.variables;
+    const sorts = this.#system.variables;
     const asked = variables.map(
       ([name, formula]) => `(declare-const next.${name} ${sorts[name]})(assert (= next.${name} ${formula}))`,
     );

@@ -60,7 +60,8 @@ type Remembered = keyof typeof remembered;
 const anything = (): Record<Remembered, Value> =>
   Object.fromEntries(Object.keys(remembered).map((name) => [name, new Formula(name)])) as Record<Remembered, Value>;
 
-const entryOf = (name: string, substitutes?: Substitutes): CatalogueEntry => {
+/** A machine of the catalogue, or the wrong one that stands in for it. */
+export const entryOf = (name: string, substitutes?: Substitutes): CatalogueEntry => {
   const entry = catalogue.find((each) => each.name === name);
   if (entry === undefined) throw new RangeError(`no machine ${name}`);
   return { ...entry, step: stepperOf(substitutes, name, entry.step) };

@@ -1,6 +1,7 @@
 /** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB
- *  over the variables of one resource (resource.ts). A machine's state has its name, `next.…` is a value after a step,
- *  `by.…` what has caused the step, and `said.…` what comes out of it. Not here: the proof (induction.ts). @module */
+ *  over the variables of one resource (resource.ts) or message (message.ts). A machine's state has its name, `next.…`
+ *  is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. Not here: the proof
+ *  (induction.ts). @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
 import type { MessageType } from '../../machines/vocabulary.ts';
@@ -11,7 +12,7 @@ import type { Lemma } from './deliveries.ts';
 import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
 import { isIn } from './formula-table.ts';
 
-/** Something that is so in every state that a resource comes to. */
+/** Something that is so in every state that a resource or a message comes to. */
 export interface Invariant {
   readonly words: string;
   readonly formula: string;
@@ -30,13 +31,15 @@ export interface ProvedTheorem {
   readonly step?: string;
   /** Whether it is about each room, and not only about the resource. */
   readonly isAboutRooms?: true;
+  /** Whether it is about one message of an inbox (message.ts), and not about a resource. */
+  readonly isAboutMessage?: true;
   /** What is shown beside it, of lists of any length. */
   readonly lemmas?: readonly Lemma[];
-  /** What is taken for granted beside {@link assumptions}. */
+  /** What is taken for granted; of a resource, beside {@link assumptions}. */
   readonly assumes: readonly string[];
 }
 
-/** What every proof takes for granted. */
+/** What every proof about a resource takes for granted. */
 export const assumptions: readonly string[] = [
   'The core joins the machines as the explorer does, and takes one event at a time.',
   'Another stream gets a session only after it has asked for it.',
@@ -137,6 +140,69 @@ function reachability(eligible?: Variant['eligible']): string {
   );
 }
 
+const inState = (...states: readonly string[]): string => isIn('inbox', states);
+
+const places: readonly Invariant[] = [
+  { words: 'The machine has an answer to each event.', formula: '(not ignored)' },
+  {
+    words: 'A message has left in exactly four states.',
+    formula: `(= left ${inState('received', 'stored', 'aside', 'returned')})`,
+  },
+  {
+    words: 'Until then its state says whether it is being decided about, is held, or waits for the store.',
+    formula:
+      `(=> (not left) (and (= deciding ${inState('accepted')}) (= held ${inState('queued')}) `
+      + `(= asked ${inState('storing')})))`,
+  },
+  {
+    words: 'The machine counts the open copies, and knows whether a client without presence has received one.',
+    formula:
+      `(=> (not left) (and (= inbox.copies copies) (>= copies 0) (= (> copies 0) ${inState('sent', 'seen')}) `
+      + `(= seen ${inState('seen')})))`,
+  },
+  {
+    words: 'A message whose copies are all lost has a turn ordered. One that is not yet sent has none.',
+    formula: `(and (=> ${inState('lost')} due) (=> ${inState('accepted', 'queued', 'storing')} (not due)))`,
+  },
+];
+
+const ends: Invariant = {
+  words: 'Each final state has its cause. A message is set aside only after a receipt, and when no copy is open.',
+  formula:
+    `(and (= received ${inState('received')}) (= confirmed ${inState('stored')}) (= refused ${inState('returned')}) `
+    + `(= aside ${inState('aside')}) (=> aside (and seen (= copies 0))))`,
+};
+
+const assumedOfInbox = [
+  'The core carries out the effects, and tells the machine only what can happen: '
+    + 'the receipt or loss of an open copy, the reply to a request, a turn that was ordered.',
+];
+
+/** What is proved of one message of an inbox, over the variables of message.ts (DESIGN D7, D10, D11). */
+const inboxTheorems: readonly ProvedTheorem[] = [
+  {
+    name: 'T3.leaves',
+    statement:
+      'A message leaves the inbox exactly when a client has received it, the store has confirmed it, or it is '
+      + 'returned; never by the loss of a copy alone. If only clients without available presence have received it, '
+      + 'it leaves when one of them becomes available, or with the order to set it aside.',
+    isAboutMessage: true,
+    invariants: [...places, ends],
+    always: () => '(= left (or received confirmed refused (and seen aside)))',
+    assumes: assumedOfInbox,
+  },
+  {
+    name: 'T3.somewhere',
+    statement:
+      'Until a message leaves the inbox, it is being decided about, is held, has a turn ordered, has an open copy, '
+      + 'or waits for a reply of the store. Its machine counts exactly the open copies.',
+    isAboutMessage: true,
+    invariants: places,
+    always: () => '(=> (not left) (and (or deciding held due (> copies 0) asked) (= inbox.copies copies)))',
+    assumes: assumedOfInbox,
+  },
+];
+
 /** The theorems, in the order of their numbers. */
 export const provedTheorems: readonly ProvedTheorem[] = [
   {
@@ -203,6 +269,7 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     step: implies(both('by.deadline', 'timer'), not('next.routed')),
     assumes: ['A timer that runs goes off.'],
   },
+  ...inboxTheorems,
   {
     name: 'T8',
     statement:

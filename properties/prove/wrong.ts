@@ -5,8 +5,9 @@ import { catalogue } from '../../machines/catalogue.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
 import { Composed } from '../checker/composed.ts';
 import { explore } from '../checker/explore.ts';
+import { inboxCheck } from '../checker/machines/inbox.ts';
 import { statements } from '../checker/monitors.ts';
-import { composedCheck, composedScopes } from '../checker/scopes.ts';
+import { composedCheck } from '../checker/scopes.ts';
 import { traceOf } from '../checker/trace.ts';
 import { negativeControls } from '../checker/variants.ts';
 import { mutantNamed } from '../mutants/operators.ts';
@@ -50,17 +51,20 @@ export function wrongServer(name: string): WrongServer {
         + 'and the mutants that npm run mutants makes',
     );
   const substitutes = { [entry.name]: mutantNamed(entry, name) };
+  // The inbox is no part of the composed system.
+  const isAlone = entry.name === 'inbox';
+  const check = isAlone ? inboxCheck : composedCheck;
   return {
     name,
     about: `A wrong machine: ${name}.`,
     substitutes,
     runTo: (theorem) =>
-      firstOf(statementsOf(theorem), (broken) =>
+      firstOf(isAlone ? Object.keys(check.statements) : statementsOf(theorem), (broken) =>
         firstOf(
-          composedScopes.filter(({ run }) => run === 'test'),
+          check.scopes.filter(({ run }) => run === 'test'),
           (scope) => {
             const way = explore(scope.system(substitutes), { until: broken, limit: LIMIT }).broken.get(broken);
-            return way && traceOf(composedCheck, scope.name, way, { mutant: name, broken });
+            return way && traceOf(check, scope.name, way, { mutant: name, broken });
           },
         ),
       ),

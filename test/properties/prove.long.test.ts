@@ -66,6 +66,21 @@ describe("what is wrong can't be proved", () => {
       expect(missed).toEqual([]);
     },
   );
+
+  test('no mutant of the inbox that lets a message leave, or stay, against the bounded check', async () => {
+    const theorem = theoremOf('T3.leaves') ?? expect.fail('no theorem');
+    const isOfLeaving = (killer: unknown): boolean => statements[Number(killer)]?.[1].startsWith('T3 leaves') === true;
+    const mutants = Object.entries(machines['inbox'] ?? {}).flatMap(([where, all]) =>
+      all
+        .filter(([operator, , , ...killers]) => !operator.startsWith('negate') && killers.some(isOfLeaving))
+        .map(([operator]) => `inbox: ${where}: ${operator}`),
+    );
+    const missed: string[] = [];
+    for (const mutant of mutants)
+      if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined) missed.push(mutant);
+    expect(mutants.length).toBeGreaterThan(200);
+    expect(missed).toEqual([]);
+  }, 600_000);
 });
 
 describe('the proofs are about what happens', () => {
@@ -80,7 +95,11 @@ describe('the proofs are about what happens', () => {
     const distinct = [...new Map(states.map((state) => [JSON.stringify(state), state])).values()];
     expect(distinct.length).toBeGreaterThan(30);
     const invariant = `(and ${[
-      ...new Set(provedTheorems.flatMap(({ invariants }) => invariants.map(({ formula }) => formula))),
+      ...new Set(
+        provedTheorems
+          .filter(({ isAboutMessage }) => !isAboutMessage)
+          .flatMap(({ invariants }) => invariants.map(({ formula }) => formula)),
+      ),
     ].join(' ')})`;
     const names = new Set([
       ...(invariant.match(/[^\s()]+/g) ?? []),
