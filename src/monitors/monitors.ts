@@ -114,7 +114,7 @@ export class Monitors {
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        if (from !== to) this.#keep(of, event.type, { machine, from, to });
+        if (from !== to && !isUsualDelivery(transition)) this.#keep(of, event.type, { machine, from, to });
         for (const watched of moving) this.#move(watched, transition);
       },
     });
@@ -230,6 +230,10 @@ export class Monitors {
     this.#next = (this.#next + 1) % MOST_STEPS;
   }
 }
+
+/** The two steps that nearly every message takes: kept, they would push the steps of the sessions out of the ring. */
+const isUsualDelivery = ({ machine, from, to }: Transition): boolean =>
+  machine === 'inbox' && (from === 'accepted' ? to === 'sent' : to === 'received');
 
 function inWords({ of, type, what }: Step): string {
   if (what === undefined) return `${of} ${type}`;

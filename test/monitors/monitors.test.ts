@@ -95,6 +95,26 @@ test('a core that says no goodbye is found, with the steps of whom it concerns (
   });
 });
 
+test("the usual steps of messages in an inbox don't displace those of a session", async () => {
+  const of = 'juliet@localhost/balcony';
+  const stepped = (input: object) => ('element' in input && isDue ? { of, sentence: 'It is due.' } : undefined);
+  const theorems = [{ name: 'due', statement: '', spec: [], begin: () => ({ premises: 0, stepped }) }];
+  let isDue = false;
+  let monitors: Monitors | undefined;
+  const world = new InProcess({ around: (core) => (monitors = new Monitors(core, { theorems })).core });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const [romeo, juliet] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'balcony')];
+  juliet.send('<presence/>');
+  await world.settle();
+  romeo.send('<message to="juliet@localhost" type="chat"><body>1</body></message>'.repeat(300));
+  await world.settle();
+  isDue = true;
+  juliet.send('<presence/>');
+  await world.settle();
+  expect(monitors?.violations[0]?.steps).toContainEqual(expect.stringContaining('presence: connected → available'));
+  await world.dispose();
+});
+
 /** A core whose effects are changed. */
 const writing =
   (change: (effect: Effect) => Effect[]) =>

@@ -15,6 +15,29 @@ export interface Standing {
   readonly states: Readonly<Record<string, unknown>>;
 }
 
+/** A message that an account is owed. */
+export interface InboxMessage {
+  readonly position: number;
+  /** When it was accepted, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly from: string;
+  readonly id: string | undefined;
+  /** Those neither received nor lost. `isWritten`: it is in the socket of a client that doesn't acknowledge. */
+  readonly copies: readonly { readonly session: FullJid; readonly isDetached: boolean; readonly isWritten: boolean }[];
+}
+
+/** Where the machine of one message in an inbox stands. */
+export interface InboxPlace extends Place {
+  readonly account: string;
+  /** How many messages of the account's inbox are in memory. */
+  readonly size: number;
+  /** How many of these no client has, not even in its socket. */
+  readonly undelivered: number;
+  readonly message: InboxMessage;
+}
+
+export const isInboxPlace = (place: Place): place is InboxPlace => place.machine === 'inbox' && 'message' in place;
+
 /** So many machines of one account, session or room are told of: whoever watches shows no more of one of them. */
 const most = 32;
 
@@ -28,8 +51,10 @@ export function standingOf({ id, state, resource }: Stream): Standing {
   return { stream: id, jid, states: { stream: state.value, ...(resource !== undefined && ofResource) } };
 }
 
-/** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers. */
+/** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers.
+ *  The inboxes come first, so that a caller who wants only them can stop early. */
 export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generator<Place> {
+  for (const account of kernel.accounts.values()) if (!account.inbox.isEmpty) yield* placesOfInbox(account);
   yield* links();
   for (const service of kernel.services.values()) yield* service.places?.(most) ?? [];
   for (const [full, farewells] of kernel.farewells) {
@@ -38,9 +63,17 @@ export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generat
   for (const account of kernel.accounts.values()) yield* placesOfAccount(account);
 }
 
-function* placesOfAccount({ jid, roster, resources, inbox }: Account): Generator<Place> {
-  for (const { position, state } of firstOf(inbox.entries()))
-    yield { machine: 'inbox', of: `${jid} ${position}`, state: state.value, waiting: 0 };
+function* placesOfInbox({ jid: account, inbox }: Account): Generator<InboxPlace> {
+  const entries = inbox.entries();
+  const whole = { account, size: entries.length, undelivered: entries.filter((each) => !each.isDelivered).length };
+  for (const { position, state, at, about, senders, copies: open } of firstOf(entries)) {
+    const copies = open.map(({ route: { jid, isDetached }, isWritten }) => ({ session: jid, isDetached, isWritten }));
+    const message = { position, at, from: about?.from ?? senders[0] ?? '', id: about?.id, copies };
+    yield { machine: 'inbox', of: `${account} ${position}`, state: state.value, waiting: 0, message, ...whole };
+  }
+}
+
+function* placesOfAccount({ jid, roster, resources }: Account): Generator<Place> {
   for (const { jid: full, directed } of resources.values()) {
     for (const [peer, { value }] of firstOf(directed ?? [])) yield { machine: 'directed-presence', of: `${full} ${peer}`, state: value, waiting: 0 };
   }

@@ -19,6 +19,8 @@ import type { TraceStep } from '../../core/traces/trace.ts';
 import { StreamReader } from '../../core/xml/reader.ts';
 import { Fates } from '../record/fates.ts';
 import { statePath, takenOf } from '../data/sheets.ts';
+import { inboxesOf } from '../views/inbox.ts';
+import type { Inbox } from '../views/inbox.ts';
 import { headOf } from '../views/message.ts';
 import { reasonsOf } from '../views/why.ts';
 import type { Act, Client, Line, Turn } from './acts.ts';
@@ -98,6 +100,11 @@ export class PlayServer {
         states: Object.fromEntries(Object.entries(states).map(([machine, state]) => [machine, statePath(state)])),
       };
     });
+  }
+
+  /** The inboxes that have messages in memory. */
+  get inboxes(): readonly Inbox[] {
+    return [...inboxesOf(this.#core).values()];
   }
 
   /** The timer that runs out next, and in how many milliseconds. */

@@ -4,6 +4,8 @@ export class Opened {
   readonly #pages = new Map<string, number>();
   /** The streams of the open sessions. */
   streams: ReadonlySet<string> = new Set();
+  /** The bare JIDs of the open accounts. */
+  accounts: ReadonlySet<string> = new Set();
 
   get keys(): readonly string[] {
     return [...this.#pages.keys()];
@@ -19,8 +21,11 @@ export class Opened {
     const pages = (this.#pages.get(key) ?? 0) + by;
     if (pages > 0) this.#pages.set(key, pages);
     else this.#pages.delete(key);
-    this.streams = new Set(
-      this.keys.flatMap((each) => (each.startsWith('session ') ? each.slice('session '.length) : [])),
-    );
+    this.streams = this.#namesOf('session');
+    this.accounts = this.#namesOf('account');
+  }
+
+  #namesOf(kind: string): ReadonlySet<string> {
+    return new Set(this.keys.flatMap((key) => (key.startsWith(`${kind} `) ? key.slice(kind.length + 1) : [])));
   }
 }

@@ -8,6 +8,8 @@ import { tell } from '../../core/traces/recording.ts';
 import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import type { Core } from '../../core/server.ts';
+import { inboxesOf } from '../views/inbox.ts';
+import type { Inbox } from '../views/inbox.ts';
 import { Entries } from './entries.ts';
 import type { Listener, Step } from './entries.ts';
 import { Fates } from './fates.ts';
@@ -37,6 +39,9 @@ export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
  *  recorder.isLooking; // false */
 export const recorderLimits: RecorderLimits = { subjects: 20_000, ended: 500, entries: 200, total: 50_000, fates: 1_000, stanza: 4_000, id: 200, entriesAtOnce: 200, fatesAtOnce: 1_000, stretchMs: 250 };
 
+/** So many messages of inboxes are read for each count, on average: with more, the inboxes are read less often. */
+const inboxShare = 5_000;
+
 /** Makes a core that can be looked at.
  *  @example
  *  const recorder = new Recorder(createCore({ domain: 'capulet.lit', ...defaultConfig }, standardFeatures), { keepBodies: false });
@@ -52,6 +57,9 @@ export class Recorder {
   /** How many stanzas wait for whom, when it was last counted.
    *  @internal */
   waiting: ReadonlyMap<Subject, number> = new Map();
+  /** The inboxes that were not empty then, by bare JID.
+   *  @internal */
+  inboxes: ReadonlyMap<string, Inbox> = new Map();
   /** Machines that are looked at beside those of the core.
    *  @internal */
   source: Source | undefined;
@@ -69,6 +77,10 @@ export class Recorder {
   #at = 0;
   readonly #pace: Pace;
   readonly #opened = new Opened();
+  /** The version at which the inboxes were read. */
+  #readAt = -1;
+  /** How many messages were listed then, less {@link inboxShare} for each count since. */
+  #listed = 0;
   #leave: (() => void) | undefined;
   /** Asks no more for decisions; undefined while it doesn't. */
   #leaveDecisions: (() => void) | undefined;
@@ -145,6 +157,11 @@ export class Recorder {
       const subject = machine === 'stream' ? this.roll.session(of) : this.roll.ownerOf(machine, of, this.#entries.at)?.subject;
       if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + number);
     }
+    this.#safely(() => this.#readInboxes());
+    for (const { account, undelivered } of this.inboxes.values()) {
+      const subject = this.roll.account(account, this.#entries.at);
+      if (subject !== undefined) waiting.set(subject, undelivered);
+    }
     this.waiting = waiting;
     this.#safely(() => {
       if (this.messages.refresh(this.#inner.waitingMessages?.() ?? [], this.#at)) this.version += 1;
@@ -161,10 +178,13 @@ export class Recorder {
     this.roll = new Roll(this.#limits);
     this.messages.rest();
     this.waiting = new Map();
+    this.inboxes = new Map();
+    this.#readAt = -1;
+    this.#listed = 0;
     this.#entries.clear();
   }
 
-  /** Keeps the stanzas of a session too, until the function that is given back is called.
+  /** Keeps the stanzas of a session too, or the steps of an account's inbox, until the returned function is called.
    *  @internal */
   open(key: string): () => void {
     return this.#opened.open(key);
@@ -186,6 +206,33 @@ export class Recorder {
       described = found && { ...found, contexts };
     });
     return described;
+  }
+
+  /** An account without contacts is listed only while it is owed something, or is open. */
+  #readInboxes(): void {
+    this.#listed -= inboxShare;
+    if (this.#listed > 0 || this.#readAt === this.version) return;
+    const before = this.inboxes;
+    this.inboxes = inboxesOf(this.#inner, this.#limits.id);
+    this.#listed = [...this.inboxes.values()].reduce((sum, { messages }) => sum + messages.length, 0);
+    if (before.size + this.inboxes.size > 0) this.version += 1;
+    this.#readAt = this.version;
+    for (const subject of this.roll.subjects) {
+      if (subject.kind !== 'account' || subject.states.size > 0 || this.inboxes.has(subject.name)) continue;
+      if (!this.#opened.accounts.has(subject.name)) this.roll.forget(subject);
+    }
+  }
+
+  /** Each message takes two steps or more, which would displace all others: they are kept only of an open account. */
+  #noteInbox({ machine, of, event, from, to, effects, ignored }: Transition): void {
+    this.version += 1;
+    if (this.#opened.accounts.size === 0) return;
+    const [account = '', position = ''] = of.split(' ');
+    const subject = this.#opened.accounts.has(account) ? this.roll.account(account, this.#entries.at) : undefined;
+    if (subject === undefined) return;
+    subject.transitions += 1;
+    const step = { machine, event, from: statePath(from), to: statePath(to), effects, ignored };
+    this.#entries.keepStep(subject, position, step);
   }
 
   #step(input: Input | AnyOrder, at: number): readonly Effect[] {
@@ -229,7 +276,9 @@ export class Recorder {
     this.#safely(note);
   }
 
-  #noteTransition({ machine, of, event, from, to, effects, ignored }: Transition): void {
+  #noteTransition(transition: Transition): void {
+    if (transition.machine === 'inbox') return this.#noteInbox(transition);
+    const { machine, of, event, from, to, effects, ignored } = transition;
     const owner = this.roll.ownerOf(machine, of, this.#entries.at);
     if (owner === undefined) return;
     if (machine === 'stream' && owner.subject.name === of) this.#nameOf(of);

@@ -60,6 +60,11 @@ export class Roll {
     return subject;
   }
 
+  /** An account, by its bare JID. */
+  account(jid: string, at: number): Subject | undefined {
+    return this.#take('account', jid, at);
+  }
+
   /** Takes in a stream as it stands. */
   enter({ stream, jid, states }: Standing, at: number): void {
     const subject = this.#take('session', stream, at);

@@ -6,6 +6,7 @@ import type { Facet } from './facets.ts';
 import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
 import type { Ring } from '../record/ring.ts';
 import { firstOf } from './first.ts';
+import type { Inbox } from './inbox.ts';
 import { headOf, messageHas, messageOf, sessionsOf } from './message.ts';
 import type { MessageRow } from './message.ts';
 import type { Reason } from './reason.ts';
@@ -75,6 +76,8 @@ export interface Opened {
   readonly messages: readonly MessageRow[];
   /** Why its route was closed, when its stream is over or about to be. */
   readonly closing: readonly Reason[];
+  /** Of an account; of a session, its account's while that has messages. */
+  readonly inbox?: Inbox;
   /** Of machines that the page doesn't know. */
   readonly described?: Described;
 }
@@ -167,6 +170,7 @@ export function openedOf(recorder: Recorder, key: string, since: number): Opened
     row: rowOf(subject, recorder), entries: items.map(cited), missed, last: subject.log.last,
     messages: messagesOf(recorder, subject),
     closing: closingOf(subject),
+    ...inboxOf(recorder, subject),
     ...(subject.kind === 'actor' && described(recorder, key)),
   };
 }
@@ -175,6 +179,13 @@ export function openedOf(recorder: Recorder, key: string, since: number): Opened
 export function messagesOf({ roll, messages }: Recorder, subject: Pick<Subject, 'name' | 'kind'>): MessageRow[] {
   const concerned = messages.entries.filter((entry) => concerns(subject, entry));
   return concerned.slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
+}
+
+function inboxOf({ inboxes }: Recorder, { kind, name }: Subject): Pick<Opened, 'inbox'> {
+  const [account = ''] = name.split('/', 1);
+  const inbox = inboxes.get(account);
+  if (kind === 'account') return { inbox: inbox ?? { account, size: 0, undelivered: 0, messages: [] } };
+  return kind === 'session' && inbox !== undefined ? { inbox } : {};
 }
 
 function described(recorder: Recorder, key: string): { readonly described?: Described } {

@@ -42,7 +42,7 @@ describe.runIf(isInstalled)('why, in a browser', () => {
     }
     await page.getByRole('button', { name: /^Rooms/ }).click();
     await page.locator('.row', { hasText: 'verona@rooms.localhost' }).locator('.chip', { hasText: 'moderator' }).waitFor();
-    await page.getByRole('button', { name: /^Contacts/ }).click();
+    await page.getByRole('button', { name: /^Accounts/ }).click();
     await page.locator('.row', { hasText: 'romeo@localhost' }).locator('.chip', { hasText: 'nonePendingOut' }).waitFor();
     expect(complaints).toEqual([]);
   });

@@ -83,6 +83,14 @@ romeo/orchard sends
     expect(lifelines).toContainEqual({ id: 'to juliet@localhost/balcony', name: 'juliet@localhost/balcony' });
   });
 
+  test('the messages of an inbox share one lifeline', () => {
+    const sent = { machine: 'inbox', event: { type: 'copy.sent' }, from: 'accepted', to: 'sent' };
+    const transitions = ['a@x 1', 'a@x 2', 'b@x 1'].map((of) => ({ ...sent, of, effects: [], ignored: false }));
+    const { arrows, lifelines } = arrowsOfTrace([{ step: 1, label: 'three', transitions, shown: [] }], { sheets });
+    expect(lifelines.map(({ id }) => id)).toEqual(['given', 'inbox a@x', 'inbox b@x']);
+    expect(arrows.slice(1).map(({ text }) => text)).toEqual(['copy.sent 1', 'copy.sent 2', 'copy.sent 1']);
+  });
+
   test('a trace of very many has no more than so many lifelines', () => {
     const transitions = Array.from({ length: 100 }, (_, index) => ({ machine: 'route', of: `r${index}@x/y`, event: { type: 'drain.begun' }, from: 'open', to: 'closed', effects: [], ignored: false }));
     const { arrows, lifelines } = arrowsOfTrace([{ step: 1, label: 'all go', transitions, shown: [] }], { sheets });

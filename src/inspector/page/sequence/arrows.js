@@ -187,11 +187,13 @@ export function arrowsOfTrace(steps, { sheets }) {
     const next = () => step + own.length / 10_000;
     const orders = ordersOf(sheets);
     for (const { machine, of, event, from, to, effects, ignored } of transitions) {
-      const line = enter({ id: `${machine} ${of}`, name: machine, of, machine });
+      // The messages of an inbox share a lifeline: one for each would leave no room for anybody else.
+      const [owner = '', part = ''] = machine === 'inbox' ? of.split(' ') : [of];
+      const line = enter({ id: `${machine} ${owner}`, name: machine, of: owner, machine });
       // Wires are between the machines of one resource; whose the stream is, its name does not say.
       const asked = orders.claim(machine, event.type);
       const by = asked === undefined ? undefined : [...lifelines.values()].findLast((each) => each.machine === asked && (each.of === of || asked === 'stream' || machine === 'stream'));
-      own.push({ n: next(), turn: step, ...time, from: by?.id ?? 'given', to: line, ...stepArrow({ machine, event, from: pathOf(from), to: pathOf(to), effects, ignored }, '') });
+      own.push({ n: next(), turn: step, ...time, from: by?.id ?? 'given', to: line, ...stepArrow({ machine, event, from: pathOf(from), to: pathOf(to), effects, ignored }, part) });
       orders.give(machine, effects);
     }
     const last = own.at(-1)?.to ?? 'given';

@@ -23,7 +23,7 @@ const tabs = {
   message: { name: 'Messages', nothing: 'No messages.', hint: 'Search: from:juliet, to:romeo, id:a1, reason:blocked' },
   room: { name: 'Rooms', nothing: 'No rooms. Nobody has entered one since the server started.', hint: 'Search: a room, a nick, room:locked' },
   link: { name: 'Links', nothing: 'No links to other servers or components.', hint: 'Search: a domain, link:up, peer:established' },
-  account: { name: 'Contacts', nothing: 'No contacts in memory. The server loads the roster of a user who is online.', hint: 'Search: a name, subscription:both' },
+  account: { name: 'Accounts', nothing: 'No contacts or inboxes in memory.', hint: 'Search: a name, subscription:both' },
   actor: { name: 'Actors', nothing: 'No actors. Start your program to see them here.', hint: 'Search: a name, a state' },
 };
 const sorts = { recent: 'last active first', oldest: 'oldest first', busiest: 'busiest first', waiting: 'most waiting first' };

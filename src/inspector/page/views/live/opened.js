@@ -3,6 +3,7 @@
 import { cardOf } from '../../shared/card.js';
 import { closingPart } from './closing.js';
 import { age, empty, h, keptOf, keyed, setText } from '../../shared/dom.js';
+import { inboxPart } from '../../shared/inbox.js';
 import { messageItem } from './messages.js';
 import { machines } from '../../shared/sheets.js';
 import { stepsView } from './steps.js';
@@ -40,13 +41,14 @@ export function openedView({ close }) {
   const cardsTitle = h('h2', {}, 'Machines');
   const cards = h('div.cards', {});
   const closing = closingPart();
+  const inbox = inboxPart();
   const contexts = h('div.contexts', {});
   const messages = h('ul.messages', {});
   const messagesTitle = h('h2', {}, 'Messages');
   const steps = stepsView();
   const element = h('section.opened', { 'aria-label': 'Open', hidden: true },
     h('header', {}, title, h('button', { type: 'button', click: close, title: 'Escape' }, 'Close')), about,
-    closing.element, steps.element, messagesTitle, messages, cardsTitle, cards, contexts);
+    closing.element, inbox.element, steps.element, messagesTitle, messages, cardsTitle, cards, contexts);
 
   return {
     element,
@@ -66,6 +68,7 @@ export function openedView({ close }) {
       setText(title, '');
       setText(about, '');
       closing.show(undefined);
+      inbox.show(undefined);
     },
     show,
   };
@@ -97,6 +100,7 @@ export function openedView({ close }) {
     const seen = `Seen for ${age(at - row.since)}, ${row.transitions} steps.`;
     setText(about, `${status && `${status} `}${seen}${row.place === undefined ? '' : ` At ${row.place}.`}`);
     closing.show(opened);
+    inbox.show(opened.inbox);
     // Of an actor, the diagram is what one opens it for.
     const isActor = key.startsWith('actor ');
     const next = isActor ? steps.element : contexts;
@@ -116,6 +120,7 @@ export function openedView({ close }) {
       // Waystate's machines have their transitions in the entries, even if their program doesn't report them.
       if (transitions.length > 0 || theirs.has(slot.split(' ', 1)[0] ?? '')) card?.taken(transitions);
     }
+    cardsTitle.hidden = cards.childElementCount === 0;
     messagesTitle.hidden = own.length === 0;
     keyed(messages, own, ({ n }) => String(n), messageItem);
     steps.show({ entries, missed, name: row.name, messages: own, sheets: all });

@@ -2,6 +2,7 @@
  *  led to, and why each message went where it went. Not here: one client (play-client.js), the server
  *  (src/inspector/play/server.ts). @module */
 import { h, setText } from '../../shared/dom.js';
+import { inboxPart } from '../../shared/inbox.js';
 import { clientView } from './play-client.js';
 import { serverCode } from './play-code.js';
 import { saving } from './play-save.js';
@@ -95,6 +96,7 @@ export async function wholeServer() {
     h('button', {}, 'Connect another'),
   );
   const clients = h('div.play-clients', {});
+  const inboxes = h('div', {});
   const turns = h('ol.play-turns', { 'aria-label': 'What happened, the last first' });
   const save = saving(
     [
@@ -122,7 +124,7 @@ export async function wholeServer() {
       h('div.play-bar', {}, tools, clock, joining),
       note,
       fault,
-      h('div.play-board', {}, clients, h('section.play-history', {}, save.element, turns)),
+      h('div.play-board', {}, clients, h('section.play-history', {}, save.element, inboxes, turns)),
     ),
   };
 
@@ -184,9 +186,17 @@ export async function wholeServer() {
       );
     }
     clients.replaceChildren(...[...views.values()].map(({ element }) => element));
+    inboxes.replaceChildren(...server.inboxes.map(inboxItem));
     turns.replaceChildren(...server.turns.map((turn) => turnItem(turn, turn.number === number)).reverse());
     save.update(number > 0);
   }
+}
+
+/** @param {PlayServer['inboxes'][number]} inbox */
+function inboxItem(inbox) {
+  const { element, show } = inboxPart();
+  show(inbox);
+  return element;
 }
 
 /** The result of one act: its messages with the reasons, and the transitions.

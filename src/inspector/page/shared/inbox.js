@@ -1,0 +1,47 @@
+/** The inbox of an account: the messages that it is owed, in order, and the sessions that have copies. @module */
+import { chip, h, keyed, moment, setText } from './dom.js';
+
+/** @import { Inbox } from '../../views/inbox.ts' */
+
+/** Makes the section. It is hidden while it has no inbox to show. */
+export function inboxPart() {
+  const title = h('h2', {});
+  const about = h('span', {});
+  const list = h('ol', {});
+  const diagram = h('a', { href: '#/machines/inbox' }, 'Diagram');
+  const element = h(
+    'section.inbox',
+    { 'aria-label': 'Inbox', hidden: true },
+    title,
+    h('p.hint', {}, about, ' Stored messages are not listed. ', diagram),
+    list,
+  );
+  return {
+    element,
+    /** @param {Inbox | undefined} inbox */
+    show(inbox) {
+      element.hidden = inbox === undefined;
+      if (inbox === undefined) return;
+      const { account, size, messages } = inbox;
+      setText(title, `Inbox of ${account}`);
+      const count = size === 0 ? 'No message is' : size === 1 ? '1 message is' : `${size} messages are`;
+      setText(about, `${count} owed${size > messages.length ? `; these are the first ${messages.length}` : ''}.`);
+      keyed(list, messages, (message) => JSON.stringify(message), messageItem);
+    },
+  };
+}
+
+/** @param {Inbox['messages'][number]} message */
+function messageItem({ position, at, from, id, state, copies }) {
+  const holders = copies.map(
+    ({ session, isDetached, isWritten }) => `${session}${isWritten ? ' (written)' : isDetached ? ' (detached)' : ''}`,
+  );
+  return h(
+    'li',
+    {},
+    chip('inbox', state, String(position)),
+    h('time', {}, moment(at)),
+    h('span', {}, 'from ', h('span.jid', {}, from), id !== undefined && h('small', {}, ` id ${id}`)),
+    h('span', {}, holders.length === 0 ? 'no copy' : 'copy at ', h('span.jid', {}, holders.join(', '))),
+  );
+}
