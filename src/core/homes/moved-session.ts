@@ -67,6 +67,8 @@ export interface MovedSession extends Plain {
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
   readonly seen: number;
+  readonly since?: number | undefined;
+  readonly lastSent?: number;
   /** Of former releases only: more names like those of `copied`. */
   readonly had?: Entries<true>;
   readonly copied: Entries<true> | undefined;
@@ -82,20 +84,18 @@ type WorkedOut =
   | 'hearsPresence'
   | 'hasOptedOut'
   | `is${'Draining' | 'Detached' | 'Reachable' | 'Available' | 'Shown' | 'Interested'}`;
-type NothingWithoutStream = 'claim' | 'awaited' | 'written';
+type NothingWithoutStream = 'claim' | 'awaited' | 'written' | 'lastUnrecorded';
 /** As `flush`, and field by field. */
 type MovedOtherwise = 'delivery' | 'isHeldBack' | 'isCongested' | 'cursor';
 /** Cached fields: without them the store is asked once more. */
 type Savings = 'upTo' | 'retryAt';
 /** Without them a message may come twice. */
 type OfPagesUnderWay = 'pages' | 'takeovers';
-/** Positions begin anew in the next inbox. */
-type Positions = 'since' | 'lastSent' | 'lastUnrecorded';
 export type ResourceFields = NoneUndecided<
   Exclude<keyof Resource, keyof MovedSession | WorkedOut | NothingWithoutStream | MovedOtherwise>
 >;
 export type CursorFields = NoneUndecided<
-  Exclude<keyof StoreCursor, keyof MovedSession | Savings | OfPagesUnderWay | Positions>
+  Exclude<keyof StoreCursor, keyof MovedSession | NothingWithoutStream | Savings | OfPagesUnderWay>
 >;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<
@@ -120,7 +120,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     'a session moves when nothing of its stream is left',
   );
   const { state, written, waiting, resumption, expiresAt, detachedAt } = outbox;
-  const { seen, copied, fetched } = resource.cursor;
+  const { seen, since, lastSent, copied, fetched } = resource.cursor;
   const deferred = resource.deferred?.take() ?? [];
   return {
     ...plainOf(resource),
@@ -153,6 +153,8 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     })),
     flush: resource.flush,
     seen,
+    since: since === undefined ? undefined : stanzas.packPosition(since),
+    lastSent: stanzas.packPosition(lastSent),
     copied: copied?.entries(),
     fetched: fetched?.range,
   };
@@ -215,7 +217,8 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   } satisfies Partial<Resource>);
   Object.assign(resource.cursor, {
     seen: moved.seen,
-    since: 0,
+    since: moved.since === -1 ? -Infinity : moved.since,
+    lastSent: moved.lastSent ?? 0,
     copied: (had ?? copied) && refill(noneCopied(kernel), [...(had ?? []), ...(copied ?? [])]),
   } satisfies Partial<StoreCursor>);
   resource.deferred = new DeferredStanzas();

@@ -37,10 +37,12 @@ export class StanzaPacker {
   /** Those that sessions have copies of and that are still owed, in the order of the inbox. */
   readonly messages: readonly MovedMessage[];
   readonly #places: ReadonlyMap<OwedMessage | undefined, number>;
+  readonly #positions: readonly number[];
 
   constructor({ inbox }: Account) {
     const entries = inbox.entries().filter(({ copies, isSettled }) => !isSettled && copies.some(isQueued));
     const places = (this.#places = new Map(entries.map((entry, place) => [entry, place])));
+    this.#positions = entries.map(({ position }) => position);
     this.messages = entries.map(({ xml, to, at, copies, receivers, siblings }) => {
       const [sharedWith] = siblings.flatMap((sibling) => places.get(sibling) ?? []);
       return {
@@ -52,6 +54,11 @@ export class StanzaPacker {
         ...(sharedWith !== undefined && { sharedWith }),
       };
     });
+  }
+
+  /** What a position is in the next inbox, where the messages are numbered from 1; -1 stands for -Infinity. */
+  packPosition(position: number): number {
+    return position === -Infinity ? -1 : this.#positions.findLastIndex((each) => each <= position) + 1;
   }
 
   pack({ xml, receipt, isRead }: Parcel): MovedStanza {

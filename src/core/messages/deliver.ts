@@ -23,7 +23,7 @@ import { decisionOf } from './decision.ts';
 import { admit, sharedOf } from './entries.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { hold, isAwaited, put, sendersOf, withoutReleasing } from './held.ts';
-import { catchUp } from './offer.ts';
+import { catchUp, noteTakers } from './offer.ts';
 import { isForAside, keep, noteCopied, stamp } from './offline.ts';
 import { isKeptError, isRefusal, reachOf } from './reach.ts';
 import type { Verdict } from './reach.ts';
@@ -134,13 +134,12 @@ export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task 
 }
 
 /** Gives each route a copy, behind what the inbox has had for longer. Where all are held back the message waits, since
- *  they may all have gone when they are ready; but not for a detached one, which may stay so for days.
+ *  they may all have gone when they are ready.
  *  @param isForAnybody it is for the user, and not for the one resource that it names */
 function deliverTo(kernel: Kernel, entry: Entry, message: Element, routes: readonly Resource[], isForAnybody: boolean) {
   const { account, senders, position, to, xml } = entry;
   for (const each of routes) catchUp(kernel, each, isForAnybody);
-  if (isAwaited(account, senders, position) || routes.every(({ isHeldBack, isDetached }) => isHeldBack && !isDetached))
-    return wait(kernel, entry, message);
+  if (isAwaited(account, senders, position) || routes.every(isWaitedFor)) return wait(kernel, entry, message);
   const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
   kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : routes[0]);
   const carbons = account.resources.size > routes.length ? copiesOf(kernel, account, message, routes, xml) : [];
@@ -153,7 +152,12 @@ function deliverTo(kernel: Kernel, entry: Entry, message: Element, routes: reado
   for (const carbon of carbons) copies.push(addCopy(kernel, entry, carbon.route, carbon.xml, mayBeAside));
   if (account.resources.size > 1 && isStorable(message)) for (const { cursor } of holders) cursor.lastSent = position;
   for (const copy of copies) putCopy(kernel, copy);
+  if (!isForAnybody && routes[0]?.isDetached === true) noteTakers(kernel, entry);
 }
+
+/** A detached session may stay held back for days, and is waited for only while no other client could go on. */
+const isWaitedFor = ({ isHeldBack, isDetached, account }: Resource): boolean =>
+  isHeldBack && !(isDetached && [...account.resources.values()].some((other) => !other.isDetached));
 
 /** The receipt of an error that is written straight to the sender of a message, if it must be kept (returned.ts). A
  *  client that never reads it may still learn from a failed resumption that the message was handled. */

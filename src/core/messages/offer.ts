@@ -43,12 +43,16 @@ export function catchUp(kernel: Kernel, resource: Resource, isForUser: boolean):
  *  them is to have takes another turn. */
 export function offerUnreceived(kernel: Kernel, account: Account): void {
   // At a stop the sessions end one after the other, and none is to get what the one before is still acknowledging.
-  if (kernel.shutdown.value !== 'serving') return;
+  if (kernel.shutdown.value === 'stopping') return;
   withoutReleasing(kernel, account, () => {
-    for (const entry of account.resources.size > 1 ? account.inbox.entries() : [])
-      if (takersOf(kernel, entry).length > 0) kernel.wiring.inbox(entry, { type: 'sessions.changed' });
+    if (account.resources.size > 1) for (const entry of account.inbox.entries()) noteTakers(kernel, entry);
     resume(kernel, account);
   });
+}
+
+/** The same for one message. */
+export function noteTakers(kernel: Kernel, entry: Entry): void {
+  if (takersOf(kernel, entry).length > 0) kernel.wiring.inbox(entry, { type: 'sessions.changed' });
 }
 
 /** The connected sessions that would be chosen for a message now, and lack it. */

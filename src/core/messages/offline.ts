@@ -117,7 +117,7 @@ export function setAside(kernel: Kernel, { account, archived, receivers, xml: se
   // Those that have had all before it have had all with it, and need not read the store.
   const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean =>
     !isHeldBack && (cursor.upTo === inbox.storedVersion || !inbox.mayHaveStored);
-  const upToDate = sessions.filter((session) => hasHad(session) && isUpToDate(session));
+  const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   inbox.noteStored();
   for (const { cursor } of upToDate) cursor.upTo = inbox.storedVersion;
   inbox.asideLength += xml.length;

@@ -262,3 +262,16 @@ test('an inbox moves with its home, and still knows who has seen a message', asy
   expect(await heard(script)).toEqual(['2']);
   expect(await heard(await logIn('desk', available()))).toEqual(['1']);
 });
+
+test('a message that waits behind the stored ones of a sleeping phone goes to a client that logs in', async () => {
+  await oneCore({ archive: {} });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  romeo = await world.connect('romeo', 'orchard');
+  // Two pages, of which the phone confirms none.
+  for (const id of ['1', '2']) await write(bare, id, `<subject>${'x'.repeat(200_000)}</subject>`);
+  await sleepingPhone();
+  await write(full, '3');
+  await write(bare, '4');
+  expect(world.core.census().held).toBe(2);
+  expect(await heard(await logIn('desk', available()))).toEqual(['1', '2', '3', '4']);
+});
