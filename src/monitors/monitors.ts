@@ -114,7 +114,8 @@ export class Monitors {
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        if (from !== to && !isUsualDelivery(transition)) this.#keep(of, event.type, { machine, from, to });
+        if (isUsualDelivery(transition)) return;
+        if (from !== to) this.#keep(of, event.type, { machine, from, to });
         for (const watched of moving) this.#move(watched, transition);
       },
     });
@@ -231,7 +232,7 @@ export class Monitors {
   }
 }
 
-/** The two steps that nearly every message takes: kept, they would push the steps of the sessions out of the ring. */
+/** The two steps that nearly every message takes. No monitor needs them, and they would fill the ring. */
 const isUsualDelivery = ({ machine, from, to }: Transition): boolean =>
   machine === 'inbox' && (from === 'accepted' ? to === 'sent' : to === 'received');
 

@@ -37,6 +37,10 @@ const MOST_REMEMBERED = 10_000;
 
 const outsideStep = 'an extension can send only while the core calls it; after an await, send through the server';
 
+interface Valued {
+  readonly value: unknown;
+}
+
 export class Kernel extends TaskRunner implements Host {
   config: CoreConfig;
   features: readonly Feature[];
@@ -215,8 +219,8 @@ export class Kernel extends TaskRunner implements Host {
   transit<M extends AnyStateMachine>(machine: string, of: string, step: Stepper<M>, state: SnapshotFrom<M>, event: EventFrom<M> | TimerEvent): Step<M> {
     const result = step(state, event);
     if (this.onTransition !== undefined) {
-      const value = (snapshot: SnapshotFrom<M>): unknown => (snapshot as { value: unknown }).value;
-      this.onTransition({ machine, of, event, from: value(state), to: value(result.state), effects: result.effects, ignored: result.ignored });
+      const [from, to] = [(state as Valued).value, (result.state as Valued).value];
+      this.onTransition({ machine, of, event, from, to, effects: result.effects, ignored: result.ignored });
     }
     return result;
   }
