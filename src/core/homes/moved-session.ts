@@ -67,6 +67,8 @@ export interface MovedSession extends Plain {
   /** The state of the delivery machine. */
   readonly flush?: Resource['flush'];
   readonly seen: number;
+  /** It has been sent all that is stored. Without this its next message would wait for another read. */
+  readonly isUpToDate?: boolean;
   readonly since?: number | undefined;
   readonly lastSent?: number;
   /** Of former releases only: more names like those of `copied`. */
@@ -153,6 +155,7 @@ export function packSession(kernel: Kernel, resource: Resource, stanzas: StanzaP
     })),
     flush: resource.flush,
     seen,
+    isUpToDate: resource.cursor.upTo === resource.account.inbox.storedVersion && !resource.isHeldBack,
     since: since === undefined ? undefined : stanzas.packPosition(since),
     lastSent: stanzas.packPosition(lastSent),
     copied: copied?.entries(),
@@ -217,6 +220,7 @@ function resourceOf(kernel: Kernel, account: Account, moved: MovedSession): Reso
   } satisfies Partial<Resource>);
   Object.assign(resource.cursor, {
     seen: moved.seen,
+    upTo: moved.isUpToDate === true ? account.inbox.storedVersion : 0,
     since: moved.since === -1 ? -Infinity : moved.since,
     lastSent: moved.lastSent ?? 0,
     copied: (had ?? copied) && refill(noneCopied(kernel), [...(had ?? []), ...(copied ?? [])]),

@@ -61,8 +61,6 @@ export function awaitStored(kernel: Kernel, resource: Resource): void {
   if (cursor.seen !== 0 && account.inbox.mayHaveStored)
     forget(kernel, resource, cursor.seen, isHeldBack ? undefined : 0);
   else if (isHeldBack) endReading(kernel, resource);
-  // Or its next message would wait for this read, and might go elsewhere meanwhile.
-  if (resource.isAvailable && canFlush(resource)) flush(kernel, resource);
 }
 
 const endReading = (kernel: Kernel, resource: Resource): void =>
