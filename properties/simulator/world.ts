@@ -247,7 +247,7 @@ export class World implements DeviceHost {
   /** Whether a session can have no route any more. */
   hasEnded(session: Session): boolean {
     const { stream, counts, jid } = session;
-    if (stream.server.state === 'ended' && !this.#mayBeSaved(session)) return true;
+    if (stream.server.state === 'ended' && !this.mayBeSaved(session)) return true;
     if (this.sessions.findLast((other) => other.jid === jid) !== session) return true;
     if (stream.releasedAt === undefined) return false;
     if (counts?.id !== undefined && this.conditions.isInDoubt(session.account)) return false;
@@ -259,11 +259,11 @@ export class World implements DeviceHost {
   /** Whether a session has gone on through the end of its server's process (`resumption.acrossRestarts`). */
   isSaved(session: Session): boolean {
     const { jid, stream } = session;
-    return this.#mayBeSaved(session) && this.failures.find(['crash'], [jid], stream.openedAt) === undefined;
+    return this.mayBeSaved(session) && this.failures.find(['crash'], [jid], stream.openedAt) === undefined;
   }
 
   /** Whether it may have: a crash during a stop, or during the start after it, can leave what the stop has saved. */
-  #mayBeSaved({ stream, counts, jid }: Session): boolean {
+  mayBeSaved({ stream, counts, jid }: Session): boolean {
     if (this.config.resumption?.acrossRestarts !== true || counts === undefined) return false;
     // A client that has not read `<enabled/>` may have a resumable session all the same.
     if (counts.isEnabled && counts.id === undefined) return false;

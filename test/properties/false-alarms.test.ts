@@ -294,3 +294,60 @@ test('a message that would be bounced goes to no later client', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('a crash ends a stop that has saved a session without a goodbye', async () => {
+  const fault = await faultOf(
+    { seed: 519967197, config: { 'resumption.acrossRestarts': true }, contacts: 'both', latencyMs: 2 },
+    {
+      [JULIET]: { login: 'sasl2', management: 'acks' },
+      [JULIET_DESK]: { presence: 0 },
+      [ROMEO_DESK]: { login: 'token', management: 'acks' },
+      [NURSE_DESK]: { transport: 'websocket', login: 'token', management: 'resumption', presence: 0 },
+    },
+    [
+      { do: 'carbons', by: JULIET_DESK, is: true, then: 'rest' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: JULIET, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+      { do: 'cut', by: JULIET_DESK, how: 'reset', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'bad frame', then: 'rest' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'presence', by: NURSE_DESK, priority: 5, content: 'busy', then: 'rest' },
+      { do: 'login', by: ROMEO_DESK, then: 'rest' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 5, content: 'busy', then: 'rest' },
+      { do: 'presence', by: JULIET_DESK, priority: 5, content: 'away', then: 'none' },
+      { do: 'restart', server: 1, signal: 'SIGKILL', step: 11, isAtStore: false, then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a client withdraws its presence before it has taken over what was set aside', async () => {
+  const fault = await faultOf(
+    { seed: 1256182667, servers: 2, latencyMs: 2 },
+    {
+      [JULIET]: { transport: 'websocket', login: 'scram', presence: 5 },
+      [JULIET_DESK]: { transport: 'websocket', login: 'sasl2' },
+      [ROMEO]: { login: 'sasl2' },
+    },
+    [
+      { do: 'presence', by: JULIET_DESK, priority: 5, content: 'picture', then: 'rest' },
+      { do: 'cut', by: JULIET_DESK, how: 'silence', step: 31, isAtStore: false, then: 'none' },
+      { do: 'cut', by: ROMEO, how: 'hang-up', step: 46, isAtStore: false, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 8, then: 'none' },
+      { do: 'login', by: JULIET_DESK, then: 'moment' },
+      { do: 'burst', by: ROMEO, to: ROMEO, isFull: false, count: 32, then: 'none' },
+      { do: 'close', by: JULIET, how: 'unavailable first', then: 'moment' },
+      { do: 'presence', by: ROMEO, priority: -1, content: 'busy', then: 'moment' },
+      { do: 'message', by: ROMEO, to: JULIET_DESK, isFull: true, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'error', content: 'text', then: 'moment' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 32, then: 'moment' },
+      { do: 'login', by: JULIET, then: 'moment' },
+      { do: 'unavailable', by: JULIET, then: 'none' },
+      { do: 'presence', by: ROMEO, priority: 0, content: 'capabilities', then: 'none' },
+      { do: 'cut', by: JULIET, how: 'reset', step: 4, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

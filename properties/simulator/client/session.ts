@@ -68,6 +68,8 @@ export class Session {
   availableSince: number | undefined;
   wasEverAvailable = false;
   hasOptedOutEver = false;
+  /** It has sent unavailable presence before it had read the echo of its available presence. */
+  hasWithdrawnAtOnce = false;
   isInvisible = false;
   wasInvisible = false;
   isActive = true;
@@ -181,6 +183,8 @@ export class Session {
   /** @param priority undefined for unavailable presence */
   broadcast(priority: number | undefined, content: PresenceContent = 'plain'): void {
     const children = presences[content](content === 'plain' ? 0 : this.#listener.nextNumber());
+    const isUnechoed = this.priority !== undefined && this.echoedPriority === undefined;
+    this.hasWithdrawnAtOnce ||= isUnechoed && priority === undefined;
     this.priority = priority;
     this.presenceAt = this.priorityAt = this.stream.line.loop.now;
     this.availableSince = priority === undefined ? undefined : (this.availableSince ?? this.presenceAt);

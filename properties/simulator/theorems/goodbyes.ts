@@ -69,7 +69,7 @@ export const goodbye: Theorem = {
           return fault === undefined ? undefined : ledger.check(fault.replace(jid, name));
         }
         const isStopped = world.failures.find(['stop'], [jid], stream.openedAt) !== undefined;
-        if (stream.hasClosingTag || stream.wasDeaf || (isStopped && world.isSaved(session))) return;
+        if (stream.hasClosingTag || stream.wasDeaf || (isStopped && world.mayBeSaved(session))) return;
         const isResumable = counts?.id !== undefined;
         const excuse = (): Excuse | undefined => excuseOfBreak(world, session);
         if (isResumable && isStopped)

@@ -57,8 +57,8 @@ function isAwaited({ conditions, config, failures }: World, { session, at }: Rea
  *  once an available one has confirmed it. */
 function isRepetition(world: World, { target }: Message, first: Reading, again: Reading): boolean {
   if (first.session === again.session) return true;
-  // What came before its presence was set aside, and a client that opts out at once doesn't get to take it over.
-  if (!first.wasEchoed && first.session.hasOptedOutEver) return false;
+  // What came before its presence was set aside, and a client that withdraws at once doesn't get to take it over.
+  if (!first.wasEchoed && (first.session.hasOptedOutEver || first.session.hasWithdrawnAtOnce)) return false;
   const isLater = again.session.stream.server !== first.session.stream.server;
   if (target === 'account' && first.wasAvailable && isLater && isAwaited(world, first)) return true;
   const restedAt = confirmedAt(world, first);
