@@ -159,6 +159,36 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     await Promise.all(clients.map((client) => client.leave()));
   });
 
+  test('gives a client that logs in what a sleeping session holds, in order and once (decision 0036)', async () => {
+    const [juliet, romeo] = await pair('sleeper');
+    const [phone, sender] = [await server.online(juliet, 'phone'), await server.online(romeo)];
+    const say = (text: string): void =>
+      sender.send(`<message to='${juliet}@localhost' type='chat'><body>${text}</body></message>`);
+    const bodiesUntil = async (client: Connection, text: string): Promise<readonly string[]> =>
+      (await until(client, text)).flatMap((stanza) => stanza.getChildText('body') ?? []);
+    phone.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
+    await until(phone, '<enabled');
+    say('Shall I sell it?');
+    await until(phone, 'Shall I sell it?');
+    phone.drop();
+
+    const desk = await server.connect();
+    await desk.logIn(juliet, 'secret', 'desk');
+    desk.send('<presence/>');
+    expect(await bodiesUntil(desk, 'Shall I sell it?')).toEqual(['Shall I sell it?']);
+    say('I keep it');
+    expect(await bodiesUntil(desk, 'I keep it')).toEqual(['I keep it']);
+
+    // A new login ends the sleeping session, which has acknowledged neither message.
+    const newPhone = await server.connect();
+    await newPhone.logIn(juliet, 'secret', 'phone');
+    newPhone.send('<presence/>');
+    await until(newPhone, '<presence');
+    say('Good night');
+    for (const client of [desk, newPhone]) expect(await bodiesUntil(client, 'Good night')).toEqual(['Good night']);
+    for (const client of [desk, newPhone, sender]) client.drop();
+  });
+
   test('is reached by the commands, and shows the new address of the inspector, when the first worker has been replaced', async () => {
     expect(
       (await promisify(execFile)(process.execPath, [main, 'account', 'list', '--config', server.config])).stdout,
