@@ -64,7 +64,7 @@ interface Entry<Item> {
   readonly number: number;
   readonly owners: readonly string[];
   /** The entries that this one must not overtake; undefined once it is in a batch. */
-  behind: Entry<Item>[] | undefined;
+  behind: (Entry<Item> | undefined)[] | undefined;
   readonly line: Line<Item>;
   /** The next entry that takes a turn of the same account. */
   next: Entry<Item> | undefined;
@@ -138,16 +138,13 @@ export class FairBatches<Item> {
 
   #enter(item: Item): void {
     const owners = this.#ownersOf(item) ?? [];
-    const behind = owners.length === 0 ? [...this.#newest.values()] : [];
+    // An array that is pushed to reserves room for 17, which the collector would copy for each waiting request.
+    const behind = owners.length === 0 ? [...this.#newest.values()] : owners.map((owner) => this.#newest.get(owner));
     const [account = ''] = owners;
     const line = this.#lines.get(account) ?? { first: undefined, last: undefined, length: 0 };
     const entry: Entry<Item> = { item, number: this.#numbers++, owners, behind, line, next: undefined };
     if (this.#barrier !== undefined) behind.push(this.#barrier);
-    for (const owner of owners) {
-      const before = this.#newest.get(owner);
-      if (before !== undefined) behind.push(before);
-      this.#newest.set(owner, entry);
-    }
+    for (const owner of owners) this.#newest.set(owner, entry);
     if (owners.length === 0) {
       this.#newest.clear();
       this.#barrier = entry;
@@ -171,7 +168,7 @@ export class FairBatches<Item> {
     const due = [first];
     for (let entry = due.pop(); entry !== undefined; entry = due.pop()) {
       if (entry.behind === undefined) continue;
-      for (const before of entry.behind) due.push(before);
+      for (const before of entry.behind) if (before?.behind !== undefined) due.push(before);
       entry.behind = undefined;
       entry.line.length -= 1;
       batch.push(entry);

@@ -2,15 +2,9 @@
  *  of another archive is recognised, and none has to be stored. Spec: XEP-0313 §3, XEP-0359 §3. @module */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { utf8ToBytes } from '@noble/hashes/utils.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-
-/** Hash state and buffers, reused for each MAC so that an archived message allocates none. */
-const [blank, hash] = [sha256.create(), sha256.create()];
-const digest = new Uint8Array(sha256.outputLen);
-const mac = digest.subarray(0, 8);
-/** A buffer for each length that the text of a number can have. */
-const buffers = Array.from({ length: 12 }, (_, length) => new Uint8Array(length));
+import { shortHash } from './short-hash.ts';
 
 const fiveDigits = 36 ** 5;
 
@@ -40,7 +34,7 @@ export class ArchiveIds {
 
   idOf(number: number): string {
     const text = base36(number);
-    return `${text}-${this.#macOf(text)}`;
+    return `${text}-${shortHash(this.#key, text)}`;
   }
 
   /** The id by which clients know an archived message: an imported one keeps that of its former server. */
@@ -52,12 +46,5 @@ export class ArchiveIds {
   numberOf(id: string): number | undefined {
     const number = claimedNumberOf(id);
     return number !== undefined && id === this.idOf(number) ? number : undefined;
-  }
-
-  #macOf(text: string): string {
-    const letters = buffers[text.length] ?? new Uint8Array(text.length);
-    for (let at = 0; at < text.length; at += 1) letters[at] = text.charCodeAt(at);
-    blank._cloneInto(hash).update(this.#key).update(letters).digestInto(digest);
-    return bytesToHex(mac);
   }
 }
