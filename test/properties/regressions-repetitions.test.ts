@@ -121,3 +121,15 @@ test('a note that the store has refused to remove does not repeat later messages
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a message is stored while the socket of a closed session is full, and the server crashes', async () => {
+  const fault = await faultOf({ seed: 1099410548 }, { [JULIET]: { presence: 0 }, [JULIET_DESK]: { presence: 1 } }, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'close', by: JULIET, how: 'tag', then: 'moment' },
+    { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'headline', content: 'text', then: 'moment' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 7, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

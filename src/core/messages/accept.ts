@@ -26,7 +26,7 @@ import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive } from './returned.ts';
 import { resume, sendersOf } from './held.ts';
 import { noteKept } from './offline.ts';
-import { watchOver } from './unreceived.ts';
+import { noteLeft, watchOver } from './unreceived.ts';
 
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
@@ -173,7 +173,10 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   const id = typeof result === 'object' ? result.id : undefined;
   const xml = id ? mark(kernel, message, text, to.bare, id) : text;
   // A store that has archived it without letting it wait has not stored it (DESIGN D15).
-  if (typeof result === 'object' && id && result.waits) return hasBeenStored(kernel, message, to, entry);
+  const isStored = typeof result === 'object' && Boolean(id) && result.waits === true;
+  // The note for the socket of a closed session outlives the account in memory.
+  if (isStored && entry === undefined) noteLeft(kernel, to.bare, id);
+  if (isStored) return hasBeenStored(kernel, message, to, entry);
   if (entry?.state.value === 'storing') kernel.wiring.inbox(entry, { type: 'store.refused' });
   // An anonymous user has sessions, and no archive (XEP-0175 §3).
   const isAnonymous = entry?.account.exists === false && entry.account.resources.size > 0;

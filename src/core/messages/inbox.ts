@@ -33,7 +33,7 @@ export function advanceInbox(kernel: Kernel, entry: Entry, event: InboxEvent, co
     else if (type === 'setAside') setAside(kernel, entry);
   }
   if (step.state.status !== 'done') return;
-  noteLeft(kernel, entry);
+  noteLeft(kernel, account.jid, entry.archived);
   letGo(kernel, account);
 }
 

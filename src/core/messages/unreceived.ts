@@ -29,9 +29,9 @@ export function watchOn(kernel: Kernel, notes: Notes, owner: BareJid, noted: Unr
   return watch;
 }
 
-/** A message has left its inbox. */
-export function noteLeft(kernel: Kernel, { account, archived = 0 }: Entry): void {
-  const watch = updateLater(kernel, account.jid);
+/** A message has left the memory of its inbox, or was stored without being there. */
+export function noteLeft(kernel: Kernel, owner: BareJid, archived = 0): void {
+  const watch = updateLater(kernel, owner);
   if (watch !== undefined) watch.upTo = Math.max(watch.upTo, archived);
 }
 
