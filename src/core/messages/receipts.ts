@@ -69,7 +69,8 @@ function noteWritten(kernel: Kernel, copy: Copy): void {
     route.cursor.lastUnrecorded = entry.position;
     // The note must not pass the number as the message leaves.
     entry.archived = undefined;
-    return settleCopy(kernel, copy, true);
+    settleCopy(kernel, copy, true);
+    return entry.dropText();
   }
   copy.isWritten = true;
   written.copies.push(copy);

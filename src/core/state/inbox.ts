@@ -106,6 +106,13 @@ export class EntryOf<R extends Session> implements OwedMessage {
     for (const sibling of this.siblings) sibling.archived = number;
   }
 
+  /** For an entry that has left, and that no copy refers to. It may have reached V8's old generation while the archive
+   *  took it, and would have its text copied there too. */
+  dropText(): void {
+    this.xml = '';
+    this.name = this.about = this.notice = undefined;
+  }
+
   get hasLeft(): boolean {
     return this.#state.status === 'done';
   }
