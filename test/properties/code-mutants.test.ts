@@ -238,7 +238,9 @@ test('a second run tries only the survivors of a report, and updates it', { time
   });
   const json = join(folder, 'report.json');
   const all = population().map(({ name }) => name);
-  const fatal = all.find((name) => name.startsWith('messages/deliver.ts deliverTo: ready.length === 0 → true'));
+  const fatal = all.find(
+    (name) => name.startsWith('messages/deliver.ts deliverTo: isAwaited(') && name.endsWith('→ true'),
+  );
   const row = (name: string, result: Outcome['result']): Row => ({
     name,
     properties: { result, reached: 7, played: 9 },

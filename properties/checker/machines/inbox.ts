@@ -15,7 +15,8 @@ const statements = {
   'T3 never nowhere':
     'A message whose last copy is lost takes another turn, and is decided about again in it (XEP-0198 §5, DESIGN D11).',
   'T3.aside':
-    'A message that only clients without available presence have received is set aside with its last copy (DESIGN D10).',
+    'A message that only clients without available presence have received is set aside with its last copy '
+    + '(DESIGN D10).',
   'follows the sessions': 'While nobody has received it, a message is offered to each session that is chosen later.',
   'T3 leaves by receipt or return':
     'A message leaves the inbox exactly when a client has received it, the store has confirmed it, or it is returned '

@@ -174,8 +174,8 @@ export const deadSocket: Model = {
   name: 'what a dead socket gives back goes on once',
   statement:
     'A message that has not left the process when a connection dies is decided about again, in its order and with a '
-    + 'delay stamp, exactly when no other session has it or may acknowledge it. If only others may, a session that is chosen now gets it too. '
-    + 'A stored message stays stored. '
+    + 'delay stamp, exactly when no other session has it or may acknowledge it. If only others may, a session '
+    + 'that is chosen now gets it too. A stored message stays stored. '
     + 'Observers are told of each return, and of a new fate for each that is withdrawn.',
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,

@@ -128,7 +128,8 @@ export const slices: Model = {
   name: 'what a session leaves behind goes on in slices',
   statement:
     'More than 100 messages that a session has not acknowledged go on 100 at a time, the rest whenever the store has '
-    + 'answered or failed. Later messages of their sender follow them, and it is not read from meanwhile. Others do not wait.',
+    + 'answered or failed. Later messages of their sender follow them, and it is not read from meanwhile. '
+    + 'Others do not wait.',
   spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
   histories: 14,
   async play(run) {

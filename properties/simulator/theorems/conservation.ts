@@ -59,7 +59,8 @@ function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
 }
 
 /** Whether a client that doesn't read still has its connection, and comes before another for a message: by its
- *  priority, since this or an earlier message of the sender names it and is unread, or since the other has later ones. */
+ *  priority, since this or an earlier message of the sender names it and is unread, or since the other has later
+ *  ones. */
 function isKeptByConnection(world: World, message: Message, other: Session): boolean {
   const all = [...world.messages.values()];
   const isOfOther = ({ session }: Reading): boolean => session === other;

@@ -55,9 +55,10 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
     copied: copied?.entries(),
     whispers:
       privateMessages
-      && mapEntries(privateMessages.recent.entries(), ({ entries: _, ...message }) => ({
-        ...message,
-        resources: [...message.resources],
+      && mapEntries(privateMessages.recent.entries(), ({ at, resources, number }) => ({
+        at,
+        resources: [...resources],
+        ...(number !== undefined && { number }),
       })),
   };
 }

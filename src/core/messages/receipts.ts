@@ -57,8 +57,8 @@ export function settleCopy(kernel: Kernel, copy: Copy, isReceived: boolean): voi
   kernel.wiring.inbox(copy.entry, { type }, copy);
 }
 
-/** A copy is in the socket of a client that doesn't acknowledge. The only copy leaves the inbox at once, and enters anew
- *  if the socket gives it back: a record of each would make chat much dearer. The note keeps its number. */
+/** A copy is in the socket of a client that doesn't acknowledge. The only copy leaves the inbox at once, and enters
+ *  anew if the socket gives it back: a record of each would make chat much dearer. The note keeps its number. */
 function noteWritten(kernel: Kernel, copy: Copy): void {
   const { entry, route, xml, wasAvailable } = copy;
   const written = (route.written ??= { copies: [], numbers: [], length: 0, isConfirming: false });

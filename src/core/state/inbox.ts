@@ -73,7 +73,7 @@ export class EntryOf<R extends Session> implements OwedMessage {
   /** Its number in the account's archive. */
   archived: number | undefined;
   readonly #shared: SharedMessageOf<R> | undefined;
-  /** Its neighbours, which only {@link InboxOf} sets. A `Set` would keep entries alive in the tables that it outgrows. */
+  /** Its neighbours, which only {@link InboxOf} sets. A `Set` would keep entries alive in its outgrown tables. */
   previous: EntryOf<R> | undefined;
   next: EntryOf<R> | undefined;
   #state = stepInbox.initial;
@@ -139,7 +139,7 @@ export class EntryOf<R extends Session> implements OwedMessage {
     return this.isDelivered || this.siblings.some(({ isDelivered }) => isDelivered);
   }
 
-  /** Whether no further session needs it: a client has received it, or has it in a socket that is not known to be full. */
+  /** Whether no further session needs it: a client has received it, or has it in a socket not known to be full. */
   get isSettled(): boolean {
     const has = (entry: EntryOf<R>): boolean =>
       entry.#state.value === 'received'

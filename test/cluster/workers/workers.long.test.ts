@@ -162,7 +162,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
   test('gives a client that logs in what a sleeping session holds, in order and once (decision 0036)', async () => {
     const [juliet, romeo] = await pair('sleeper');
     const [phone, sender] = [await server.online(juliet, 'phone'), await server.online(romeo)];
-    const say = (text: string): void =>
+    const say = (text: string): Connection =>
       sender.send(`<message to='${juliet}@localhost' type='chat'><body>${text}</body></message>`);
     const bodiesUntil = async (client: Connection, text: string): Promise<readonly string[]> =>
       (await until(client, text)).flatMap((stanza) => stanza.getChildText('body') ?? []);
