@@ -41,7 +41,7 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
     await theorem(page, 'composed system: T2.a').locator('summary').click();
     await theorem(page, 'composed system: T2.a').locator('.facts-list').waitFor();
     const text = await theorem(page, 'composed system: T2.a').innerText();
-    for (const part of ['Presence never closes a route.', '18 scopes', 'counts the same states', 'finds ', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
+    for (const part of ['Presence never closes a route.', '20 scopes', 'counts the same states', 'finds ', 'openfire-4.6.0-route-removed-on-unavailable']) expect(text).toContain(part);
     expect(new URL(page.url()).hash).toBe('#/theorems/composed%20system%3A%20T2.a');
     expect(browser.complaints).toEqual([]);
     expect([...browser.origins]).toEqual([new URL(server.inspector ?? '').origin]);
@@ -112,10 +112,10 @@ describe.runIf(isInstalled)(isInstalled ? 'theorems in a browser' : 'theorems in
 
   test('the mutants of a machine are counted and listed, and one opens the shortest way to what it breaks', async () => {
     const page = await opened('/mutants/route');
-    await page.getByText('100 of 140 mutants').waitFor();
-    expect(await page.locator('.tally').innerText()).toMatch(/139\s+killed/);
+    await page.getByText('100 of 202 mutants').waitFor();
+    expect(await page.locator('.tally').innerText()).toMatch(/201\s+killed/);
     await page.getByRole('button', { name: 'More' }).click();
-    await page.getByText('140 of 140 mutants').waitFor();
+    await page.getByText('200 of 202 mutants').waitFor();
     await page.getByLabel('Search mutants').fill('open drain.begun double closeRoute');
     await page.locator('.mutant').first().waitFor();
     const link = page.getByRole('link', { name: 'Open the counterexample of route: open on drain.begun #2: double closeRoute' });
