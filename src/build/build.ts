@@ -19,9 +19,9 @@ const isPublished = (file: string): boolean => !file.startsWith('src/build/');
 const isAsset = (file: string): boolean => file.startsWith('src/inspector/page/') && !file.endsWith('tsconfig.json');
 /** Declarations of packages that have none, which TypeScript does not copy. */
 const isAmbient = (file: string): boolean => file.endsWith('.d.ts');
-/** Large data that only the inspector's page reads. src/inspector/http/files.ts unpacks it. */
+/** Large data of the inspector's page. src/inspector/http/files.ts and src/cli/traces/counterexamples.ts unpack it. */
 const isCompressed = (file: string): boolean =>
-  /\/page\/(.*\/)?(requirements|theorems|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
+  /\/page\/(.*\/)?(requirements|theorems|mutants|sections\/.+)\.json$|\/page\/machines\/.+\.(svg|json)$/.test(file);
 /** The compiler adds what these import. The rest of `properties` serves the commands of a checkout only. */
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || file === 'properties/index.ts');

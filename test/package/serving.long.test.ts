@@ -58,6 +58,7 @@ test.each([
   ['a drawing with a collapsed state, from a thread of its own', '/diagram.svg?machine=stream&collapse=negotiating'],
   ['an example', '/traces/example:article'],
   ['a counterexample, from a thread of its own', '/traces/control:no-drain'],
+  ['that of a mutant', `/traces/${encodeURIComponent('mutant:route: open on drain.begun #2: double closeRoute')}`],
   ['the code to play with', '/code/src/inspector/play/machines.js'],
 ])('its inspector has %s', async (_, path) => {
   const response = await ask(path);

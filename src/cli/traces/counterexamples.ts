@@ -4,6 +4,7 @@
 import { readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { gunzipSync } from 'node:zlib';
 import type { Refuted } from '../../../properties/checker/counterexample.ts';
 import type { MutantList } from '../../../properties/mutants/list.ts';
 import { TraceError } from '../../core/traces/trace.ts';
@@ -49,10 +50,17 @@ export function counterexamples({ timeoutMs, waiting }: Bounds = { timeoutMs: 10
   };
 }
 
+/** The built package has the list compressed. */
+async function readMutants(): Promise<MutantList> {
+  const isBuilt = !import.meta.url.endsWith('.ts');
+  const bytes = await readFile(new URL(`../../inspector/page/mutants.json${isBuilt ? '.gz' : ''}`, import.meta.url));
+  return JSON.parse((isBuilt ? gunzipSync(bytes) : bytes).toString()) as MutantList;
+}
+
 /** What a mutant was refuted by when mutants were last counted.
  *  @throws (rejects) TraceError for one that was not */
 async function refutedOf(name: string): Promise<Refuted | undefined> {
-  const { machines, scopes, statements } = JSON.parse(await readFile(new URL('../../inspector/page/mutants.json', import.meta.url), 'utf8')) as MutantList;
+  const { machines, scopes, statements } = await readMutants();
   const [machine = '', where = ''] = name.split(': ', 2);
   const places = Object.hasOwn(machines, machine) ? machines[machine] : undefined;
   const listed = places !== undefined && Object.hasOwn(places, where) ? places[where]?.find(([operator]) => name === `${machine}: ${where}: ${operator}`) : undefined;
