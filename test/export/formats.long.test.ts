@@ -11,7 +11,7 @@ import { composedInPromela } from '../../properties/checker/promela/composed-mod
 import { composedScopes } from '../../properties/checker/scopes.ts';
 import { formats } from '../../src/export/formats.ts';
 import { goldenOf } from '../../src/export/golden.ts';
-import { modelOf } from '../../src/export/model.ts';
+import { EMBEDDING_ONLY, modelOf } from '../../src/export/model.ts';
 import { pathOf, plainConfig } from '../../src/export/plain.ts';
 import { missingPrograms, verify } from '../../properties/spin.ts';
 
@@ -63,7 +63,13 @@ describe('export: diagrams', () => {
     const { states, transitions } = modelOf(entry);
     const found = [...text.matchAll(/^ +(?:subgraph "cluster_([^"]+)" \{|"([^"]+)" \[label=)/gm)].map(([, cluster, node]) => cluster ?? node);
     expect(found.sort()).toEqual(states.map(({ id }) => id).sort());
-    expect(transitions.filter(({ event, guard, effects }) => !text.includes([event, ...(guard === undefined ? [] : [` [${guard}]`]), ...(effects.length === 0 ? [] : [`\\n/ ${effects.join(', ')}`])].join('')))).toEqual([]);
+    const labels = transitions.map(({ event, guard, effects, isForEmbedding }) => [
+      event,
+      guard === undefined ? '' : ` [${guard}]`,
+      isForEmbedding ? ` (${EMBEDDING_ONLY})` : '',
+      effects.length === 0 ? '' : `\\n/ ${effects.join(', ')}`,
+    ].join(''));
+    expect(labels.filter((label) => !text.includes(label))).toEqual([]);
     expect(text.match(/ -> /g)?.length).toBe(transitions.filter(({ source, target }) => target !== undefined && target !== source).length + states.filter(({ isInitial }) => isInitial).length);
     expect(text.match(/\{/g)?.length).toBe(text.match(/\}/g)?.length);
   });
