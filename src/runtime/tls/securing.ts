@@ -43,7 +43,9 @@ export function securedForClients({ policy, identity, timeoutMs }: Means): Secur
  *  server's header one turn later: it takes the stream for dead, and ends with a TimeoutError two seconds after. No network is that fast. */
 function answerLater(socket: TLSSocket): void {
   socket.cork();
-  setTimeout(() => socket.uncork(), 10);
+  // The delay counts from the client's header, which a busy client writes long after the handshake. Unlike `once`,
+  // this does not make the socket flow before its reader is there.
+  socket.prependOnceListener('data', () => setTimeout(() => socket.uncork(), 10));
 }
 
 /** For connections that other servers make. */

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from 'vitest';
 import { serverEndPoint } from '../../../src/runtime/tls/channel-binding.ts';
@@ -45,9 +46,12 @@ async function secured(identity: Identity, amid = (): void => {}): Promise<Secur
 
 test('securing: on one machine the answer to a client waits a moment, since @xmpp/client 0.14 listens for it a turn after it has written', async () => {
   const { socket, client } = await secured(new Identity(await certificate()));
+  await sleep(30);
+  client.write('<stream>');
+  expect(String((await once(socket, 'data'))[0])).toBe('<stream>');
   expect(socket.writableCorked).toBe(1);
-  socket.write('<proceed/>');
-  expect(String((await once(client, 'data'))[0])).toBe('<proceed/>');
+  socket.write('<features/>');
+  expect(String((await once(client, 'data'))[0])).toBe('<features/>');
   expect(socket.writableCorked).toBe(0);
 });
 
