@@ -40,6 +40,8 @@ export class Edge {
   readonly #slowed = new Set<EdgeStream>();
   /** The accounts of clients that don't acknowledge and whose home is gone, while their sockets still write. */
   readonly #orphans = new Map<StreamId, BareJid>();
+  /** The process stops. A login that ends only now would wait for a home, and hold up the stop. */
+  #isEvicting = false;
 
   constructor(context: NodeContext, shards: number) {
     this.#context = context;
@@ -76,6 +78,7 @@ export class Edge {
     const { account } = newcomer.success;
     this.#forward(this.#begin(stream, shardOf(account, this.#shards), account), { type: 'newcomer', stream, newcomer });
     for (const input of queue) this.take(input);
+    if (this.#isEvicting) this.#endAll(({ waiting }) => waiting !== undefined);
   }
 
   /** Takes a message from a home. */
@@ -142,6 +145,7 @@ export class Edge {
 
   /** Has every stream ended, since the process stops. */
   evict(): void {
+    this.#isEvicting = true;
     this.#endAll(({ waiting }) => waiting !== undefined);
     for (const entry of this.#streams.values()) this.#send(entry, { type: 'evict', stream: entry.stream });
   }

@@ -206,6 +206,14 @@ describe('the node with the socket', () => {
     expect(world.effects.filter((effect) => effect.type === 'trust' && effect.stream === 's3')).toEqual([]);
   });
 
+  test('ends a log-in that succeeds while it stops, which would otherwise wait for its home', async () => {
+    const { world } = await twoPeople();
+    world.isLost = (from) => from === 'n3';
+    world.tell('n3', { type: 'server.stopping' });
+    await expect(world.logIn(sender)).rejects.toThrow();
+    expect(world.effects).toContainEqual({ type: 'disconnect', stream: 's3' });
+  });
+
   test('carries a component to the first shard (XEP-0114 §3)', async () => {
     const world = new Clustered({
       nodes: 4,
