@@ -65,6 +65,11 @@ export class Acknowledgements {
     this.#advance({ type: 'counting.begun', modulus: MODULUS, window });
   }
 
+  /** The stream on which counting has begun; those that resume it keep this name. */
+  get name(): StreamId {
+    return this.#name;
+  }
+
   /** The name by which the stream may be resumed, if it may. */
   get id(): string | undefined {
     return this.#id;

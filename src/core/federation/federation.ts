@@ -12,6 +12,7 @@ import type { Task } from '../store/task.ts';
 import { Answers } from './answers.ts';
 import { ComponentService, ComponentStream } from './component.ts';
 import type { Pair } from './dialback.ts';
+import { Duplicates } from './duplicates.ts';
 import { Inbound } from './inbound/inbound.ts';
 import { Lanes } from './lanes.ts';
 import { Link } from './link/link.ts';
@@ -26,6 +27,7 @@ export class Federation {
   readonly #components = new Map<string, ComponentService>();
   readonly #lanes = new Lanes();
   readonly #answers = new Answers();
+  readonly #duplicates = new Duplicates();
   readonly #resumptions: Resumptions;
   #lastStream = 0;
 
@@ -77,6 +79,7 @@ export class Federation {
       const link = this.#linkOf({ from: from.domain, to: domain }, federation, secret);
       const reason = { code: 'too-many-links', domain, limit: federation.linkLimit } as const;
       noteOutbound(kernel, stanza, from);
+      this.#duplicates.noteOutbound(stanza);
       if (link === undefined) refuse(kernel, { stanza, to }, 'resource-constraint', reason);
       else link.carry(stanza, to);
     }
@@ -97,6 +100,7 @@ export class Federation {
     const link = new Link(this.#kernel, {
       lanes: this.#lanes,
       answers: this.#answers,
+      duplicates: this.#duplicates,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       nextStream: () => this.#nextStream(),
@@ -127,6 +131,7 @@ export class Federation {
     return {
       lanes: this.#lanes,
       answers: this.#answers,
+      duplicates: this.#duplicates,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       isHosted: (domain) => this.#isHosted(domain),

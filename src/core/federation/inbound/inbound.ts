@@ -22,6 +22,7 @@ import type { Acknowledgements } from '../acknowledgements.ts';
 import type { Answers } from '../answers.ts';
 import { isVerdict, pairOf } from '../dialback.ts';
 import type { Pair } from '../dialback.ts';
+import type { Duplicates } from '../duplicates.ts';
 import { InboundManagement } from './inbound-management.ts';
 import type { Senders } from './inbound-management.ts';
 import { InboundStream } from './inbound-stream.ts';
@@ -35,6 +36,7 @@ import type { Verification } from '../verifications.ts';
 export interface InboundHost extends InboundStreamHost, Senders {
   readonly lanes: Lanes;
   readonly answers: Answers;
+  readonly duplicates: Duplicates;
   /** Has the server of a domain say whether a key is its own. */
   verify(verification: Verification): void;
   /** The other server's word on a key, over a stream that it has opened itself. */
@@ -138,6 +140,7 @@ export class Inbound implements PeerStream, Resumable {
         return this.#receive(input.element);
       case 'stream.ended':
         if (this.isEstablished) this.#management.counts?.settle();
+        if (this.isEstablished) this.#host.duplicates.noteClosed(this.#name);
         this.#management.retire();
         return this.#later(() => this.#advance({ type: 'stream.ended' }));
       case 'stream.broken':
@@ -170,11 +173,12 @@ export class Inbound implements PeerStream, Resumable {
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
     const maySpeak = this.#stream.proofs.maySpeak({ from, to });
+    const name = this.#name;
     this.#inbox.take({
       domain: maySpeak ? from : undefined,
       stanza: maySpeak ? element : undefined,
       isForStore: () => keepsItsOrder(this.#kernel, element),
-      begin: () => this.#receiveStanza(element),
+      begin: () => this.#receiveStanza(element, name),
       failed: () => rejectUnprocessed(this.#kernel, element),
       handled: this.#management.receive(),
     });
@@ -210,7 +214,7 @@ export class Inbound implements PeerStream, Resumable {
 
   /** RFC 6120 §8.1.1.2, §8.1.2.2: a stanza from another server has both addresses, and a `from` of a domain that the
    *  peer is known to be. What else is wrong with an address concerns this stanza alone. */
-  #receiveStanza(stanza: Element): Task | undefined {
+  #receiveStanza(stanza: Element, stream: StreamId): Task | undefined {
     if (this.#isOver && !this.#isParting) return undefined;
     const from = domainOf(stanza.attrs.from ?? '');
     const to = domainOf(stanza.attrs.to ?? '');
@@ -224,12 +228,17 @@ export class Inbound implements PeerStream, Resumable {
       const sign = isBidirectional && counts === undefined && this.isEstablished ? signOfLifeFor(stanza) : undefined;
       if (sign !== undefined) return void this.#stream.say(sign);
       const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
-      if (addresses === undefined) return undefined;
+      if (addresses === undefined || this.#host.duplicates.isDuplicate(stanza, stream, this.#kernel.at)) return;
       stanza.attrs.from = addresses.from.full ?? addresses.from.bare;
       markLanguage(stanza, this.#stream.header.lang);
       return admit(this.#kernel, stanza, addresses.from, addresses.to);
     }
     return undefined;
+  }
+
+  /** The same for all streams that resume each other. */
+  get #name(): StreamId {
+    return this.#management.counts?.name ?? this.id;
   }
 
   get #takesStanzas(): boolean {

@@ -9,7 +9,9 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { addressesOf, admit } from '../../routing/intercept.ts';
 import { domainOf } from '../../stanzas/jid.ts';
 import { markLanguage } from '../../stanzas/language.ts';
+import type { Acknowledgements } from '../acknowledgements.ts';
 import type { Answers } from '../answers.ts';
+import type { Duplicates } from '../duplicates.ts';
 import { Inbox, keepsItsOrder } from '../inbox.ts';
 import type { Lanes } from '../lanes.ts';
 
@@ -17,6 +19,7 @@ import type { Lanes } from '../lanes.ts';
 export interface LinkInboxHost {
   readonly lanes: Lanes;
   readonly answers: Answers;
+  readonly duplicates: Duplicates;
   /** Whether a domain is served here. */
   isHosted(domain: string): boolean;
 }
@@ -26,6 +29,7 @@ export class LinkInbox {
   readonly #kernel: Kernel;
   readonly #host: LinkInboxHost;
   readonly #peer: string;
+  readonly #stream: StreamId;
   readonly #inbox: Inbox;
 
   /** @param peer the domain that the link leads to */
@@ -33,6 +37,7 @@ export class LinkInbox {
     this.#kernel = kernel;
     this.#host = host;
     this.#peer = peer;
+    this.#stream = stream;
     this.#inbox = new Inbox(kernel, stream, host.lanes);
   }
 
@@ -43,9 +48,14 @@ export class LinkInbox {
   /** Takes a stanza. The other server may speak for the domain that the link leads to, and for no other, as on a stream
    *  that it has opened itself (RFC 6120 §8.1.1.2, §8.1.2.2).
    *  @param lang of what does not say which
-   *  @param handled told when this server answers for it
+   *  @param counts where the stanzas of the stream are acknowledged
    *  @returns the fault that ends the stream, if there is one */
-  take(stanza: Element, lang: string | undefined, handled: (() => void) | undefined): StreamErrorCondition | undefined {
+  take(
+    stanza: Element,
+    lang: string | undefined,
+    counts: Acknowledgements | undefined,
+  ): StreamErrorCondition | undefined {
+    const handled = counts?.receive();
     const from = domainOf(stanza.attrs.from ?? '');
     const to = domainOf(stanza.attrs.to ?? '');
     if (stanza.name !== 'message' && stanza.name !== 'presence' && stanza.name !== 'iq')
@@ -60,7 +70,9 @@ export class LinkInbox {
       isForStore: () => keepsItsOrder(this.#kernel, stanza),
       begin: () => {
         const addresses = this.#host.answers.isWanted(stanza) ? addressesOf(this.#kernel, stanza) : undefined;
-        return addresses && admit(this.#kernel, stanza, addresses.from, addresses.to);
+        const stream = counts?.name ?? this.#stream;
+        if (addresses === undefined || this.#host.duplicates.isDuplicate(stanza, stream, this.#kernel.at)) return;
+        return admit(this.#kernel, stanza, addresses.from, addresses.to);
       },
       failed: () => rejectUnprocessed(this.#kernel, stanza),
       handled,

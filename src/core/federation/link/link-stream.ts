@@ -169,6 +169,7 @@ export class LinkStream implements CountedStream {
         return this.#read(input.element);
       case 'stream.ended':
         if (this.isHeard) this.management.counts?.settle();
+        if (this.isHeard) this.#host.duplicates.noteClosed(this.management.counts?.name ?? this.id);
         return { type: 'stream.ended' };
       case 'stream.broken':
         return { type: 'stream.failed' };
@@ -240,7 +241,7 @@ export class LinkStream implements CountedStream {
   }
 
   #receive(stanza: Element): undefined {
-    const fault = this.inbox.take(stanza, this.#lang, this.management.counts?.receive());
+    const fault = this.inbox.take(stanza, this.#lang, this.management.counts);
     if (fault !== undefined) this.fail(streamErrorXml(fault));
   }
 }
