@@ -84,8 +84,9 @@ export const promptness: Theorem = {
     'An accepted chat or normal message is read or bounced by the first rest at which the failures on its way have '
     + 'healed, and its recipient has a client that is available, or that was connected when it was sent and has not '
     + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session ends; '
-    + 'from a client that logs in later, only while the server has its connection and would choose it for this '
-    + 'message or an earlier one of the sender.',
+    + 'from a client that logs in later, only while the server has its connection, and then only if it would be chosen '
+    + 'for this message or an earlier one of the sender, if the message is an error, or if the later client has newer '
+    + 'messages already.',
   unless: 'as above',
   excuses: MESSAGE_LOSSES,
   spec: ['RFC 6121 §8.5', 'XEP-0160 §2', 'DESIGN D3'],

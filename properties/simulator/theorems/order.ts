@@ -55,7 +55,7 @@ function excuseOfResending(world: World, message: Message, reader: Session): Exc
     streams.some(({ wasDeaf, wasSlow, releasedAt = Infinity }) => (wasDeaf || wasSlow) && releasedAt >= sentAt);
   const isRival = (other: Session): boolean =>
     other !== reader && other.account === reader.account && (isBehind(other) || mayHaveHad(world, other, message));
-  // A room's first answer may be lost with the link, and it answers the repetition too.
+  // What a room has made of the first copy may be lost with the link, and it passes on the repetition too.
   const mayBeNew = message.target !== 'account' || world.reportedBounces.has(id);
   if (!mayBeNew && !world.sessions.some(isRival)) return undefined;
   return citing('repeated', resendingOf(world, partiesOf(message), sentAt, sentAt));

@@ -48,12 +48,13 @@ export const resumption: Theorem = {
       )
         return;
       const { jid, name, stream } = resuming;
-      const awayMs = world.loop.now - Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
+      const leftAt = Math.min(stream.deafSince ?? Infinity, stream.releasedAt ?? Infinity);
+      const awayMs = world.loop.now - leftAt;
       const isInTime = awayMs < world.resumptionMs - bounds.timerSlackMs.value;
       if (!isInTime || hasCause(world, jid, stream.openedAt) || stream.hasClosingTag) return;
       ledger.check(session !== resuming && `${name} can't resume its session after ${awayMs} ms`, () => {
         // By the time of day, a device with push has then been away for long, and less is kept for it.
-        const jump = world.conditions.hasChatter ? world.failures.find(['clock'], [jid], stream.openedAt) : undefined;
+        const jump = world.conditions.hasChatter ? world.failures.find(['clock'], [jid], leftAt) : undefined;
         return excuseOfEnd(world, resuming) ?? citing('expired', jump);
       });
     },
