@@ -49,6 +49,7 @@ const command = {
     workers: { type: 'integer', min: 2, about: 'measure Waystate with N workers as well' },
     nodes: { type: 'integer', min: 1, about: 'measure Waystate as N nodes as well, with PostgreSQL and NATS' },
     before: { type: 'string', value: 'DIR', about: 'measure the Waystate of another checkout as well' },
+    together: { type: 'boolean', about: 'the servers work at the same time, on the same core, instead of in turn' },
     json: { type: 'string', value: 'FILE', about: 'write all results' },
     profile: { type: 'boolean', about: 'only Waystate, with a CPU profile of each scenario' },
     perf: { type: 'boolean', about: 'only Waystate, or its --workers: the shares of kernel, Node, SQLite and own code' },
@@ -61,6 +62,8 @@ interface Bench {
   readonly sizes: Sizes;
   readonly accounts: Accounts;
   readonly runs: number;
+  /** The servers share their core at each moment, so a change of the machine's speed affects all alike. */
+  readonly isTogether: boolean;
   /** Everything that the servers write is in here, and goes with the process. */
   readonly folder: string;
   readonly pin: Pin;
@@ -134,7 +137,7 @@ async function prepare(contestant: Contestant, work: string, sizes: Sizes): Prom
   await contestant.run(work, sizes).catch((error: Error) => say(`  ${contestant.name}: could not ${work}: ${error.message}`));
 }
 
-/** Runs every scenario on every server, alternating. `forgetful` names the servers whose accounts end with
+/** Runs every scenario on every server, in turn or together. `forgetful` names the servers whose accounts end with
  *  their process. */
 async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], forgetful: readonly string[]): Promise<Result[]> {
   const { chosen, sizes, accounts, runs, folder, pin, terms } = bench;
@@ -148,14 +151,17 @@ async function compare(bench: Bench, recipes: readonly (Recipe | Ensemble)[], fo
   for (let run = 1; run <= runs; run++) {
     for (const scenario of chosen) {
       say(`run ${run}: ${scenario.name} (${scenario.about})`);
-      for (const contestant of contestants.filter((each) => each.knows(scenario.name))) {
+      const play = async (contestant: Contestant): Promise<void> => {
         if (run === 1 && scenario.before !== undefined) await prepare(contestant, scenario.before, sizes);
         if (scenario.fresh === true) await contestant.stop();
         if (scenario.fresh === true && forgetful.includes(contestant.name)) await contestant.register(accounts, sizes);
         results.push(...await measure(contestant, scenario, run, sizes));
         // Its sessions are not closed: to end them in order would take longer than to measure them.
         if (scenario.name === 'realistic') await contestant.stop('SIGKILL');
-      }
+      };
+      const players = contestants.filter((each) => each.knows(scenario.name));
+      if (bench.isTogether) await Promise.all(players.map(play));
+      else for (const contestant of players) await play(contestant);
     }
   }
   for (const contestant of contestants) await contestant.stop();
@@ -223,7 +229,8 @@ async function main(): Promise<void> {
     }),
     ...(delayMs !== undefined && { env: slowDisk(folder, delayMs) }),
   };
-  const bench: Bench = { chosen, sizes, accounts: accountsFor(chosen, sizes), runs, folder, pin, terms };
+  const accounts = accountsFor(chosen, sizes);
+  const bench: Bench = { chosen, sizes, accounts, runs, isTogether: options.together, folder, pin, terms };
   if (options.profile) return profile(bench);
   if (options.perf) return divide(bench, options.workers ?? 1);
   const results = await compare(bench, recipes, options.memory ? ['Waystate', 'Before', `${options.workers} workers`] : [])
