@@ -158,3 +158,16 @@ test('a client that has a later message is offered no earlier one', async () => 
   );
   expect(fault).toBeUndefined();
 });
+
+test('a client that raises its priority gets what a frozen one has not acknowledged', async () => {
+  const fault = await faultOf(
+    { seed: 1721374787 },
+    { [JULIET]: { presence: 0 }, [JULIET_DESK]: { management: 'resumption', presence: 1 } },
+    [
+      { do: 'doze', by: JULIET_DESK, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'correction', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 127, content: 'away', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -9,7 +9,7 @@ import { storedRecord, subscribersOf, subscriptionsOf } from '../accounts/contac
 import { parseJid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { put, releasePresence } from '../messages/held.ts';
-import { takeOver } from '../messages/offer.ts';
+import { offerUnreceived, takeOver } from '../messages/offer.ts';
 import { write } from '../kernel/write.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import type { Resource } from '../state/resources.ts';
@@ -26,7 +26,7 @@ import { forgetNeighbours, probeHomes, shareWithHomes } from './neighbours.ts';
 export function advancePresence(kernel: Kernel, resource: Resource, event: PresenceEvent, stanza?: Element): void {
   const wasShown = resource.isShown;
   const { state, effects } = kernel.transit('presence', resource.jid, stepPresence, resource.presence, event);
-  const hadHeard = resource.hearsPresence;
+  const { hearsPresence: hadHeard, isAvailable: wasAvailable, priority } = resource;
   resource.presence = state;
   if (hadHeard && !resource.hearsPresence) forgetNeighbours(resource);
   const said = stanza ?? unavailableFrom(resource);
@@ -61,6 +61,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
         break;
     }
   }
+  if (wasAvailable && resource.isAvailable && resource.priority > priority) offerUnreceived(kernel, resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from !== undefined) kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });
