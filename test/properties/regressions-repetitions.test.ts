@@ -133,3 +133,14 @@ test('a message is stored while the socket of a closed session is full, and the 
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a crash repeats nothing that has left one socket, though another was asked about its carbon first', async () => {
+  const fault = await faultOf({ seed: 785998729 }, { [ROMEO]: { carbons: true }, [ROMEO_DESK]: { presence: 0 } }, [
+    { do: 'clientState', by: ROMEO_DESK, isActive: true, then: 'rest' },
+    { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'message', by: JULIET_DESK, to: ROMEO, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+    { do: 'invisible', by: ROMEO_DESK, is: true, probe: false, then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -48,7 +48,7 @@ export function noteSent(kernel: Kernel, route: Resource, numbers: readonly numb
   if (route.written?.numbers.length === 0 && route.written.copies.length === 0) watch.sockets.delete(route);
   watch.isStale = true;
   updateNote(kernel, route.account.jid);
-  if (watch.sockets.has(route)) updateLater(kernel, route.account.jid);
+  if (watch.sockets.size > 0) updateLater(kernel, route.account.jid);
 }
 
 function updateLater(kernel: Kernel, owner: BareJid): Unreceived | undefined {
