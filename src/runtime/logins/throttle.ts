@@ -11,7 +11,7 @@ export interface ThrottleOptions {
 }
 
 /** Counts a login attempt against its keys.
- *  @returns how many milliseconds the answer must wait, or `refused` if that is more than the longest delay */
+ *  @returns how many milliseconds the answer must wait, or `refused` if the queue is full */
 export type CountAttempt = (
   keys: readonly string[],
   isFailure: boolean,
@@ -41,13 +41,14 @@ export function loginThrottle({ freeFailures, maxDelayMs }: ThrottleOptions, now
       return { key, count: at - nextAt > forgetAfterMs ? 0 : count, nextAt: Math.max(nextAt, at) };
     });
     const delayMs = Math.max(at, ...current.map(({ nextAt }) => nextAt)) - at;
-    // A refused attempt learns nothing, so it isn't counted: the queue ends soon after an attack does.
-    if (delayMs > maxDelayMs) return 'refused';
+    // One device that tries again and again is up to two gaps ahead, and must not get the others refused. A refused
+    // attempt learns nothing, so it isn't counted: the queue ends soon after an attack does.
+    if (delayMs > 2 * maxDelayMs) return 'refused';
     for (const { key, count, nextAt } of isFailure ? current : []) {
       const excess = count + 1 - freeFailures;
       const gapMs = excess < 0 ? 0 : Math.min(maxDelayMs, firstDelayMs * 2 ** excess);
       failures.set(key, { count: count + 1, nextAt: nextAt + gapMs });
     }
-    return delayMs;
+    return Math.min(delayMs, maxDelayMs);
   };
 }

@@ -84,8 +84,8 @@ describe('delays', () => {
   test('parallel guesses gain nothing: beyond the queue, right and wrong ones get the same answer', async () => {
     const { attempt, finished } = await guarded();
     const outcomes = await finished(Promise.all(times(100, (n) => attempt(stranger, n === 50 ? 'secret' : 'guess'))));
-    expect(outcomes.slice(0, 8)).toEqual([0, 0, 0, 0, 0, 1, 3, 7].map((seconds) => `not-authorized ${seconds}`));
-    expect(new Set(outcomes.slice(8))).toEqual(new Set(['temporary-auth-failure 10']));
+    expect(outcomes.slice(0, 9)).toEqual([0, 0, 0, 0, 0, 1, 3, 7, 10].map((seconds) => `not-authorized ${seconds}`));
+    expect(new Set(outcomes.slice(9))).toEqual(new Set(['temporary-auth-failure 10']));
   });
 
   test('during an attack, a token and a known address get in at once, also after a restart', async () => {
@@ -105,6 +105,35 @@ describe('delays', () => {
     await logIn(home, 'secret');
     for (let count = 0; count < 5; count += 1) await logIn(home, 'guess');
     expect(await logIn(home, 'guess')).toBe('not-authorized 1');
+  });
+
+  test.each([
+    ['its user', 'juliet', true],
+    ['its user at a new address', 'juliet', false],
+    ['somebody else', 'romeo', false],
+  ])('of a device that tries an old password for ever never refuse %s', async (_, name, isKnown) => {
+    const { attempt, finished, logIn } = await guarded();
+    if (isKnown) await logIn(home, 'secret');
+    for (let count = 0; count < 12; count += 1) await logIn(home, 'old');
+    for (let count = 0; count < 12; count += 1) {
+      const tablet = attempt(home, 'old');
+      await vi.advanceTimersByTimeAsync(100);
+      const [, desk] = await finished(Promise.all([tablet, attempt(home, 'secret', { name })]));
+      // After its first login the desk's address is known, and has a count of its own.
+      expect(desk).toMatch(count === 0 ? 'success 10' : /^success /);
+    }
+  });
+
+  test('leave an attacker with many connections six guesses a minute', async () => {
+    const { attempt } = await guarded();
+    const outcomes: Promise<string>[] = [];
+    for (let second = 0; second < 620; second += 1) {
+      outcomes.push(attempt(stranger, 'guess'));
+      await vi.advanceTimersByTimeAsync(1_000);
+    }
+    await vi.advanceTimersByTimeAsync(10_000);
+    const answered = (await Promise.all(outcomes.slice(20))).filter((each) => each.startsWith('not-authorized'));
+    expect(answered).toHaveLength(60);
   });
 
   test('end after an hour without a failure', async () => {
