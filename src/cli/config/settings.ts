@@ -411,7 +411,8 @@ export interface ServerSettings {
          *  (RFC 6121 §4.6). Default: `1000`. */
         readonly directedLimit?: number | undefined;
         /** Maximum number of requests from the server, such as roster pushes, that a client may leave
-         *  unanswered. Above this limit, its stream ends. Default: `1000`. */
+         *  unanswered, plus three for each contact beyond the first. Above this limit, its stream ends. Default:
+         *  `1000`. */
         readonly requestLimit?: number | undefined;
         /** Maximum number of stanzas from one stream that wait for the store. At this limit, the server stops
          *  reading from the stream for a while. Default: `64`. */

@@ -148,6 +148,7 @@ function changeRecord(kernel: Kernel, account: Account, jid: BareJid, change: ()
  *  @param isComplete with this push a client knows the whole roster; otherwise it has no version that it could ask for later (§2.6.2) */
 export function pushContact(kernel: Kernel, account: Account, roster: Roster, jid: BareJid, isComplete = true): void {
   const record = storedRecord(roster, jid);
+  roster.mostContacts = Math.max(roster.mostContacts ?? 0, roster.records.size);
   const item = (): Element => (record?.listed === true ? itemElement(record) : new Element('item', { jid, subscription: 'remove' }));
   for (const resource of account.resources.values()) {
     if (resource.isDraining) continue; // It is owed other answers only (DESIGN D5).
@@ -166,7 +167,7 @@ export function advanceRoster(kernel: Kernel, resource: Resource, event: RosterE
   resource.roster = state;
   for (const effect of effects) {
     if (effect.type === 'pushRoster' && push !== undefined) {
-      if (resource.requests.size >= kernel.config.requestLimit) {
+      if (resource.requests.size >= requestLimitOf(kernel, resource)) {
         // A client that takes pushes and never answers one breaks RFC 6120 §8.2.3.
         kernel.dismiss(resource, { condition: 'policy-violation', text: 'Too many requests wait for an answer' });
         return;
@@ -177,6 +178,12 @@ export function advanceRoster(kernel: Kernel, resource: Resource, event: RosterE
       write(kernel, resource, push(id));
     }
   }
+}
+
+/** A client that adds, subscribes to or removes all its contacts at once has its answers queued behind those requests.
+ *  Each contact causes up to three pushes. */
+function requestLimitOf({ config }: Kernel, { account: { roster } }: Resource): number {
+  return config.requestLimit + 3 * Math.max(0, (roster?.mostContacts ?? 0) - 1);
 }
 
 /** An answer to a request of the server, or the end of its time; false when there is no such request. */

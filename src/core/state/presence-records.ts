@@ -20,6 +20,8 @@ export interface Roster {
   groupsVersion: string;
   /** Its clients have not been told of all changes: they have to ask for it anew. */
   isBehind: boolean;
+  /** The most contacts that it has had at a push, since it was loaded. */
+  mostContacts?: number;
 }
 
 /** What one room owes to one full JID. It may outlive the route (decision 0011). */

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { register } from '../../../src/core/features/register.ts';
 import { standardFeatures } from '../../../src/core/features/all.ts';
 import type { Channel } from '../../../src/core/input.ts';
+import { all } from '../../world/all.ts';
 import { InProcess } from '../../world/in-process.ts';
 import { DOMAIN } from '../../world/world.ts';
 import type { Client } from '../../world/world.ts';
@@ -98,6 +99,18 @@ test('a client that answers no push is sent away before it costs much (RFC 6120 
   const conditions: (string | undefined)[] = [];
   for (let next = await juliet.next(); next !== 'closed'; next = await juliet.next()) conditions.push(next.name === 'stream:error' ? conditionOf(next) : undefined);
   expect(conditions.at(-1)).toBe('policy-violation');
+});
+
+test('a client whose answers wait behind its own changes of many contacts stays (RFC 6121 §2.1.6)', async () => {
+  const juliet = await world.connect('juliet', 'balcony');
+  const forAll = (attrs: string): string =>
+    Array.from({ length: 50 }, (_, n) => `<item jid="friend${n}@localhost" ${attrs}/>`)
+      .map((item) => `<iq id="s" type="set"><query xmlns="jabber:iq:roster">${item}</query></iq>`)
+      .join('');
+  juliet.send('<iq id="r" type="get"><query xmlns="jabber:iq:roster"/></iq>');
+  juliet.send(forAll('') + forAll('name="Friend"') + forAll('subscription="remove"'));
+  const answers = (await all(juliet)).filter(({ attrs }) => attrs.id === 's');
+  expect(answers.map(({ attrs }) => attrs.type)).toEqual(Array(150).fill('result'));
 });
 
 test('what a stream has sent before the server stops is done with before it ends (RFC 6120 §4.4)', async () => {
