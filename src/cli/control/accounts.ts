@@ -2,6 +2,7 @@
  *  store alone. Not here: the commands (account.ts), how they reach a server that runs (control.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isDisabledMark, readDisabled, writeDisabled } from '../../core/accounts/disabled.ts';
+import { writeLockout } from '../../core/accounts/lockout.ts';
 import { revocationOf } from '../../core/accounts/push-services.ts';
 import type { ScramFamily } from '../../core/store/keys.ts';
 import type { Credentials, Store } from '../../core/store/store.ts';
@@ -35,6 +36,11 @@ export function accountsOf(
   store: Store,
   server: Pick<RunningServer, 'removeAccount' | 'endSessions' | 'setGroups'>,
 ): Accounts {
+  // No server may be running that would forget the push services of a lost telephone, and end its session.
+  const lockOut = async (account: BareJid): Promise<void> => {
+    await store.perform(revocationOf(account));
+    await store.perform(writeLockout(account, Date.now()));
+  };
   return {
     list: (domain) => store.perform({ op: 'account.list', domain }),
     lacking: (domain, wanted) => lackingKeys(store, domain, wanted),
@@ -47,8 +53,7 @@ export function accountsOf(
     async changePassword(account, credentials, endsSessions) {
       const isKnown = await store.perform({ op: 'credentials.write', account, credentials });
       if (!isKnown || !endsSessions) return isKnown;
-      // No server may be running that would forget the push services of a lost telephone.
-      await store.perform(revocationOf(account));
+      await lockOut(account);
       server.endSessions(account);
       return isKnown;
     },
@@ -56,7 +61,7 @@ export function accountsOf(
       if (!(await store.perform({ op: 'account.read', account })).exists) return false;
       await store.perform(writeDisabled(account, isDisabled));
       if (!isDisabled) return true;
-      await store.perform(revocationOf(account));
+      await lockOut(account);
       server.endSessions(account, 'disabled');
       return true;
     },

@@ -5,6 +5,8 @@
  *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
+import { lockoutSince } from '../accounts/lockout.ts';
+import type { Lockout } from '../accounts/lockout.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNotes } from '../kernel/notes.ts';
@@ -46,6 +48,8 @@ interface OwnedState extends HandoffState {
   readonly owner: BareJid;
 }
 
+type Lockouts = ReadonlyMap<BareJid, Lockout>;
+
 /** Writes the handoff state. This is the last thing that a home does. */
 export function writeHandoffState(kernel: Kernel, notes: Notes): void {
   const { shard, shards } = notes.config;
@@ -69,14 +73,18 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
 }
 
 /** Restores the handoff state. The notes are removed first: the home after this one must not go back to counts that are
- *  out of date. */
-export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: readonly Note[]): Task {
+ *  out of date.
+ *  @returns the accounts that have been locked out since, whose sessions are still to be ended */
+export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: readonly Note[]): Task<Lockouts> {
   const states = notes.flatMap((note) => attempt(kernel, note.owner, () => read(config, note)) ?? []);
   const accounts: Account[] = [];
-  function* load({ owner, account: moved }: OwnedState): Task {
+  const lockouts = new Map<BareJid, Lockout>();
+  function* load({ owner, account: moved, at }: OwnedState): Task {
     const account = yield* acquire(kernel, owner);
     accounts.push(account);
     if (moved?.roster !== undefined) yield* rosterOf(account);
+    const lockout = yield* lockoutSince(owner, at);
+    if (lockout !== undefined) lockouts.set(owner, lockout);
   }
   try {
     yield* kernel.all(states.filter(({ account }) => account !== undefined).map(load));
@@ -85,6 +93,7 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
     yield* kernel.all(notes.map(({ owner, key }) => askNotes({ op: 'note.remove', shard: config.shard, owner, key })));
     restore(kernel, states);
+    return lockouts;
   } finally {
     for (const account of accounts) release(kernel, account);
   }

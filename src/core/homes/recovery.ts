@@ -18,6 +18,7 @@ import { hearsBroadcast } from '../presence/broadcast.ts';
 import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
+import { endSaved } from '../sessions/expel.ts';
 import { HANDOFF_KEY } from '../shards.ts';
 import type { Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -38,7 +39,7 @@ export interface Progress {
 export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}): Task {
   const left = (progress.left = new Set(yield* listNotes(notes)));
   const handedOver = [...left].filter(isHandoff);
-  yield* restoreHandoffState(kernel, notes, handedOver);
+  const lockouts = yield* restoreHandoffState(kernel, notes, handedOver);
   for (const note of handedOver) left.delete(note);
   for (const note of left) {
     const [debtor, name = ''] = debtorOf(kernel, notes, note.owner, contentOf(note)) ?? [];
@@ -46,7 +47,11 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
     notes.inherit(debtor, name, note);
     left.delete(note);
   }
-  yield* settleAll(kernel, notes, left);
+  try {
+    yield* settleAll(kernel, notes, left);
+  } finally {
+    for (const [account, lockout] of lockouts) endSaved(kernel, account, lockout);
+  }
   // The other server may dial back at once, so this comes last.
   sendOutbound(kernel, notes, left);
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.

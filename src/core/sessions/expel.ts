@@ -1,6 +1,7 @@
 /** Ends the sessions of an account that was removed or whose password was changed. Spec: XEP-0077 §3.2, RFC
  *  6120 §4.9.3.12, §4.9.3.16. Not here: the removal (removal.ts), the end of one session (end.ts). @module */
 import type { BareJid, StreamErrorContent } from '../../../machines/vocabulary.ts';
+import type { Lockout } from '../accounts/lockout.ts';
 import { revokeStored } from '../accounts/push-services.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { loseSocket } from '../messages/congested.ts';
@@ -44,6 +45,11 @@ export function lockOut(kernel: Kernel, account: BareJid, spared?: Resource, isD
     else kernel.push.revoke(account, spared);
   }
   endSessions(kernel, account, isDisabled ? disabled : outdated, spared?.stream);
+}
+
+/** Ends the restored sessions of an account that was locked out while no core had them. */
+export function endSaved(kernel: Kernel, account: BareJid, lockout: Lockout): void {
+  endDetached(kernel, account, { disabled, outdated }[lockout]);
 }
 
 /** Ends the detached sessions of an account, so that they can't be resumed. */

@@ -1,5 +1,8 @@
 /** A recovery in which the store fails is tried again while the core serves. Spec: THEOREMS T11, T15. @module */
 import { beforeEach, describe, expect, test } from 'vitest';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { writeDisabled } from '../../../src/core/accounts/disabled.ts';
+import { writeLockout } from '../../../src/core/accounts/lockout.ts';
 import type { Observer, Transition } from '../../../src/core/kernel/observer.ts';
 import { HANDOFF_KEY } from '../../../src/core/shards.ts';
 import type { Note } from '../../../src/core/shards.ts';
@@ -8,6 +11,8 @@ import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { heard } from '../../world/heard.ts';
 import { InProcess } from '../../world/in-process.ts';
 import type { Client } from '../../world/world.ts';
+
+const account = 'juliet@localhost' as BareJid;
 
 let store: Store;
 /** The operations that fail. */
@@ -80,6 +85,19 @@ describe('messages of a detached session', () => {
       expect(world.timers.has('recovery')).toBe(false);
     },
   );
+
+  test.each([
+    { change: 'disabled', request: () => writeDisabled(account, true), isKept: false },
+    { change: 'given another password', request: () => writeLockout(account, world.now + 1), isKept: false },
+    { change: 'left alone', request: () => writeLockout(account, world.now - 1), isKept: true },
+  ])('outlast a stop in which the account is $change; session kept: $isKept', async ({ request, isKept }) => {
+    await order('server.stopping');
+    await order('server.stopped');
+    await store.perform(request());
+    await start(2);
+    expect(world.core.census().resources).toBe(isKept ? 1 : 0);
+    expect(await heard(await logIn('juliet'))).toEqual(['archived', 'hinted']);
+  });
 
   test('are stored once each if the session was saved and could not be restored', async () => {
     await order('server.stopping');
