@@ -53,7 +53,7 @@ function* block(host: Host, { payload, from, resource }: CoreRequest): Task<IqAn
   if (blockListOf(privacy).length + jids.length > limits.blocked) return beyond(limits.blocked, 'blocked addresses');
   if (!privacy.lists.has(name) && privacy.lists.size >= limits.lists) return beyond(limits.lists, 'lists');
   yield* keepPrivacy(host, resource.account, { ...withList(privacy, name, next), default: name }, { by: 'blocking', list: name });
-  forwardReports(host, from, payload);
+  yield* forwardReports(host, from, payload);
   return null;
 }
 

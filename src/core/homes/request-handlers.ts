@@ -124,7 +124,8 @@ export const handlers: {
   'admin.dismiss': (kernel, { address }) => dismiss(kernel, jidOf(address)),
   'admin.announce': (kernel, { text }) => tellAll(kernel, text),
   'admin.audit': (kernel, { by, action, targets }) => audit(kernel, jidOf(by), action, targets),
-  'stranger.admit': (kernel, { account, sender }) => admitMessage(kernel, account, jidOf(sender)),
+  'stranger.admit': (kernel, { account, sender, inviter }) =>
+    admitMessage(kernel, account, jidOf(sender), inviter === undefined ? undefined : jidOf(inviter)),
   'motd.keep': (kernel, { message }) => motdOf(kernel).adopt(kernel, message),
   'motd.tell': (kernel) => motdOf(kernel).sendToAll(kernel),
   'home.open': (kernel, _, notes) => recover(kernel, notes),

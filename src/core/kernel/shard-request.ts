@@ -127,7 +127,10 @@ interface FeatureRequests {
     reply: null;
   };
   /** Whether an account takes a message from a sender who may be a stranger to it. */
-  'stranger.admit': { request: { readonly account: BareJid; readonly sender: string }; reply: boolean };
+  'stranger.admit': {
+    request: { readonly account: BareJid; readonly sender: string; readonly inviter?: string };
+    reply: boolean;
+  };
   'motd.keep': { request: { readonly message: Motd }; reply: null };
   /** Tells the message of the day to all who are there and have not had it. */
   'motd.tell': { request: object; reply: null };

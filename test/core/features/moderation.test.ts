@@ -102,6 +102,21 @@ describe.each(['one core', 'a cluster'])('%s', (kind) => {
     expect(audits).toEqual(['juliet@localhost/balcony report-spam romeo@localhost']);
   });
 
+  test('a report quotes the messages that it names, if the reported address has written them (§4)', async () => {
+    const { juliet, romeo, nurse } = await meet({ archive: {} });
+    await say(romeo, chat('juliet@localhost', 'Cheap\nswords'));
+    await say(nurse, chat('juliet@localhost', 'Your mother calls'));
+    const ids = [...(await all(juliet)).map((message) => message.getChild('stanza-id')?.attrs.id), 'unknown'];
+    const named = ids.map((id) => `<stanza-id xmlns="${NS.stanzaIds}" by="juliet@localhost" id="${id}"/>`);
+    await say(juliet, reporting('romeo@localhost', '').replace('<text>', `${named.join('')}<text>`));
+    expect(bodiesIn(await all(nurse))[0]?.split('\n')).toEqual([
+      'juliet@localhost has reported romeo@localhost for spam.',
+      `Message "${ids[0]}": "Cheap swords"`,
+      `Message "${ids[1]}" in the archive of "juliet@localhost"`,
+      'Message "unknown" in the archive of "juliet@localhost"',
+    ]);
+  });
+
   test("reports can't flood the administrators", async () => {
     const { juliet, nurse } = await meet();
     const answers = await say(juliet, reporting('romeo@localhost', 'x'.repeat(5_000)).repeat(30));
@@ -127,6 +142,37 @@ describe.each(['one core', 'a cluster'])('%s', (kind) => {
     expect(bodiesIn(await all(juliet))).toEqual([romeo.jid, nurse.jid, tybalt.jid]);
     await say(juliet, chat('romeo@localhost', 'Romeo'));
     expect(bodiesIn(await all(romeo))).toEqual(['Romeo']);
+  });
+
+  const bodiless = (payload: string) => `<message to="juliet@localhost" type="chat" id="1">${payload}</message>`;
+  test.each([
+    ['a direct invitation', bodiless(`<x xmlns="jabber:x:conference" jid="${hall}"/>`)],
+    ['a call', bodiless('<propose xmlns="urn:xmpp:jingle-message:0" id="c"/>')],
+    ['an encrypted message', bodiless('<encrypted xmlns="urn:xmpp:omemo:2"/>')],
+    [
+      'an invitation through a room',
+      `<message to="${hall}" id="1"><x xmlns="${NS.mucUser}"><invite to="juliet@localhost"/></x></message>`,
+    ],
+  ])('%s is refused from a stranger, and taken from a contact', async (_, xml) => {
+    const { juliet, romeo } = await meet({ strangerMessagesPerHour: 0 });
+    await say(romeo, founding());
+    expect(conditionsIn(await say(romeo, xml))).toHaveLength(1);
+    expect(await all(juliet)).toEqual([]);
+    await say(juliet, `<iq type="set" id="r"><query xmlns="${NS.roster}"><item jid="romeo@localhost"/></query></iq>`);
+    expect(conditionsIn(await say(romeo, xml))).toEqual([]);
+    expect((await all(juliet)).map(({ name }) => name)).toEqual(['message']);
+  });
+
+  test.each([
+    ['<body>Romeo</body>', ['Juliet']],
+    ['<received xmlns="urn:xmpp:receipts" id="1"/>', []],
+  ])('the archive tells whether an answer is expected, after %s', async (payload, heard) => {
+    const { world, juliet, romeo } = await meet({ strangerMessagesPerHour: 0, archive: {} });
+    const xml = `<message from="${juliet.jid}" to="romeo@localhost" type="chat">${payload}</message>`;
+    const entries = [{ owner: 'juliet@localhost', peer: 'romeo@localhost', at: world.now, xml }];
+    await world.store.perform({ op: 'archive.append', entries } as never);
+    await say(romeo, chat('juliet@localhost', 'Juliet'));
+    expect(bodiesIn(await all(juliet))).toEqual(heard);
   });
 
   test("a blocked sender doesn't use up what other strangers may send", async () => {
