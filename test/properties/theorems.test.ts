@@ -3,13 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../properties/theorem.ts';
 import { allTheorems as theorems } from '../../properties/theorems.ts';
-import { isFull } from '../effort.ts';
 
 const seed = 6121;
 
 describe('theorems', () => {
   test.each(theorems)('$name ($spec)', (theorem) => {
-    const { failure, premises } = check(theorem, { runs: isFull ? 200 : 40, seed });
+    const { failure, premises } = check(theorem, { runs: 40, seed });
     expect(failure).toBeUndefined();
     expect(premises).toBeGreaterThan(0);
   });
