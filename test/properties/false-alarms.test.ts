@@ -351,3 +351,24 @@ test('a client withdraws its presence before it has taken over what was set asid
   );
   expect(fault).toBeUndefined();
 });
+
+test('a client that has stopped reading has confirmed nothing, though it reads again later', async () => {
+  const fault = await faultOf(
+    { seed: 143041360, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption', presence: 0 } },
+    [
+      { do: 'doze', by: JULIET, room: 0, how: 'reset', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 8, then: 'rest' },
+      {
+        do: 'peer',
+        to: ROMEO,
+        stage: 'a server that claims a domain by certificate',
+        ending: 'sends bad XML',
+        then: 'moment',
+      },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'normal', content: 'no-store', then: 130 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

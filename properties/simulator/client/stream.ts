@@ -31,6 +31,8 @@ export class ClientStream {
   /** Since when the client has read nothing, because it has stopped or its line has died. */
   deafSince: number | undefined;
   wasDeaf = false;
+  /** The times for which it has stopped reading, and has read again afterwards. */
+  readonly #pauses: { readonly from: number; readonly until: number }[] = [];
   wasSlow = false;
   readonly #end: End;
   readonly #framing: Framing;
@@ -109,10 +111,16 @@ export class ClientStream {
       this.#becomeDeaf();
       return input.pause();
     }
+    if (this.deafSince !== undefined) this.#pauses.push({ from: this.deafSince, until: this.line.loop.now });
     this.deafSince = undefined;
     this.wasSlow ||= bytesPerSecond < Infinity;
     input.bytesPerSecond = bytesPerSecond;
     input.resume();
+  }
+
+  /** Whether the client was reading nothing at a time. */
+  wasDeafAt(at: number): boolean {
+    return (this.deafSince ?? Infinity) <= at || this.#pauses.some(({ from, until }) => from <= at && at < until);
   }
 
   /** The elements that the server's kernel has accepted in full, and that the client will never read. */

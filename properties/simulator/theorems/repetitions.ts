@@ -36,8 +36,8 @@ export function brokenWriteOf({ session, at, offset }: Reading): Failure | undef
 /** The rest by which a client that reads has told its server that it has a message. */
 function confirmedAt({ failures }: World, { session, at }: Reading): number {
   const isConnectedAt = (rest: number): boolean =>
-    session.streams.some(({ openedAt, releasedAt = Infinity, deafSince = Infinity }) => {
-      return openedAt < rest && Math.min(releasedAt, deafSince) > rest;
+    session.streams.some((stream) => {
+      return stream.openedAt < rest && (stream.releasedAt ?? Infinity) > rest && !stream.wasDeafAt(rest);
     });
   return failures.rests.find((rest) => rest > at && isConnectedAt(rest)) ?? Infinity;
 }
