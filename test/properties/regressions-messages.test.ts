@@ -171,3 +171,28 @@ test('a client that raises its priority gets what a frozen one has not acknowled
   );
   expect(fault).toBeUndefined();
 });
+
+test('a message that was blocked when it came does not arrive behind later ones', async () => {
+  const fault = await faultOf({ seed: 120790326, storeLatencyMs: 40 }, {}, [
+    { do: 'block', by: JULIET_DESK, to: NURSE, is: true, how: 'list', then: 'rest' },
+    { do: 'block', by: JULIET, to: ROMEO, is: true, how: 'command', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 48, then: 'none' },
+    { do: 'close', by: JULIET, how: 'stream error', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test("an error does not wait for a detached session behind its author's message", async () => {
+  const fault = await faultOf(
+    { seed: 581097925, config: { 'resumption.acrossRestarts': true }, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', then: 'rest' },
+      { do: 'message', by: JULIET_DESK, to: ROMEO, isFull: true, type: 'normal', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -23,6 +23,7 @@ import { deliverMessage, forwardMessage, hasBeenStored, noteRefused } from './de
 import { admit, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
+import type { Verdict } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive } from './returned.ts';
 import { resume, sendersOf } from './held.ts';
 import { noteKept } from './offline.ts';
@@ -50,17 +51,16 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
       ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
       : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
-  if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml });
+  const reach = isHere && theirs === undefined ? reachOf(kernel, message, to) : undefined;
+  if (own ?? theirs) return archive(kernel, message, to, { author, own, theirs, xml, reach });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
-  return passOn(kernel, message, to);
+  return passOn(kernel, message, to, reach);
 }
 
-/** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
- *  so now that the sender's archive has it, and is then accepted anew. */
-function passOn(kernel: Kernel, message: Element, to: Jid): Task | undefined {
-  if (!isLocal(kernel, to)) return forwardMessage(kernel, message, to);
-  const reach = reachOf(kernel, message, to);
-  return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
+/** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came is
+ *  refused, whoever could get it by now: it has no place among the later ones (RFC 6120 §10.1). */
+function passOn(kernel: Kernel, message: Element, to: Jid, reach: Verdict | undefined): Task | undefined {
+  return reach && isRefusal(reach) ? refuse(kernel, message, to, reach) : forwardMessage(kernel, message, to);
 }
 
 /** Archives an error that returns a message to its sender (returned.ts). */
@@ -125,9 +125,12 @@ interface Sides {
   /** For that of the recipient. */
   readonly theirs: ArchiveEntry | undefined;
   readonly shared?: SharedMessage;
+  /** Why the recipient's archive takes nothing, where it is of this home. */
+  readonly reach?: Verdict | undefined;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, shared }: Sides): Task {
+function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task {
+  const { author, own, theirs, xml, shared, reach } = sides;
   const isStoring = theirs?.offline !== undefined;
   const entry = theirs && admit(kernel, message, to, { shared });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
@@ -154,7 +157,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
   const result = outcome ?? (isStoring && kept !== kernel.kept ? 'overtaken' : undefined);
   try {
-    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to);
+    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, reach);
     if (rest !== undefined) yield* rest;
   } finally {
     if (entry !== undefined) releaseNext(kernel, entry);

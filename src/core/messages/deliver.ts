@@ -22,7 +22,7 @@ import { isForTheMoment, isStorable, passesBy, unstorableKindOf } from './conten
 import { decisionOf } from './decision.ts';
 import { admit, sharedOf } from './entries.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
-import { hold, isAwaited, put, sendersOf, withoutReleasing } from './held.ts';
+import { hold, isAwaited, put, resume, sendersOf, withoutReleasing } from './held.ts';
 import { catchUp, noteTakers } from './offer.ts';
 import { isForAside, keep, noteCopied, stamp } from './offline.ts';
 import { isKeptError, isRefusal, reachOf } from './reach.ts';
@@ -45,7 +45,7 @@ export function deliverMessage(
   xml?: string,
 ): Task | undefined {
   if (entry !== undefined && isAwaited(entry.account, entry.senders, entry.position))
-    return wait(kernel, entry, message);
+    return waitBehind(kernel, entry, message);
   const reach = reachOf(kernel, identified(kernel, entry, message), to);
   if (entry !== undefined && isSuperfluous(entry, reach)) {
     settle(kernel, message, to, superfluous);
@@ -220,6 +220,15 @@ export function wait(kernel: Kernel, entry: Entry, message: Element): undefined 
   const written = (): string => serialize(identified(kernel, entry, held));
   if (entry.state.value === 'accepted') kernel.wiring.inbox(entry, { type: 'message.held' });
   hold(kernel, account, { position, length: xml.length, senders, to, entry, written, decide });
+}
+
+/** The earlier message may wait for a detached session, though a client has connected since. */
+function waitBehind(kernel: Kernel, entry: Entry, message: Element): undefined {
+  const { account, senders } = entry;
+  wait(kernel, entry, message);
+  const isQueued = senders.some((sender) => account.backlog.messagesFrom(sender)[0]?.entry?.state.value === 'queued');
+  if (isQueued && [...account.resources.values()].some((each) => each.isHeldBack && !isWaitedFor(each)))
+    resume(kernel, account);
 }
 
 /** Carries out a delivery for which no stream waits. */

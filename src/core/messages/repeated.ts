@@ -91,8 +91,7 @@ export function* routeAgain(kernel: Kernel, stanza: Element, to: Jid, since: num
   const { home } = kernel;
   if (home?.has(to) === false) return yield* handOver(home, stanza, to, since);
   if (yield* hasAlready(kernel, stanza, to, since)) return;
-  const task = route(kernel, stanza, to);
-  if (task !== undefined) yield* task;
+  yield* route(kernel, stanza, to) ?? [];
 }
 
 /** Whether a client may be sending again what it has sent in a session that it could not resume. */
@@ -113,6 +112,5 @@ export function* acceptAgain(kernel: Kernel, message: Element, to: Jid, resource
     }
     resource.stream.repeatsUntil = 0;
   }
-  const task = accept(kernel, message, to, { account, resource });
-  if (task !== undefined) yield* task;
+  yield* accept(kernel, message, to, { account, resource }) ?? [];
 }
