@@ -372,3 +372,44 @@ test('a client that has stopped reading has confirmed nothing, though it reads a
   );
   expect(fault).toBeUndefined();
 });
+
+test('a message that is written just before <enable/> may stay in the socket of a client that does not read', async () => {
+  const fault = await faultOf(
+    { seed: 1856611916, storeLatencyMs: 2 },
+    { [JULIET_DESK]: { management: 'acks', roster: true }, [NURSE]: { login: 'sasl2', presence: 0 } },
+    [
+      { do: 'say', by: NURSE, room: 1, then: 'rest' },
+      { do: 'close', by: JULIET_DESK, how: 'unavailable first', then: 'moment' },
+      { do: 'message', by: ROMEO_DESK, to: JULIET_DESK, isFull: true, type: 'chat', content: 'private', then: 'none' },
+      {
+        do: 'message',
+        by: ROMEO,
+        to: JULIET_DESK,
+        isFull: true,
+        type: 'chat',
+        content: 'no-permanent-store',
+        then: 'none',
+      },
+      { do: 'cut', by: NURSE, how: 'reset', step: 0, isAtStore: false, then: 'moment' },
+      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+      { do: 'presence', by: JULIET, priority: 1, content: 'away', then: 'rest' },
+      { do: 'close', by: JULIET_DESK, how: 'bad XML', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('an inactive client reads long afterwards what a failed link has repeated', async () => {
+  const fault = await faultOf(
+    { seed: 585984309, servers: 2, contacts: 'both', timerLatenessMs: 50 },
+    { [JULIET]: { presence: 5 }, [NURSE]: { inactive: true } },
+    [
+      { do: 'join', by: NURSE, room: 0, nick: 'shared', then: 'rest' },
+      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+      { do: 'link', how: 'reset', forMs: 120000, step: 9, isAtStore: false, server: 1, then: 'none' },
+      { do: 'link', how: 'reset', forMs: 120000, step: 3, isAtStore: false, server: 0, then: 'none' },
+      { do: 'close', by: JULIET, how: 'tag', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -48,12 +48,13 @@ function awaiterOf(world: World, { id, from, to, sentAt, acceptedAt }: Message):
   });
 }
 
-/** Whether a message was written to a client without stream management that doesn't read, and whose socket is open. */
+/** Whether a message was written, without stream management, to a client that doesn't read and whose socket is open. */
 function isInSocket({ sessions, reports }: World, { id }: Message): boolean {
   const written = (reports.byId.get(id) ?? []).flatMap((report) => ('fate' in report && report.routes) || []);
   return sessions.some(({ jid, counts, stream }) => {
     const isOpen = stream.state !== 'over' || stream.releasedAt === undefined;
-    const isPaused = counts === undefined && stream.deafSince !== undefined && isOpen;
+    const isUncounted = counts === undefined || (!counts.isEnabled && written.includes(jid));
+    const isPaused = isUncounted && stream.deafSince !== undefined && isOpen;
     return isPaused && (stream.isPending(`id="${id}"`) || (written.includes(jid) && !stream.releasedAt));
   });
 }

@@ -190,14 +190,19 @@ export const toldOnce: Theorem = {
     const judgeOf = judgesOf();
     /** By reader and resource: the rest before its last unavailable presence. */
     const toldAfter = new Map<string, number>();
+    /** The last rest at which a reader was active. What it reads was sent after that (XEP-0352). */
+    const activeAt = new Map<Session, number>();
     return {
+      rested() {
+        for (const session of world.connected) if (session.isActive) activeAt.set(session, world.loop.now);
+      },
       heard(session, heard) {
         if (typeof heard === 'string' || heard.name !== 'presence') return;
         const { from = '', type, id } = heard.attrs;
         const fault = judgeOf(session).read(heard);
         if (type !== 'unavailable') return;
         const since = toldAfter.get(`${session.name} ${from}`) ?? session.begunAt;
-        toldAfter.set(`${session.name} ${from}`, world.readUntil.get(session) ?? session.begunAt);
+        toldAfter.set(`${session.name} ${from}`, activeAt.get(session) ?? session.begunAt);
         if (id === 'directed' || session.wasInvisible || world.blocks.mayPart(session.account, bareOf(from), since))
           return;
         if (isOfRoom(from) && session.enteredAt.size > world.config.accounts.directedLimit) return;
