@@ -413,3 +413,14 @@ test('an inactive client reads long afterwards what a failed link has repeated',
   );
   expect(fault).toBeUndefined();
 });
+
+test('a crash recovers nothing from entries of the archive that have expired', async () => {
+  const fault = await faultOf({ seed: 23660993 }, { [JULIET]: { presence: 0 } }, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'clock', server: 0, aheadMs: 3456000000, then: 'rest' },
+    { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'headline', content: 'text', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 7, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -196,3 +196,21 @@ test("an error does not wait for a detached session behind its author's message"
   );
   expect(fault).toBeUndefined();
 });
+
+test("an error for one client does not wait for another's full socket", async () => {
+  const fault = await faultOf({ seed: 817739688 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: true, count: 20, then: 'rest' },
+    {
+      do: 'announce',
+      to: JULIET,
+      isFull: true,
+      type: 'normal',
+      content: 'no-permanent-store',
+      sender: 'the domain',
+      then: 'rest',
+    },
+    { do: 'misaddress', by: JULIET_DESK, to: 'the domain', type: 'chat', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

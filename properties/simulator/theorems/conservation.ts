@@ -68,13 +68,11 @@ function isKeptByConnection(world: World, message: Message, other: Session): boo
   const unread = all.slice(0, all.indexOf(message) + 1).filter((each) => {
     return each.from.jid === message.from.jid && !isSettled(world, each);
   });
-  // Its error waits for earlier messages of whoever has made it, such as the server's own.
-  const isBounced = world.reportedBounces.has(message.id);
   const hasLater = all.slice(all.indexOf(message)).some((each) => readingsOf(world, each).some(isOfOther));
   return world.sessions.some(({ account, jid, streams, priority = -1, echoedPriority = -1 }) => {
     const isStuck = streams.some(({ wasDeaf, wasSlow, releasedAt }) => (wasDeaf || wasSlow) && !releasedAt);
     const isChosen = Math.max(priority, echoedPriority) > (other.priority ?? -1) || unread.some(({ to }) => to === jid);
-    return account === other.account && isStuck && (isChosen || isBounced || hasLater);
+    return account === other.account && isStuck && (isChosen || hasLater);
   });
 }
 
@@ -86,8 +84,7 @@ export const promptness: Theorem = {
     + 'healed, and its recipient has a client that is available, or that was connected when it was sent and has not '
     + 'opted out. That holds for stored messages too. A client that does not read may hold it until its session ends; '
     + 'from a client that logs in later, only while the server has its connection, and then only if it would be chosen '
-    + 'for this message or an earlier one of the sender, if the message is an error, or if the later client has newer '
-    + 'messages already.',
+    + 'for this message or an earlier one of the sender, or if the later client has newer messages already.',
   unless: 'as above',
   excuses: MESSAGE_LOSSES,
   spec: ['RFC 6121 §8.5', 'XEP-0160 §2', 'DESIGN D3'],

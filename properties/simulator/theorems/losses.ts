@@ -4,7 +4,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { messageIn } from '../../world/copies.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
-import { citing, lostIn } from '../excuses.ts';
+import { LOSSES, citing, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
 import { RESTARTS, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
@@ -12,7 +12,7 @@ import type { World } from '../world.ts';
 import { isArchived, partiesOf, readingsOf } from './messages.ts';
 
 /** What {@link excuseOfLoss} can say. */
-export const MESSAGE_LOSSES = ['dead-socket', 'in-memory', 'store-refused', 'link-down', 'error-not-kept'] as const;
+export const MESSAGE_LOSSES = ['dead-socket', ...LOSSES, 'error-not-kept', 'expired'] as const;
 
 /** Whether a client of the recipient has read a message, or one of the sender its error; a carbon counts. */
 export const isSettled = (world: World, message: Message): boolean =>
@@ -80,7 +80,9 @@ function excuseOnTheWay(world: World, message: Message): Excuse | undefined {
     );
   });
   if (crash && !isArchived(world, message)) return citing('in-memory', crash);
-  return citing('store-refused', refusalBeforeRestart(world, message, until));
+  // A crash leaves only the entry of the archive.
+  const jump = crash && failures.find(['clock'], [to], sentAt, crash.until);
+  return citing('expired', jump) ?? citing('store-refused', refusalBeforeRestart(world, message, until));
 }
 
 /** Why the error that a server says it has made has not come to the sender. */

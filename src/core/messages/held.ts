@@ -32,8 +32,9 @@ export function put(kernel: Kernel, resource: Resource, xml: string, done?: Rece
 }
 
 /** Who says something: for what is said to all in a room that is the room, too, since all hear it in one order
- *  (XEP-0045 §7.4). */
+ *  (XEP-0045 §7.4). Errors have an order of their own, or an answer would wait for another client's full socket. */
 export function sendersOf({ attrs: { from = '', type } }: Pick<Element, 'attrs'>): readonly string[] {
+  if (type === 'error') return [`error ${from}`];
   return type === 'groupchat' && from.includes('/') ? [from, from.slice(0, from.indexOf('/'))] : [from];
 }
 
