@@ -308,3 +308,24 @@ test('a conflict waits for what the runtime has read of a paused stream (RFC 612
   );
   expect(fault).toBeUndefined();
 });
+
+test('a link that is closed while it asks for acknowledgements takes what is on its way', async () => {
+  const fault = await faultOf(
+    { seed: 302334011, servers: 2, contacts: 'any', latencyMs: 30 },
+    {
+      [JULIET]: { management: 'resumption' },
+      [JULIET_DESK]: { transport: 'websocket' },
+      [ROMEO]: { login: 'sasl2', roster: true },
+    },
+    [
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 700 },
+      { do: 'presence', by: JULIET, priority: 5, content: 'picture', then: 'none' },
+      { do: 'moderate', by: 0, room: 1, to: 4, what: 'mute', then: 'none' },
+      { do: 'request', by: NURSE, to: JULIET, what: 'ask a client', then: 'none' },
+      { do: 'moderate', by: 1, room: 3, to: 0, what: 'private', then: 'none' },
+      { do: 'message', by: NURSE, to: JULIET_DESK, isFull: true, type: 'normal', content: 'text', then: 'moment' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 25, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -163,7 +163,9 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#advance({ type: 'stream.ended' });
   }
 
+  /** The other server is at fault, and nothing more is taken from it. At a stop, what it has sent is still taken. */
   failed(): void {
+    if (this.#stream !== undefined) this.#stream.isHeard = false;
     this.#advance({ type: 'stream.failed' });
   }
 
@@ -184,12 +186,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   #follow(event: LinkEvent | undefined): void {
     if (event === undefined) return;
+    if (event.type === 'stream.failed') return this.failed();
     const isProof = event.type === 'key.accepted' || (event.type === 'features.received' && this.#state.matches({ opening: 'restarted' }));
     this.#advance(isProof && this.#stream?.management.isOffered === true ? { type: 'management.offered' } : event);
   }
 
   #advance(event: LinkEvent | TimerEvent): void {
-    if (event.type === 'stream.failed' && this.#stream !== undefined) this.#stream.isHeard = false;
     const cause = { before: this.#state.value, event: event.type };
     const { state, effects } = this.#kernel.transit('link', this.name, stepLink, this.#state, event);
     this.#state = state;
