@@ -205,3 +205,26 @@ test('a session that overflows as it is detached leaves no timer', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('a headline that has its fate is not listed as waiting behind a page of stored messages', async () => {
+  const fault = await faultOf(
+    { config: { 'resumption.acrossRestarts': true }, seed: 260689582 },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'burst', by: JULIET_DESK, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'message', by: JULIET, to: ROMEO_DESK, isFull: false, type: 'normal', content: 'chat state', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 12, isAtStore: false, then: 'none' },
+      {
+        do: 'message',
+        by: ROMEO,
+        to: JULIET_DESK,
+        isFull: false,
+        type: 'headline',
+        content: 'chat state',
+        then: 'rest',
+      },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

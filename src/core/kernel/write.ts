@@ -85,6 +85,7 @@ export function whenReceived(resource: Resource, receipt: Receipt): void {
     receipt(isReceived);
   };
   last.receipt.message = before?.message;
+  last.receipt.isCumulative = before === undefined || before.isCumulative === true;
 }
 
 /** Tells whether all that was written so far has left the process. The only effect that waits for a socket is a

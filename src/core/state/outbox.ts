@@ -10,6 +10,8 @@ export interface Receipt {
   (isReceived: boolean): void;
   /** What it decides about, for observers, and for a home that moves and can take only data along. */
   message?: OwedMessage | undefined;
+  /** It waits for all that was written up to its stanza, whose own fate doesn't depend on it. */
+  isCumulative?: boolean;
 }
 
 /** What observers know a message by, beside its recipient. */

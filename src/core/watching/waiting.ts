@@ -67,7 +67,7 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
 
 /** The message whose fate depends on a stanza for a session; undefined where there is none. */
 function owedIn({ xml, receipt }: Parcel, { account }: Resource): MessageName | undefined {
-  if (receipt === undefined || !xml.startsWith('<message')) return undefined;
+  if (receipt === undefined || receipt.isCumulative === true || !xml.startsWith('<message')) return undefined;
   const { message } = receipt;
   if (message?.isReceived === true) return undefined;
   if (message?.about !== undefined) {
