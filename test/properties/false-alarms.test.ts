@@ -424,3 +424,17 @@ test('a crash recovers nothing from entries of the archive that have expired', a
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a saved session expires when the clock jumps during the stop', async () => {
+  const fault = await faultOf(
+    { seed: 238095675, config: { 'resumption.acrossRestarts': true } },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'read', by: JULIET, speed: 'slow', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 0, isAtStore: false, then: 'moment' },
+      { do: 'clock', server: 0, aheadMs: 3456000000, then: 'rest' },
+      { do: 'say', by: JULIET, room: 0, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -329,3 +329,16 @@ test('a link that is closed while it asks for acknowledgements takes what is on 
   );
   expect(fault).toBeUndefined();
 });
+
+test('an error that has to wait for stored messages outlasts a crash', async () => {
+  const fault = await faultOf(
+    { seed: 979749627, config: { 'limits.maxQueuedBytes': 65536 } },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 48, then: 'rest' },
+      { do: 'message', by: JULIET, to: JULIET_DESK, isFull: true, type: 'normal', content: 'text', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 7, isAtStore: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -37,7 +37,7 @@ export function advanceDelivery(kernel: Kernel, resource: Resource, event: Deliv
 
 /** Whether the store may have messages that a resource has not had, and may be asked for them now. */
 export const isBehind = (kernel: Kernel, { account: { inbox }, cursor }: Resource): boolean =>
-  inbox.mayHaveStored && inbox.storedVersion !== cursor.upTo && !isWaiting(kernel.at, cursor.retryAt, STORE_RETRY_MS);
+  inbox.hasStoredBeyond(cursor.upTo) && !isWaiting(kernel.at, cursor.retryAt, STORE_RETRY_MS);
 
 /** Sends a resource the stored messages that it has not had, before anything newer (THEOREMS T4). Each resource reads
  *  the store by itself, so one that does not read is in nobody's way. */

@@ -115,8 +115,7 @@ export function setAside(kernel: Kernel, { account, archived, receivers, xml: se
   const aside = asideOf(kernel, [...denied.map(({ resourcepart }) => resourcepart), ...receivers]);
   const hasHad = ({ resourcepart }: Resource): boolean => aside.had.includes(resourcepart);
   // Those that have had all before it have had all with it, and need not read the store.
-  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean =>
-    !isHeldBack && (cursor.upTo === inbox.storedVersion || !inbox.mayHaveStored);
+  const isUpToDate = ({ isHeldBack, cursor }: Resource): boolean => !isHeldBack && !inbox.hasStoredBeyond(cursor.upTo);
   const upToDate = sessions.filter((session) => receivers.includes(session.resourcepart) && isUpToDate(session));
   inbox.noteStored();
   for (const { cursor } of upToDate) cursor.upTo = inbox.storedVersion;

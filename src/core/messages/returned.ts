@@ -51,7 +51,8 @@ export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean 
 export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
   const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (route === undefined || route.isDraining) return true;
-  return isSigned(kernel, error) && (route.isDetached || route.isHeldBack || isFromRemote(kernel, error));
+  const mayWait = route.isDetached || route.isHeldBack || route.account.inbox.hasStoredBeyond(route.cursor.upTo);
+  return isSigned(kernel, error) && (mayWait || isFromRemote(kernel, error));
 }
 
 /** Whether an account has lately sent the message that another server returns. Anybody can send an error. */

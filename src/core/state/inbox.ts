@@ -238,6 +238,11 @@ export class InboxOf<R extends Session> {
     return this.#version !== this.#emptyAt;
   }
 
+  /** Whether the store may have something that a session has not read, which has read a version. */
+  hasStoredBeyond(version: number): boolean {
+    return this.mayHaveStored && this.#version !== version;
+  }
+
   /** To be called in the step in which the store is asked to keep something, or turns out to have something. */
   noteStored(): void {
     this.#version += 1;
