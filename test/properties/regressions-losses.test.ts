@@ -342,3 +342,15 @@ test('an error that has to wait for stored messages outlasts a crash', async () 
   );
   expect(fault).toBeUndefined();
 });
+
+test('a result of the archive that never leaves the process is no receipt', async () => {
+  const fault = await faultOf({ seed: 22319421 }, {}, [
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 8, then: 'rest' },
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'request', by: JULIET, to: ROMEO, what: 'read the archive', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, content: 'idle', then: 'rest' },
+    { do: 'restart', server: 1, signal: 'SIGTERM', step: 12, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -12,7 +12,7 @@ import { passesBy } from './content.ts';
 import { flush } from './delivery.ts';
 import { resume, withoutReleasing } from './held.ts';
 import { isForAside, stamp } from './offline.ts';
-import { addCopy, putCopy, receiptOf } from './receipts.ts';
+import { addCopy, putCopy } from './receipts.ts';
 
 /** A resource has become available: it gets what is stored, and then what nobody has received. What it has had before
  *  is its own now (DESIGN D10). */
@@ -79,7 +79,7 @@ function takersOf(kernel: Kernel, entry: Entry): readonly Resource[] {
   return chosen.filter((route) => !route.isDetached && isInTime(route) && !entry.hasReached(route));
 }
 
-/** Gives a message to those sessions. */
+/** Gives a message to those sessions, also to one that has asked the archive for it: the result may never arrive. */
 export function offer(kernel: Kernel, entry: Entry): void {
   const routes = takersOf(kernel, entry);
   const message = routes.length > 0 ? parse(entry.xml) : undefined;
@@ -87,9 +87,5 @@ export function offer(kernel: Kernel, entry: Entry): void {
   stamp(kernel, message, entry.at);
   const [xml, mayBeAside] = [serialize(message), isForAside(kernel, entry.account, message)];
   for (const route of routes) flush(kernel, route);
-  for (const copy of routes.map((route) => addCopy(kernel, entry, route, xml, mayBeAside))) {
-    // A client that has read the message in the archive is not sent it again (XEP-0313 §6.3).
-    if (copy.route.cursor.fetched?.has(entry.archived) !== true) putCopy(kernel, copy);
-    else receiptOf(kernel, copy)(true);
-  }
+  for (const copy of routes.map((route) => addCopy(kernel, entry, route, xml, mayBeAside))) putCopy(kernel, copy);
 }
