@@ -354,3 +354,11 @@ test('a result of the archive that never leaves the process is no receipt', asyn
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a link that fails says so, and the other server sends again what was on its way', async () => {
+  const fault = await faultOf({ seed: 2831926, servers: 2, config: { 'limits.maxQueuedBytes': 65536 } }, {}, [
+    { do: 'burst', by: NURSE, to: JULIET, isFull: true, count: 48, then: 'moment' },
+    { do: 'message', by: JULIET, to: NURSE, isFull: true, type: 'normal', content: 'no-copy', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

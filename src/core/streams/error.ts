@@ -13,3 +13,6 @@ export function streamErrorXml(condition: StreamErrorCondition, text?: string, d
   if (detail !== undefined) error.cnode(parse(detail));
   return serialize(error);
 }
+
+/** Whether a first-level element is a stream error (RFC 6120 §4.9.2). */
+export const isStreamError = ({ name, attrs }: Element): boolean => name === 'error' && attrs.xmlns === NS.streams;

@@ -13,6 +13,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
 import { markLanguage } from '../../stanzas/language.ts';
 import { signOfLifeFor } from '../../stanzas/ping.ts';
+import { isStreamError } from '../../streams/error.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Place } from '../../kernel/observer.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
@@ -57,6 +58,8 @@ export class Inbound implements PeerStream, Resumable {
   #state = stepPeer.initial;
   /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
   #isParting = false;
+  /** The peer has sent a stream error, which may still wait for its turn. */
+  #hasFailed = false;
 
   constructor(kernel: Kernel, host: InboundHost, opening: Opening) {
     const { stream } = opening;
@@ -139,8 +142,7 @@ export class Inbound implements PeerStream, Resumable {
       case 'stream.element':
         return this.#receive(input.element);
       case 'stream.ended':
-        if (this.isEstablished) this.#management.counts?.settle();
-        if (this.isEstablished) this.#host.duplicates.noteClosed(this.#name);
+        if (this.isEstablished && !this.#hasFailed) this.#noteClosed();
         this.#management.retire();
         return this.#later(() => this.#advance({ type: 'stream.ended' }));
       case 'stream.broken':
@@ -153,6 +155,12 @@ export class Inbound implements PeerStream, Resumable {
       default:
         return undefined;
     }
+  }
+
+  /** The peer has closed its stream in order, and so reads all that it has been sent. */
+  #noteClosed(): void {
+    this.#management.counts?.settle();
+    this.#host.duplicates.noteClosed(this.#name);
   }
 
   /** Does something once all that has come is done with. The end of a stream waits its turn, but the peer does not wait for ever: nothing more is sent to it meanwhile. */
@@ -169,6 +177,7 @@ export class Inbound implements PeerStream, Resumable {
 
   #receive(element: Element): void {
     if (element.attrs.xmlns === NS.streamManagement) return this.#manage(element);
+    this.#hasFailed ||= isStreamError(element);
     if (element.attrs.xmlns !== undefined) return this.#later(() => this.#negotiate(element));
     const from = domainOf(element.attrs.from ?? '')?.domain ?? '';
     const to = domainOf(element.attrs.to ?? '')?.domain ?? '';
@@ -193,7 +202,7 @@ export class Inbound implements PeerStream, Resumable {
     const { name, attrs: { xmlns } } = element;
     if (isVerdict(element)) return this.#receiveVerdict(element);
     if (this.#isOver) return; // Nothing can be said to it after the closing tag (RFC 6120 §4.4).
-    if (xmlns === NS.streams && name === 'error') {
+    if (isStreamError(element)) {
       this.#management.retire();
       return this.#advance({ type: 'stream.ended' }); // RFC 6120 §4.9.1.1
     }

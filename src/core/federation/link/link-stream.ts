@@ -8,7 +8,7 @@ import type { Channel, Input, StreamHeader, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import { languageOf } from '../../stanzas/language.ts';
-import { streamErrorXml } from '../../streams/error.ts';
+import { isStreamError, streamErrorXml } from '../../streams/error.ts';
 import { pingXml, signOfLifeFor } from '../../stanzas/ping.ts';
 import { NS } from '../../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from '../acknowledgements.ts';
@@ -165,20 +165,28 @@ export class LinkStream implements CountedStream {
         return { type: 'connection.refused', condition: input.condition };
       case 'stream.header':
         return this.#readHeader(input.header);
-      case 'stream.element':
-        return this.#read(input.element);
+      case 'stream.element': {
+        const event = this.#read(input.element);
+        const isFault = event?.type === 'stream.failed' && !isStreamError(input.element);
+        return isFault ? this.#failure(streamErrorXml('unsupported-stanza-type')) : event;
+      }
       case 'stream.ended':
         if (this.isHeard) this.management.counts?.settle();
         if (this.isHeard) this.#host.duplicates.noteClosed(this.management.counts?.name ?? this.id);
         return { type: 'stream.ended' };
       case 'stream.broken':
-        return { type: 'stream.failed' };
+        return this.#failure(streamErrorXml(input.condition, input.text));
       case 'stream.lost':
         if (!this.isEnded) this.management.counts?.suspend();
         return { type: 'stream.lost' };
       default:
         return undefined;
     }
+  }
+
+  /** A peer that has sent stanzas takes a closing tag without an error for their receipt (RFC 6120 §4.4). */
+  #failure(error: string): LinkEvent | undefined {
+    return this.isHeard ? void this.fail(error) : { type: 'stream.failed' };
   }
 
   /** Nothing follows from a header while features are to come. */
