@@ -18,7 +18,7 @@ import { flat } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
-import { decisionOf } from './decision.ts';
+import { decisionOf } from '../watching/decision.ts';
 import { deliverMessage, forwardMessage, hasBeenStored, noteRefused } from './deliver.ts';
 import { admit, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
@@ -51,16 +51,18 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
       ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
       : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
-  const reach = isHere && theirs === undefined ? reachOf(kernel, message, to) : undefined;
-  if (own ?? theirs) return archive(kernel, message, to, { author, own, theirs, xml, reach });
+  if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
-  return passOn(kernel, message, to, reach);
+  return passOn(kernel, message, to);
 }
 
-/** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came is
- *  refused, whoever could get it by now: it has no place among the later ones (RFC 6120 §10.1). */
-function passOn(kernel: Kernel, message: Element, to: Jid, reach: Verdict | undefined): Task | undefined {
-  return reach && isRefusal(reach) ? refuse(kernel, message, to, reach) : forwardMessage(kernel, message, to);
+/** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
+ *  so now that the sender's archive has it, and is then accepted anew.
+ *  @param first that verdict, which stands where later messages have entered the inbox since (RFC 6120 §10.1) */
+function passOn(kernel: Kernel, message: Element, to: Jid, first?: Verdict): Task | undefined {
+  if (!isLocal(kernel, to)) return forwardMessage(kernel, message, to);
+  const reach = first ?? reachOf(kernel, message, to);
+  return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
 }
 
 /** Archives an error that returns a message to its sender (returned.ts). */
@@ -125,12 +127,9 @@ interface Sides {
   /** For that of the recipient. */
   readonly theirs: ArchiveEntry | undefined;
   readonly shared?: SharedMessage;
-  /** Why the recipient's archive takes nothing, where it is of this home. */
-  readonly reach?: Verdict | undefined;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task {
-  const { author, own, theirs, xml, shared, reach } = sides;
+function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, shared }: Sides): Task {
   const isStoring = theirs?.offline !== undefined;
   const entry = theirs && admit(kernel, message, to, { shared });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
@@ -140,6 +139,8 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   else if (theirs !== undefined) watchOver(kernel, to.bare);
   if (isStoring && entry !== undefined) kernel.wiring.inbox(entry, { type: 'store.asked' });
   const { kept } = kernel;
+  const inbox = theirs === undefined ? kernel.accounts.get(to.bare)?.inbox : undefined;
+  const [refusal, position] = [inbox && reachOf(kernel, message, to), inbox?.lastPosition];
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     const entries = own && theirs ? [own, theirs] : [(own ?? theirs) as ArchiveEntry];
@@ -157,7 +158,8 @@ function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task
   // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
   const result = outcome ?? (isStoring && kept !== kernel.kept ? 'overtaken' : undefined);
   try {
-    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, reach);
+    const verdict = inbox?.lastPosition === position ? undefined : refusal;
+    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, verdict);
     if (rest !== undefined) yield* rest;
   } finally {
     if (entry !== undefined) releaseNext(kernel, entry);

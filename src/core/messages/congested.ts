@@ -93,6 +93,9 @@ function takeUnsent({ written, cursor }: Resource, stanzas: readonly string[]) {
     .toReversed()
     .map((xml) => ({ xml, copy: records.get(xml)?.pop() }))
     .toReversed();
+  // A result of the archive may have stood in for a copy (offer.ts).
+  for (const copy of stanzas.some((xml) => xml.includes(NS.archive)) ? [...records.values()].flat() : [])
+    if (cursor.fetched?.has(copy.entry.archived) === true) unsent.push({ xml: copy.xml, copy });
   for (const { copy } of unsent) if (copy !== undefined) copy.isWritten = false;
   if (written !== undefined) written.copies = written.copies.filter(({ isWritten }) => isWritten);
   return unsent;

@@ -19,7 +19,7 @@ import { serialize } from '../xml/writer.ts';
 import { copiesOf, isPrivate } from './carbons.ts';
 import { isAnyComing } from './coming.ts';
 import { isForTheMoment, isStorable, passesBy, unstorableKindOf } from './content.ts';
-import { decisionOf } from './decision.ts';
+import { decisionOf } from '../watching/decision.ts';
 import { admit, sharedOf } from './entries.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { hold, isAwaited, put, resume, sendersOf, withoutReleasing } from './held.ts';

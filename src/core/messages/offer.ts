@@ -7,12 +7,13 @@ import { which } from '../../../machines/which.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
+import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 import { passesBy } from './content.ts';
 import { flush } from './delivery.ts';
 import { resume, withoutReleasing } from './held.ts';
 import { isForAside, stamp } from './offline.ts';
-import { addCopy, putCopy } from './receipts.ts';
+import { addCopy, putCopy, receiptOf } from './receipts.ts';
 
 /** A resource has become available: it gets what is stored, and then what nobody has received. What it has had before
  *  is its own now (DESIGN D10). */
@@ -79,7 +80,7 @@ function takersOf(kernel: Kernel, entry: Entry): readonly Resource[] {
   return chosen.filter((route) => !route.isDetached && isInTime(route) && !entry.hasReached(route));
 }
 
-/** Gives a message to those sessions, also to one that has asked the archive for it: the result may never arrive. */
+/** Gives a message to those sessions. */
 export function offer(kernel: Kernel, entry: Entry): void {
   const routes = takersOf(kernel, entry);
   const message = routes.length > 0 ? parse(entry.xml) : undefined;
@@ -87,5 +88,10 @@ export function offer(kernel: Kernel, entry: Entry): void {
   stamp(kernel, message, entry.at);
   const [xml, mayBeAside] = [serialize(message), isForAside(kernel, entry.account, message)];
   for (const route of routes) flush(kernel, route);
-  for (const copy of routes.map((route) => addCopy(kernel, entry, route, xml, mayBeAside))) putCopy(kernel, copy);
+  for (const copy of routes.map((route) => addCopy(kernel, entry, route, xml, mayBeAside))) {
+    // A client that has read the message in the archive is not sent it again (XEP-0313 §6.3).
+    const { cursor, outbox } = copy.route;
+    if (cursor.fetched?.has(entry.archived) && outbox?.holds(NS.archive) !== true) receiptOf(kernel, copy)(true);
+    else putCopy(kernel, copy);
+  }
 }

@@ -96,6 +96,11 @@ export class Outbox {
     return (this.state.context.handled + this.finished) % MODULUS;
   }
 
+  /** Whether a stanza that is not acknowledged contains a text. */
+  holds(text: string): boolean {
+    return [this.written, this.waiting].some((parcels) => parcels.some(({ xml }) => xml.includes(text)));
+  }
+
   /** The stream is lost, and another one may come. */
   get isDetached(): boolean {
     return this.state.value === 'waiting';

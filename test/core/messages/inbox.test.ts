@@ -202,6 +202,15 @@ describe.each([
     });
   });
 
+  test('a result of the archive that is never acknowledged is no receipt', async () => {
+    await begin();
+    await sleepingPhone();
+    await write(bare, '1');
+    const query = '<iq type="set" id="q"><query xmlns="urn:xmpp:mam:2"/></iq>';
+    await drop(await logIn('desk', `<enable ${sm}/>`, query, available()));
+    expect(await heard(await logIn('tablet', available()))).toEqual(['1']);
+  });
+
   test('a client that has read the archive is not sent the message', async () => {
     await begin();
     await sleepingPhone();

@@ -18,7 +18,10 @@ export function decisionOf(kernel: Kernel, message: Element, to: Jid, reach: Rea
   const eligible = reach.reach === 'eligible' ? reach.routes : reach.reach === 'route' ? [reach.route] : [];
   const chosen = reach.reach === 'eligible' ? which(type, reach.routes) : eligible;
   return {
-    type, id: message.attrs.id, from: message.attrs.from, to: to.full ?? to.bare,
+    type,
+    id: message.attrs.id,
+    from: message.attrs.from,
+    to: to.full ?? to.bare,
     isToFull: to.resource !== undefined,
     routes: [...(kernel.accounts.get(to.bare)?.resources.values() ?? [])].map((each) => viewOf(kernel, each, message)),
     reach: reach.reach,
