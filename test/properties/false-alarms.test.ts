@@ -438,3 +438,17 @@ test('a saved session expires when the clock jumps during the stop', async () =>
   );
   expect(fault).toBeUndefined();
 });
+
+test('a request for an upload service that is switched off needs a link', async () => {
+  const fault = await faultOf(
+    { seed: 73781221, config: { 'files.enabled': false } },
+    { [JULIET]: { transport: 'websocket', login: 'scram' } },
+    [
+      { do: 'moderate', by: 0, room: 0, to: 0, what: 'ban', then: 'rest' },
+      { do: 'link', how: 'partition', forMs: 8000, step: 12, isAtStore: false, server: 0, then: 'none' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'moment' },
+      { do: 'request', by: JULIET, to: ROMEO, what: 'upload slot', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -187,14 +187,16 @@ export const answers: Theorem = {
       const { failures, loop } = world;
       for (const session of world.connected) {
         for (const [id, { to, sentAt, answers: count }] of session.requests) {
-          const parties = [session.jid, to ?? session.jid];
+          // Without its upload service a server takes that domain for another server's.
+          const isUnserved = to?.startsWith('upload.') === true && !world.config.files.enabled;
+          const parties = [session.jid, isUnserved ? 'nowhere.test' : (to ?? session.jid)] as const;
           if (count === 0 && !failures.isHealed(parties, loop.now)) continue;
           session.requests.delete(id);
           if (count === 0 && !isAnswerable(world, session, to, sentAt)) continue;
           ledger.check(
             count !== 1 && `${session.name} has ${count} answers to its request ${id} to ${to ?? 'its server'}`,
             () => {
-              const isRemote = world.siteOf(to ?? session.jid) !== world.siteOf(session.jid);
+              const isRemote = world.siteOf(parties[1]) !== world.siteOf(session.jid);
               const failure = isRemote ? failures.during(['link', 'limits', ...RESTARTS], parties, sentAt) : undefined;
               return count === 0 ? lostIn(failure) : citing('repeated', failure);
             },
