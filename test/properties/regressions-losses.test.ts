@@ -362,3 +362,12 @@ test('a link that fails says so, and the other server sends again what was on it
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a refused message is acknowledged only when the archive has its error', async () => {
+  const fault = await faultOf({ seed: 93003366 }, {}, [
+    { do: 'message', by: JULIET_DESK, to: NURSE_DESK, isFull: true, type: 'chat', content: 'correction', then: 'rest' },
+    { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'normal', content: 'call', then: 'none' },
+    { do: 'restart', server: 0, signal: 'SIGKILL', step: 4, isAtStore: false, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -24,7 +24,7 @@ import { admit, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
 import type { Verdict } from './reach.ts';
-import { hasSent, isSigned, mayBeReturn, needsArchive } from './returned.ts';
+import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
 import { resume, sendersOf } from './held.ts';
 import { noteKept } from './offline.ts';
 import { noteLeft, watchOver } from './unreceived.ts';
@@ -62,7 +62,9 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
 function passOn(kernel: Kernel, message: Element, to: Jid, first?: Verdict): Task | undefined {
   if (!isLocal(kernel, to)) return forwardMessage(kernel, message, to);
   const reach = first ?? reachOf(kernel, message, to);
-  return isRefusal(reach) ? refuse(kernel, message, to, reach) : accept(kernel, message, to);
+  if (!isRefusal(reach)) return accept(kernel, message, to);
+  refuse(kernel, message, to, reach);
+  return untilErrorKept(kernel);
 }
 
 /** Archives an error that returns a message to its sender (returned.ts). */
@@ -189,7 +191,8 @@ function hasArrived(kernel: Kernel, message: Element, to: Jid, text: string, ent
   else if (result === 'overtaken' || result === 'guarded') bounceUnstored(kernel, message, to);
   else if (id === 0) bounceOverLimit(kernel, message, to);
   else return deliverMessage(kernel, message, to, entry, xml);
-  return noteRefused(kernel, entry);
+  noteRefused(kernel, entry);
+  return untilErrorKept(kernel);
 }
 
 /** The backlog of a slow reader is long, so it is gone through only if a message has waited for just this one. */

@@ -55,6 +55,10 @@ export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
   return isSigned(kernel, error) && (mayWait || isFromRemote(kernel, error));
 }
 
+/** A refused message is handled only when the archive has its error, where it needs to (XEP-0198 §4). */
+export const untilErrorKept = (kernel: Kernel): Task | undefined =>
+  keepsErrors(kernel) ? kernel.untilStored() : undefined;
+
 /** Whether an account has lately sent the message that another server returns. Anybody can send an error. */
 export function* hasSent({ config }: Kernel, { attrs: { id, from = '' } }: Element, { bare }: Jid): Task<boolean> {
   const conversation = { owner: bare, with: parseJid(from)?.bare ?? '' };

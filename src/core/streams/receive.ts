@@ -35,6 +35,7 @@ import { beyond, bounceOf, dropAuthorClaim, StanzaError } from '../stanzas/error
 import { priorityOf } from '../stanzas/stanza.ts';
 import { isSubscriptionType, repeatAnswer, sendSubscription } from '../presence/subscriptions.ts';
 import type { SubscriptionType } from '../presence/subscriptions.ts';
+import { untilErrorKept } from '../messages/returned.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
@@ -184,7 +185,8 @@ function receiveMessage(kernel: Kernel, resource: Resource, message: Element, to
   const recipient = to ?? parseJid(resource.account.jid);
   if (recipient === undefined) return undefined;
   if (isLocal(kernel, recipient) && recipient.local === undefined) {
-    return bounce(kernel, message, recipient, { code: 'addressed-to-server' }); // RFC 6120 §10.5.1
+    bounce(kernel, message, recipient, { code: 'addressed-to-server' }); // RFC 6120 §10.5.1
+    return untilErrorKept(kernel);
   }
   if (isRepeating(kernel, resource)) return acceptAgain(kernel, message, recipient, resource);
   return accept(kernel, message, recipient, { account: resource.account.jid, resource });
