@@ -452,3 +452,30 @@ test('a request for an upload service that is switched off needs a link', async 
   );
   expect(fault).toBeUndefined();
 });
+
+test('what a socket gives back may have been read in the archive by another client', async () => {
+  const fault = await faultOf({ seed: 653214753 }, {}, [
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 8, then: 'rest' },
+    { do: 'request', by: JULIET, to: ROMEO, what: 'read the archive', then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 0, content: 'idle', then: 'rest' },
+    { do: 'restart', server: 0, signal: 'SIGTERM', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('a saved message is listed nowhere while the recovery waits for the store', async () => {
+  const fault = await faultOf(
+    { seed: 1081957243, config: { 'archive.accounts': false, 'resumption.acrossRestarts': true }, store: 'batched' },
+    { [JULIET_DESK]: { management: 'resumption', roster: true }, [ROMEO]: { management: 'resumption', roster: true } },
+    [
+      { do: 'close', by: JULIET_DESK, how: 'bad XML', then: 'rest' },
+      { do: 'message', by: ROMEO, to: JULIET, isFull: true, type: 'chat', content: 'receipt', then: 'rest' },
+      { do: 'message', by: JULIET_DESK, to: JULIET, isFull: false, type: 'chat', content: 'call', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 12, isAtStore: false, then: 'none' },
+      { do: 'disk', server: 0, how: 'flaky', forMs: 3000, step: 0, isAtStore: false, then: 'none' },
+      { do: 'assortment', by: JULIET_DESK, to: JULIET_DESK, isFull: false, type: 'chat', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -50,6 +50,13 @@ function doubtOf(world: World, message: Message): Failure | undefined {
   );
 }
 
+/** The refusal of a store for which a server has yet to take up what it has saved at its last stop. */
+function failedRecoveryOf({ failures, loop }: World, { to, sentAt }: Message): Failure | undefined {
+  const stop = failures.all.findLast(({ kind, at, until }) => kind === 'stop' && at === siteOf(to) && until > sentAt);
+  const isRetrying = stop !== undefined && failures.settledAfter([stop.at], stop.until) >= loop.now;
+  return isRetrying ? failures.find(['store'], [stop.at, to], stop.until) : undefined;
+}
+
 /** The failure after which a client that can't resume has sent again what it didn't know to have been handled. */
 function resentAfter({ failures }: World, { from, sentAt }: Message): Failure | undefined {
   if (from.begunAt <= sentAt) return undefined;
@@ -139,7 +146,9 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
     // What a socket gives back goes to another client. So does a copy from the store that its client never confirms.
     const copied = sessionsOf('returned').length > 0 ? sessionsOf('sent-from-store') : [];
     const isReturned = [...sessionsOf('returned'), ...copied].some((jid) => fate.routes?.includes(jid));
-    const isRead = readings.some(({ session }) => isReturned || fate.routes?.includes(session.jid));
+    const isRead = isReturned
+      ? readingsOf(world, message).length > 0
+      : readings.some(({ session }) => fate.routes?.includes(session.jid));
     // The socket of a removed account gives nothing back, or its successor would inherit that.
     const isGivenUp = (): boolean =>
       world.conditions.happened(['removal'], message.to, message.sentAt) !== undefined
@@ -179,7 +188,7 @@ export const explanations: Theorem = {
       ledger.check(fault, () => {
         const since = isMissing ? waitedAt.get(message) : undefined;
         const crash = since === undefined ? undefined : world.failures.find(['crash'], partiesOf(message), since);
-        const doubt = crash ?? doubtOf(world, message);
+        const doubt = crash ?? doubtOf(world, message) ?? (isMissing ? failedRecoveryOf(world, message) : undefined);
         if (isMissing) return lostIn(doubt);
         return citing('repeated', resentAfter(world, message) ?? doubt);
       });
