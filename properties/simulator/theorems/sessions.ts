@@ -188,7 +188,7 @@ export const answers: Theorem = {
       for (const session of world.connected) {
         for (const [id, { to, sentAt, answers: count }] of session.requests) {
           // Without its upload service a server takes that domain for another server's.
-          const isUnserved = to?.startsWith('upload.') === true && !world.config.files.enabled;
+          const isUnserved = to?.startsWith('upload.') === true && world.config.files?.enabled !== true;
           const parties = [session.jid, isUnserved ? 'nowhere.test' : (to ?? session.jid)] as const;
           if (count === 0 && !failures.isHealed(parties, loop.now)) continue;
           session.requests.delete(id);

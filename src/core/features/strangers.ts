@@ -58,7 +58,7 @@ function judge(kernel: Kernel, { stanza, from, to, resource }: EnteringStanza): 
   if (resource !== undefined) stateOf(kernel).addressed.set(`${from.bare} ${to.bare}`, true);
   if (isExempt(kernel, to, from)) return undefined;
   // Only a room can say who has invited, and it is believed only about contacts.
-  const inviter = resource === undefined ? inviterOf(stanza) : undefined;
+  const inviter = from.resource === undefined ? inviterOf(stanza) : undefined;
   return (function* (): Task<StanzaVerdict> {
     return (yield* admitMessage(kernel, to.bare, from, inviter)) ? undefined : refusal;
   })();

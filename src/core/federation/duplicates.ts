@@ -70,11 +70,11 @@ export class Duplicates {
 
 const nameOf = (from = '', to = '', id = ''): string => JSON.stringify([from, to, id]);
 
-/** What a room says without words, such as its subject, and what a node announces, is rightly said again. */
+/** A room's subject, what a node announces, and the error for a second attempt are rightly said again. */
 function isRecognizable(stanza: Element): boolean {
   const { id, type } = stanza.attrs;
-  if (stanza.name !== 'message' || id === undefined || type === 'headline' || !isLasting(stanza)) return false;
-  return type !== 'groupchat' || childElements(stanza).some(isText);
+  if (stanza.name !== 'message' || id === undefined || type === 'headline' || type === 'error') return false;
+  return isLasting(stanza) && (type !== 'groupchat' || childElements(stanza).some(isText));
 }
 
 /** A server may stamp what it sends again (XEP-0203). A room's own stamp marks its history, which is no repetition. */

@@ -101,7 +101,7 @@ export type CursorFields = NoneUndecided<
 >;
 type OfOneStream = 'asked' | 'check' | 'isClosed' | 'finished' | 'isOwed' | 'returnedWith' | 'movedAt';
 export type OutboxFields = NoneUndecided<
-  Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached'>
+  Exclude<keyof Outbox, keyof MovedOutbox | OfOneStream | 'length' | 'counted' | 'handled' | 'isDetached' | 'holds'>
 >;
 
 /** Turns a detached session into plain data. The session is unusable afterwards. */

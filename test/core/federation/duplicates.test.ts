@@ -23,6 +23,7 @@ const message = (text: string, more = '', attrs = 'from="romeo@mantua.test/orcha
 const delay = (from: string): string => `<delay xmlns="urn:xmpp:delay" from="${from}" stamp="2026-01-01T00:00:00Z"/>`;
 const ofRoom = 'from="garden@mantua.test/romeo" type="groupchat"';
 const subject = `<message ${ofRoom} to="juliet@verona.test/balcony" id="1"><subject>Roses</subject></message>`;
+const error = message('Yes', '', 'from="romeo@mantua.test" type="error"');
 
 let world: InProcess;
 let juliet: Client;
@@ -78,6 +79,7 @@ describe.each([
     { what: 'after a closing tag an equal message is new', streams: [yes + end, yes], reads: [1, 1] },
     { what: 'unless it is stamped', streams: [yes + end, message('Yes', delay('mantua.test'))], reads: [1, 0] },
     { what: 'without an id all arrive', streams: [yes, yes].map((xml) => xml.replace(' id="1"', '')), reads: [1, 1] },
+    { what: 'a second attempt gets its error too', streams: [error, error], reads: [1, 1] },
     { what: "a room's subject comes again", streams: [subject, subject], reads: [1, 1] },
     {
       what: "a room's history is no repetition",
