@@ -71,10 +71,10 @@ describe('each excuse and each known fault', () => {
     ]),
     repeated: historyOf(
       [
-        login(ROMEO),
         login(NURSE),
+        login(ROMEO),
         { ...chat, to: NURSE },
-        { ...crash, step: 5, then: 'none' },
+        { do: 'link', how: 'partition', forMs: 120_000, server: 0, step: 4, then: 'none' },
         { ...chat, to: NURSE, then: 130 },
       ],
       available,

@@ -169,8 +169,10 @@ export class Prediction {
     const receivers = [...chosen, ...this.#copyReceived(account, message, others)].filter((each) => each !== this.deaf);
     const isForOne = verdict.reach === 'route' && message.type !== 'chat';
     this.facts.add(`extensions hear of ${nameOf(message)}`, isForOne ? message.to : account.jid);
-    // What is stored goes out before it.
-    if (!receivers.every(hasOptedOut)) account.stored = 0;
+    // What is stored goes out before it, but not before an error that no archive has.
+    const readers =
+      message.type === 'error' && archiving === 'none' ? receivers.filter((each) => !chosen.includes(each)) : receivers;
+    if (!readers.every(hasOptedOut)) account.stored = 0;
     if (receivers.length === 0) return void this.#unreceived.push({ message, archiving });
     this.#settle(message, 'delivered', [hasAcks ? 'acknowledged' : 'written'], account);
     // The fate names the first to acknowledge it, or those that don't have to read the store first.

@@ -186,7 +186,7 @@ export async function closesSlowly(scene: Scene, random: Random): Promise<void> 
 export function complains(scene: Scene): void {
   const { link } = scene;
   scene.say(STREAM_ERROR);
-  if (link.state !== 'closing') return link.abort();
+  if (link.state !== 'closing') return link.hearError();
   link.send('hang-up');
   link.rest();
 }

@@ -114,9 +114,15 @@ export class ExpectedLink {
   }
 
   /** It ends the stream for a fault of the other server, and takes nothing more from it. */
-  abort(error?: string): void {
+  abort(error = this.stream?.isHeard === true ? 'unsupported-stanza-type' : undefined): void {
     if (this.stream !== undefined) this.stream.isHeard = false;
     this.close('stream.failed', undefined, error);
+  }
+
+  /** It answers a stream error with its closing tag alone. */
+  hearError(): void {
+    if (this.stream !== undefined) this.stream.isHeard = false;
+    this.abort();
   }
 
   bounce(event: string, condition: string): void {

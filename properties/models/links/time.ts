@@ -62,7 +62,7 @@ function stops({ run, server, link }: Scene): void {
   run.say('SIGTERM');
   void server.stop();
   link.hasStopped = true;
-  if (link.isOpening) link.abort();
+  if (link.isOpening) link.close('stream.failed');
   else if (link.state === 'up') link.close();
 }
 

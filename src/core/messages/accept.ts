@@ -18,12 +18,11 @@ import { flat } from '../xml/detached.ts';
 import { serialize } from '../xml/writer.ts';
 import { copySent } from './carbons.ts';
 import type { Author } from './carbons.ts';
-import { decisionOf } from '../watching/decision.ts';
+import { decisionOf } from './decision.ts';
 import { deliverMessage, forwardMessage, hasBeenStored, noteRefused } from './deliver.ts';
 import { admit, sharedOf } from './entries.ts';
 import { bounceOverLimit, bounceUnstored, refuse, refuseUnknown } from './fate.ts';
 import { isForArchive, isRefusal, reachOf } from './reach.ts';
-import type { Verdict } from './reach.ts';
 import { hasSent, isSigned, mayBeReturn, needsArchive, untilErrorKept } from './returned.ts';
 import { resume, sendersOf } from './held.ts';
 import { noteKept } from './offline.ts';
@@ -32,7 +31,13 @@ import { noteLeft, watchOver } from './unreceived.ts';
 /** Takes a message for an address of an account, or from an account.
  *  @param message its `from` is stamped
  *  @param author where an account of this server has sent it */
-export function accept(kernel: Kernel, message: Element, to: Jid, author?: Author): Task | undefined {
+export function accept(
+  kernel: Kernel,
+  message: Element,
+  to: Jid,
+  author?: Author,
+  position?: number,
+): Task | undefined {
   const isHere = isLocal(kernel, to);
   if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
@@ -51,18 +56,17 @@ export function accept(kernel: Kernel, message: Element, to: Jid, author?: Autho
       ? { owner: author.account, peer: addressOf(to), at: kernel.at, xml }
       : undefined;
   const theirs = isHere ? entryFor(kernel, message, to, xml) : undefined;
-  if (own !== undefined || theirs !== undefined) return archive(kernel, message, to, { author, own, theirs, xml });
+  if (own ?? theirs) return archive(kernel, message, to, { author, own, theirs, xml, position });
   if (author !== undefined) copySent(kernel, author, message, to, () => xml);
   return passOn(kernel, message, to);
 }
 
 /** Sends on a message that no archive of this home takes for its recipient. One that reached nobody when it came may do
- *  so now that the sender's archive has it, and is then accepted anew.
- *  @param first that verdict, which stands where later messages have entered the inbox since (RFC 6120 §10.1) */
-function passOn(kernel: Kernel, message: Element, to: Jid, first?: Verdict): Task | undefined {
+ *  so now that the sender's archive has it, and is then accepted anew, at the position of its arrival. */
+function passOn(kernel: Kernel, message: Element, to: Jid, position?: number): Task | undefined {
   if (!isLocal(kernel, to)) return forwardMessage(kernel, message, to);
-  const reach = first ?? reachOf(kernel, message, to);
-  if (!isRefusal(reach)) return accept(kernel, message, to);
+  const reach = reachOf(kernel, message, to);
+  if (!isRefusal(reach)) return accept(kernel, message, to, undefined, position);
   refuse(kernel, message, to, reach);
   return untilErrorKept(kernel);
 }
@@ -129,11 +133,13 @@ interface Sides {
   /** For that of the recipient. */
   readonly theirs: ArchiveEntry | undefined;
   readonly shared?: SharedMessage;
+  readonly position?: number | undefined;
 }
 
-function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, theirs, xml, shared }: Sides): Task {
+function* archive(kernel: Kernel, message: Element, to: Jid, sides: Sides): Task {
+  const { author, own, theirs, xml, shared, position = kernel.accounts.get(to.bare)?.inbox.nextPosition() } = sides;
   const isStoring = theirs?.offline !== undefined;
-  const entry = theirs && admit(kernel, message, to, { shared });
+  const entry = theirs && admit(kernel, message, to, { shared, position });
   // It has its place in the backlog meanwhile, so that later messages of its sender wait (RFC 6120 §10.1).
   const place = entry && { position: entry.position, length: 0, senders: entry.senders, to, entry };
   if (place !== undefined) place.entry.account.backlog.add(place);
@@ -141,8 +147,6 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   else if (theirs !== undefined) watchOver(kernel, to.bare);
   if (isStoring && entry !== undefined) kernel.wiring.inbox(entry, { type: 'store.asked' });
   const { kept } = kernel;
-  const inbox = theirs === undefined ? kernel.accounts.get(to.bare)?.inbox : undefined;
-  const [refusal, position] = [inbox && reachOf(kernel, message, to), inbox?.lastPosition];
   let outcomes: readonly ArchiveOutcome[] = [];
   try {
     const entries = own && theirs ? [own, theirs] : [(own ?? theirs) as ArchiveEntry];
@@ -160,8 +164,7 @@ function* archive(kernel: Kernel, message: Element, to: Jid, { author, own, thei
   // It was to be stored and is not; a second attempt would put it behind those that came after it (RFC 6120 §10.1).
   const result = outcome ?? (isStoring && kept !== kernel.kept ? 'overtaken' : undefined);
   try {
-    const verdict = inbox?.lastPosition === position ? undefined : refusal;
-    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, verdict);
+    const rest = theirs ? hasArrived(kernel, message, to, xml, entry, result) : passOn(kernel, message, to, position);
     if (rest !== undefined) yield* rest;
   } finally {
     if (entry !== undefined) releaseNext(kernel, entry);

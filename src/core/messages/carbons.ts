@@ -6,7 +6,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isAllowed, admits } from '../privacy/filter.ts';
 import { Recent } from '../recent.ts';
-import type { Resource } from '../state/resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, childIn, messageTypeOf } from '../stanzas/stanza.ts';
@@ -55,7 +55,7 @@ export function copySent(
   noteCopies(kernel, message, others);
 }
 
-function hasOtherWithCarbons({ resources }: Resource['account'], sender: Resource | undefined): boolean {
+function hasOtherWithCarbons({ resources }: Account, sender: Resource | undefined): boolean {
   for (const route of resources.values()) if (route.hasCarbons && route !== sender) return true;
   return false;
 }
@@ -70,7 +70,7 @@ function noteCopies({ onFate, copied }: Kernel, message: Element, routes: readon
  *  @param xml the message as they get it */
 export function copiesOf(
   kernel: Kernel,
-  account: Resource['account'],
+  account: Account,
   message: Element,
   routes: readonly Resource[],
   xml: string,
@@ -114,24 +114,14 @@ export function isPrivate(message: Element): boolean {
   return x !== undefined && !isInvitation(x) && message.attrs.from?.includes('/') === true;
 }
 
-function remember(
-  account: Resource['account'],
-  kind: Kind,
-  peer: Jid | undefined,
-  { attrs: { type, id } }: Element,
-): void {
+function remember(account: Account, kind: Kind, peer: Jid | undefined, { attrs: { type, id } }: Element): void {
   if (peer !== undefined && id !== undefined && type !== 'error')
     (account.copied ??= new Recent(MOST_COPIED)).set(keyOf(kind, peer, id), true);
 }
 
 /** An error concerns all clients where they have copies of the message that it answers (§6.1). */
-function answersCopied(
-  { copied }: Resource['account'],
-  kind: Kind,
-  peer: Jid | undefined,
-  { attrs: { type, id = '' } }: Element,
-): boolean {
-  return type === 'error' && peer !== undefined && copied?.has(keyOf(kind, peer, id)) === true;
+function answersCopied({ copied }: Account, kind: Kind, peer: Jid | undefined, { attrs }: Element): boolean {
+  return attrs.type === 'error' && peer !== undefined && copied?.has(keyOf(kind, peer, attrs.id ?? '')) === true;
 }
 
 /** By the bare JID: the error comes from the client that got the message, whichever it was sent to. */

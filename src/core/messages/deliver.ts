@@ -19,7 +19,7 @@ import { serialize } from '../xml/writer.ts';
 import { copiesOf, isPrivate } from './carbons.ts';
 import { isAnyComing } from './coming.ts';
 import { isForTheMoment, isStorable, passesBy, unstorableKindOf } from './content.ts';
-import { decisionOf } from '../watching/decision.ts';
+import { decisionOf } from './decision.ts';
 import { admit, sharedOf } from './entries.ts';
 import { aboutOf, bounceOverLimit, bounceUnstored, refuse, refuseUnknown, settle } from './fate.ts';
 import { hold, isAwaited, put, resume, sendersOf, withoutReleasing } from './held.ts';
@@ -138,7 +138,9 @@ export function forwardMessage(kernel: Kernel, message: Element, to: Jid): Task 
  *  @param isForAnybody it is for the user, and not for the one resource that it names */
 function deliverTo(kernel: Kernel, entry: Entry, message: Element, routes: readonly Resource[], isForAnybody: boolean) {
   const { account, senders, position, to, xml } = entry;
-  for (const each of routes) catchUp(kernel, each, isForAnybody);
+  // An error that no archive has is written at once, before its message is acknowledged (returned.ts).
+  const isUrgent = message.attrs.type === 'error' && entry.archived === undefined;
+  for (const each of isUrgent ? [] : routes) catchUp(kernel, each, isForAnybody);
   if (isAwaited(account, senders, position) || routes.every(isWaitedFor)) return wait(kernel, entry, message);
   const isForAll = isForAnybody || messageTypeOf(message) === 'chat';
   kernel.extensions.hasReached(account.jid, message, isForAll ? undefined : routes[0]);

@@ -4,7 +4,7 @@ import type { Element } from 'ltx';
 import { toNobody } from '../../../machines/whether.ts';
 import type { StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
-import { decisionOf } from '../watching/decision.ts';
+import { decisionOf } from './decision.ts';
 import type { Refusing } from './reach.ts';
 import { signError } from './returned.ts';
 import type { Jid } from '../stanzas/jid.ts';

@@ -52,7 +52,7 @@ export function reachOf(kernel: Kernel, message: Element, to: Jid, willBeArchive
     && (willBeArchived || idIn(message, to.bare) !== undefined);
   const found = to.resource === undefined || isKept ? whetherToBare(type, routes) : whetherToFull(type, match, routes);
   const reach = isRefusal(found) ? { ...found, reason: tableReasonOf(type, to) } : found;
-  return account?.privacy === undefined ? reach : screened(kernel, account, message, { to, reach });
+  return account?.privacy === undefined ? reach : screened(kernel, account, message, to, reach);
 }
 
 /** Why the tables of machines/whether.ts refuse a message: the type and the kind of address tell the cell. */
@@ -63,12 +63,7 @@ function tableReasonOf(type: MessageType, to: Jid): FateReason {
 
 /** What the privacy lists leave of it: each session asks its own, and where there is none the account asks the
  *  default list (XEP-0016 §2.2). To who is denied there is no such account, whether anybody is there or not (§2.14). */
-function screened(
-  kernel: Kernel,
-  account: Account,
-  message: Element,
-  { to, reach }: { readonly to: Jid; readonly reach: Verdict },
-): Verdict {
+function screened(kernel: Kernel, account: Account, message: Element, to: Jid, reach: Verdict): Verdict {
   if (reach.reach === 'eligible') {
     const [first, ...rest] = reach.routes.filter((route) => admits(kernel, route, message));
     if (first !== undefined) return { reach: 'eligible', routes: [first, ...rest] };
@@ -105,16 +100,13 @@ function isFromOwnRoom(kernel: Kernel, resource: Resource, message: Element): bo
 export const isForArchive = (kernel: Kernel, message: Element): boolean =>
   kernel.config.archive !== undefined && kernel.config.archive.accounts !== false && isArchived(message);
 
+/** A message that no extension is asked about. What one asks of the store first may be answered in another order. */
+const isUnfiltered = ({ interceptors }: Kernel, { name, attrs }: Element): boolean =>
+  interceptors.length === 0 && name === 'message' && attrs.xmlns === undefined;
+
 /** Whether a first-level element is a message that goes to the store as things stand. */
 export function isForStore(kernel: Kernel, element: Element, willBeArchived = isForArchive(kernel, element)): boolean {
-  // What an extension asks of the store first may be answered in another order.
-  if (
-    kernel.interceptors.length > 0
-    || element.name !== 'message'
-    || element.attrs.xmlns !== undefined
-    || element.attrs.to === undefined
-  )
-    return false;
+  if (!isUnfiltered(kernel, element) || element.attrs.to === undefined) return false;
   const to = parseJid(element.attrs.to);
   if (to === undefined || (to.local === undefined && isLocal(kernel, to))) return false;
   // Messages for an account whose privacy lists are asked, or about to be, take steps of their own: one by one.
@@ -129,14 +121,7 @@ export function isForStore(kernel: Kernel, element: Element, willBeArchived = is
  *  the order as the store does; but a message that the sender's archive takes first would be overtaken on the way
  *  there. */
 export function isHandedOver(kernel: Kernel, element: Element): boolean {
-  if (
-    kernel.notes === undefined
-    || kernel.interceptors.length > 0
-    || element.name !== 'message'
-    || element.attrs.xmlns !== undefined
-    || isForArchive(kernel, element)
-  )
-    return false;
+  if (kernel.notes === undefined || !isUnfiltered(kernel, element) || isForArchive(kernel, element)) return false;
   const to = parseJid(element.attrs.to ?? '');
   // An account refuses what is meant for a room, and that error is to come in its turn.
   return (

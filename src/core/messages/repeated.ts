@@ -3,8 +3,7 @@
  *  new. Spec: XEP-0198 §4, §5. Not here: that it is heard (unreceived.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { ArchivePage } from '../store/archive-operations.ts';
+import type { ArchivePage, ArchiveQuery } from '../store/archive-operations.ts';
 import { pageLengthOf } from '../config.ts';
 import { handOver, isLocal, route } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -46,12 +45,10 @@ const essenceOf = (message: Element, sender?: string): string =>
     message.getChild('body')?.getText(),
   ]);
 
+type Conversation = Pick<ArchiveQuery, 'owner' | 'with' | 'start'>;
+
 /** When an archive has taken the same message, if it has. */
-function* archivedAt(
-  kernel: Kernel,
-  message: Element,
-  conversation: { readonly owner: BareJid; readonly with?: string; readonly start?: number },
-): Task<number | undefined> {
+function* archivedAt(kernel: Kernel, message: Element, conversation: Conversation): Task<number | undefined> {
   const essence = essenceOf(message);
   // Most need not be parsed: this much of the `id` is written as it is.
   const [hint = ''] = /[\w-]*$/.exec(message.attrs.id?.slice(-32) ?? '') ?? [];

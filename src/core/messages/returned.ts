@@ -51,8 +51,7 @@ export function mayBeReturn(kernel: Kernel, message: Element, to: Jid): boolean 
 export function needsArchive(kernel: Kernel, error: Element, to: Jid): boolean {
   const route = kernel.accounts.get(to.bare)?.resources.get(to.resource ?? '');
   if (route === undefined || route.isDraining) return true;
-  const mayWait = route.isDetached || route.isHeldBack || route.account.inbox.hasStoredBeyond(route.cursor.upTo);
-  return isSigned(kernel, error) && (mayWait || isFromRemote(kernel, error));
+  return isSigned(kernel, error) && (route.isDetached || route.isHeldBack || isFromRemote(kernel, error));
 }
 
 /** A refused message is handled only when the archive has its error, where it needs to (XEP-0198 §4). */

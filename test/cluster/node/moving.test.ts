@@ -420,7 +420,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
 
   test.each(['old', 'new'])('the %s home dies behind any of its requests', async (which) => {
     const outcomes = new Set<boolean>();
-    for (let done = 0; done < 8; done += 1) {
+    for (let done = 0; done < 12; done += 1) {
       const people = await unread();
       const { town } = people;
       const victim = which === 'old' ? 'n1' : 'n0';
