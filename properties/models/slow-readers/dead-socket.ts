@@ -75,11 +75,12 @@ class History {
 
   async judge(): Promise<void> {
     await this.#run.rest();
+    const inOrder = (labels: string[]): string[] => (this.#receipts.isOrderLost ? labels.toSorted() : labels);
     for (const client of [...this.#online.values()].filter(({ isStalled }) => !isStalled))
       this.#run.expect(
         `${client.session.name} reads`,
-        this.#clients.messages(client.session),
-        this.#receipts.read(client),
+        inOrder(this.#clients.messages(client.session)),
+        inOrder(this.#receipts.read(client)),
       );
     for (const message of this.#receipts.messages)
       this.#run.expect(`the reports of ${message.id}`, this.#reportsOf(message), message.reports);
@@ -175,8 +176,8 @@ export const deadSocket: Model = {
   statement:
     'A message that has not left the process when a connection dies is decided about again, in its order and with a '
     + 'delay stamp, exactly when no other session has it or may acknowledge it. If only others may, a session '
-    + 'that is chosen now gets it too. A stored message stays stored. '
-    + 'Observers are told of each return, and of a new fate for each that is withdrawn.',
+    + 'that is chosen now gets it too. One that was late already may stay behind newer ones. A stored '
+    + 'message stays stored. Observers are told of each return, and of a new fate for each that is withdrawn.',
   spec: ['RFC 6121 §8.5', 'XEP-0198 §4', 'XEP-0203', 'XEP-0280 §6'],
   histories: 50,
   async play(run) {

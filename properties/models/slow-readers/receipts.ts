@@ -28,6 +28,8 @@ export interface Message {
 export class Receipts {
   readonly messages: Message[] = [];
   readonly holders = new Set<Holder>();
+  /** A socket has given back a message behind a newer one. The server may know no other order than that socket's. */
+  isOrderLost = false;
   #stored: Message[] = [];
   /** The index of the last text that was decided for each session. */
   readonly #lastText = new Map<Holder, number>();
@@ -76,6 +78,8 @@ export class Receipts {
   /** What a session has not read comes back. A message is decided about again when nobody has it, and nobody will. */
   giveBack(holder: Holder): void {
     const unread = new Set(holder.unread.splice(0).map(({ message }) => message));
+    const places = [...unread].flatMap((message) => (message ? this.messages.indexOf(message) : []));
+    this.isOrderLost ||= !holder.acknowledges && places.some((place, at) => place < (places[at - 1] ?? 0));
     for (const message of this.messages) {
       const { receivers, open, reports } = message;
       const isBack = unread.has(message);
