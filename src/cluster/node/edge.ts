@@ -29,6 +29,8 @@ interface EdgeStream {
   received?: number;
   /** The client acknowledges stanzas (XEP-0198), so its home keeps them until it has. */
   acknowledges?: boolean;
+  /** Its core has been asked to end it, and does so only after a login that is under way. */
+  isEvicted?: boolean;
   readonly pausedBy: Set<'home' | 'link' | 'waiting'>;
 }
 
@@ -40,8 +42,6 @@ export class Edge {
   readonly #slowed = new Set<EdgeStream>();
   /** The accounts of clients that don't acknowledge and whose home is gone, while their sockets still write. */
   readonly #orphans = new Map<StreamId, BareJid>();
-  /** The process stops. A login that ends only now would wait for a home, and hold up the stop. */
-  #isEvicting = false;
 
   constructor(context: NodeContext, shards: number) {
     this.#context = context;
@@ -74,11 +74,12 @@ export class Edge {
   pass({ stream, newcomer, queue }: Extract<HomeNotice, { op: 'home.pass' }>): void {
     const atPreAuth = this.#streams.get(stream);
     if (atPreAuth === undefined) return;
+    // It would wait for a home that may never come, and hold up the stop.
+    if (atPreAuth.isEvicted === true) return this.#end(atPreAuth);
     this.#pause(atPreAuth, 'home', false);
     const { account } = newcomer.success;
     this.#forward(this.#begin(stream, shardOf(account, this.#shards), account), { type: 'newcomer', stream, newcomer });
     for (const input of queue) this.take(input);
-    if (this.#isEvicting) this.#endAll(({ waiting }) => waiting !== undefined);
   }
 
   /** Takes a message from a home. */
@@ -145,9 +146,11 @@ export class Edge {
 
   /** Has every stream ended, since the process stops. */
   evict(): void {
-    this.#isEvicting = true;
     this.#endAll(({ waiting }) => waiting !== undefined);
-    for (const entry of this.#streams.values()) this.#send(entry, { type: 'evict', stream: entry.stream });
+    for (const entry of this.#streams.values()) {
+      entry.isEvicted = true;
+      this.#send(entry, { type: 'evict', stream: entry.stream });
+    }
   }
 
   end(): void {

@@ -5,6 +5,7 @@ import { Node } from '../../../src/cluster/node/node.ts';
 import { defaultFederation } from '../../../src/core/config.ts';
 import { createCore } from '../../../src/core/server.ts';
 import { shardOf } from '../../../src/core/shards.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import { all } from '../../world/all.ts';
 import { Clustered } from '../../world/clustered.ts';
 import { Component } from '../../world/component.ts';
@@ -209,8 +210,12 @@ describe('the node with the socket', () => {
   test('ends a log-in that succeeds while it stops, which would otherwise wait for its home', async () => {
     const { world } = await twoPeople();
     world.isLost = (from) => from === 'n3';
+    const client = world.client(world.open(), `${sender}@localhost`);
+    client.send(`<stream:stream xmlns="jabber:client" xmlns:stream="${NS.streams}" to="localhost" version="1.0">`);
+    await client.next();
+    client.send(`<auth xmlns="${NS.sasl}" mechanism="PLAIN">${btoa(`\0${sender}\0secret`)}</auth>`);
     world.tell('n3', { type: 'server.stopping' });
-    await expect(world.logIn(sender)).rejects.toThrow();
+    await world.settle();
     expect(world.effects).toContainEqual({ type: 'disconnect', stream: 's3' });
   });
 
