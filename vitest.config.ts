@@ -59,7 +59,11 @@ export default defineConfig(({ mode }) => {
     expect: { poll: { timeout: 25_000 } },
     pool: 'forks' as const,
     // Without the cache each process and thread that a test starts strips the same sources of their types again.
-    env: { WAYSTATE_TESTS: isFull ? 'full' : 'short', NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/waystate/compiled') },
+    env: {
+      WAYSTATE_TESTS: isFull ? 'full' : 'short',
+      WAYSTATE_MODE: mode,
+      NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/waystate/compiled'),
+    },
   };
   // One worker only waits for the checks, which give way to all others (checks.long.test.ts).
   const maxWorkers = availableParallelism() + (isFull ? 1 : 0);

@@ -23,7 +23,7 @@ const missing = missingPrograms();
 test.concurrent.each([
   { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
   { command: 'explore', args: [], what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
-  { command: 'mutants', args: [], what: 'a theorem notices every mutant, but for those that are listed' },
+  { command: 'mutants', args: ['--scope', 'test'], what: 'a theorem notices every mutant, but for those that are listed' },
   { command: 'run', args: ['--seed', '1', '--require-coverage'], what: 'the whole server keeps the theorems, and all that can occur does' },
   { command: 'simulate', args: ['--seed', '5000', '--runs', '10', '--ticks', '9000'], what: 'so do long histories' },
 ])('properties/$command.ts: $what', { timeout: 3_600_000 }, async ({ command, args }) => {

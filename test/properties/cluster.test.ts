@@ -43,8 +43,8 @@ describe('a cluster (THEOREMS T11)', { timeout: 120_000 }, () => {
 
   test('a failing seed is told as a short story, with the command that repeats it', () => {
     const said: string[] = [];
-    const whole = simulateCluster(1, (text) => said.push(...text.split('\n')), { Database: KeepsSessions }).log();
-    expect(said.join('\n')).toMatch(/FAILED {2}C\d.* logs in.*again: npm run simulate -- --cluster --seed 1 --once/s);
+    const whole = simulateCluster(16, (text) => said.push(...text.split('\n')), { Database: KeepsSessions }).log();
+    expect(said.join('\n')).toMatch(/FAILED {2}C\d.* logs in.*again: npm run simulate -- --cluster --seed 16 --once/s);
     expect(said.length).toBeLessThan(whole.length);
   });
 

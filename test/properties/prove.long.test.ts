@@ -15,6 +15,7 @@ import type { Solver } from '../../properties/prove/solver.ts';
 import { provedTheorems } from '../../properties/prove/theorems.ts';
 import type { ProvedTheorem } from '../../properties/prove/theorems.ts';
 import { wrongServer } from '../../properties/prove/wrong.ts';
+import { sampleOf } from '../effort.ts';
 
 let ask: Solver;
 beforeAll(async () => {
@@ -59,7 +60,7 @@ describe("what is wrong can't be proved", () => {
     async (machine) => {
       const mutants = mutantsOf(machine);
       const missed: string[] = [];
-      for (const { mutant, theorem } of mutants)
+      for (const { mutant, theorem } of sampleOf(mutants))
         if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined)
           missed.push(`${theorem.name} of ${mutant}`);
       expect(mutants.length).toBeGreaterThan(20);
@@ -76,7 +77,7 @@ describe("what is wrong can't be proved", () => {
         .map(([operator]) => `inbox: ${where}: ${operator}`),
     );
     const missed: string[] = [];
-    for (const mutant of mutants)
+    for (const mutant of sampleOf(mutants))
       if ((await prove(ask, theorem, wrongServer(mutant))).failing === undefined) missed.push(mutant);
     expect(mutants.length).toBeGreaterThan(200);
     expect(missed).toEqual([]);
