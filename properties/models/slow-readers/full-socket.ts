@@ -134,6 +134,8 @@ class History {
     const { stream } = phone.session;
     const isOrderly = random.chance(0.6);
     this.#run.say(`${phone.jid} ${isOrderly ? 'closes its stream' : 'loses its connection'}`);
+    // A dead socket gives its stanzas back first, and all have their turn while the session is still there.
+    if (!isOrderly) this.#backlog.release();
     this.#leave(phone, () => (isOrderly ? stream.close() : stream.cut('reset')));
     // The room's goodbye waits for nothing either.
     this.#backlog.withdraw(phone);
