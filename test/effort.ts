@@ -7,7 +7,7 @@ export const isFull = process.env['WAYSTATE_TESTS'] === 'full';
  *  @param all in full; a tenth of them in `npm test` */
 export const runs = (all: number): number => (isFull ? all : Math.ceil(all / 10));
 
-/** The cases of a campaign that takes minutes: all in `npm run test:full`, and every fourth in `.ci/run`, which has to
- *  end within half an hour. */
+/** The cases of a campaign that takes minutes: all in `npm run test:full`, and every fourth in `.ci/run`, to save
+ *  time there. */
 export const sampleOf = <T>(cases: readonly T[]): readonly T[] =>
   process.env['WAYSTATE_MODE'] === 'full' ? cases : cases.filter((_, index) => index % 4 === 0);

@@ -1,5 +1,5 @@
 /** The proofs by induction against every wrong server and every mutant that breaks one of these theorems within bounds,
- *  and against the states that the explorer reaches. @module */
+ *  and against the states that the explorer reaches. `.ci/run` tries every fourth mutant. @module */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { Composed } from '../../properties/checker/composed.ts';

@@ -5,8 +5,10 @@
  *  2. It leaves only by a final state of its machine: a client has received it, the store has confirmed it, or it is
  *     returned. The end of a session removes nothing.
  *  3. An entry lists exactly the copies that its machine counts, and a session has at most one of them.
- *  4. No message is decided about while an earlier one of its sender waits in the backlog (backlog.ts).
- *  5. A session gets the stored part before any copy of an entry (messages/offer.ts).
+ *  4. No message is decided about while an earlier one of its sender waits in the backlog (backlog.ts). A sender's
+ *     errors wait only for each other.
+ *  5. A session gets the stored part before any copy of an entry (messages/offer.ts), except an error that is not
+ *     archived.
  *
  *  This file asserts the first three. Spec: RFC 6120 §10.1, DESIGN D8, D10, D11; decision 0036. `R` is the resource,
  *  which refers to its account's inbox in turn. @module */
