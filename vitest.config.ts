@@ -50,7 +50,8 @@ export default defineConfig(({ mode }) => {
   const unnamed = slow.filter((file) => !process.argv.some((argument) => argument.endsWith(basename(file))));
   const leftOut = mode === 'rest' ? alwaysWhole() : isFull ? [] : ['test/**/*.long.test.ts', ...unnamed];
   // Only Vite's module runner can replace a module. Node loads all other files itself, which saves a fifth of the time.
-  const mocking = filesWith(/\bvi\.(mock|doMock|hoisted|resetModules)\(/);
+  // Files that count the handles of their process go with them, because each of these gets a process of its own.
+  const isolated = filesWith(/\bvi\.(mock|doMock|hoisted|resetModules)\(|\bprocess\.getActiveResourcesInfo\(/);
   const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
   const common = {
     // These end what hangs, and say nothing of speed: a slow machine that is busy must not reach them.
@@ -78,10 +79,10 @@ export default defineConfig(({ mode }) => {
         {
           test: {
             ...common, ...native, name: 'tests', isolate: false, maxWorkers, globalSetup: ['test/package/built.ts'],
-            include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...mocking],
+            include: ['test/**/*.test.ts'], exclude: [alone, ...leftOut, ...isolated],
           },
         },
-        { test: { ...common, name: 'mocking', maxWorkers, include: mocking, exclude: [alone, ...leftOut] } },
+        { test: { ...common, name: 'isolated', maxWorkers, include: isolated, exclude: [alone, ...leftOut] } },
         ...(isFull ? [{ test: { ...common, name: 'alone', include: [alone], maxWorkers: 1, sequence: { groupOrder: 1 } } }] : []),
       ],
     },

@@ -33,8 +33,8 @@ const { values } = readCommandLine({
   about: 'Checks every interleaving of the machines and every schedule of small programs, up to stated bounds.',
   options: {
     scope: {
-      type: 'string', value: 'NAME', choices: ['pull-request', 'full'], default: 'pull-request',
-      about: 'full takes the large scopes too',
+      type: 'string', value: 'NAME', choices: ['test', 'pull-request', 'full'], default: 'pull-request',
+      about: 'test leaves out the longest programmes; full takes the large scopes too',
     },
     only: {
       type: 'string', value: 'NAME', about: 'run one check',
@@ -49,6 +49,10 @@ const { values } = readCommandLine({
 });
 const isFull = values.scope === 'full';
 const isWanted = (name: string): boolean => values.only === undefined || values.only === name;
+/** Five programmes are longer than this, and take four fifths of the time. */
+const LONG_PROGRAMME_STEPS = 500_000;
+const isInScope = (programme: Programme): boolean =>
+  values.scope !== 'test' || countsOf(programme).steps < LONG_PROGRAMME_STEPS;
 const summary: object[] = [];
 const counts = new Map([...programmes, ...federatedProgrammes].map((each) => [each.name, countsOf(each)]));
 let failures = 0;
@@ -107,12 +111,13 @@ function reportSchedules(check: string, { name, bounds }: Programme, { schedules
 
 function checkCore(): void {
   console.log('\nThe real core: every schedule of each programme');
-  for (const programme of programmes) reportSchedules('core schedules', programme, checkSchedules(programme));
+  for (const programme of programmes.filter(isInScope))
+    reportSchedules('core schedules', programme, checkSchedules(programme));
 }
 
 function checkTwoCores(): void {
   console.log('\nTwo real cores and the lines between them: every schedule of each programme, but for the order of steps of different servers');
-  const premises = federatedProgrammes.map((programme) => {
+  const premises = federatedProgrammes.filter(isInScope).map((programme) => {
     const found = checkFederated(programme);
     reportSchedules('schedules of two cores', programme, found);
     return found.premises;
@@ -153,7 +158,7 @@ function exploreAll(): void {
 
 /** Plays the chosen programmes and nothing else. A programme that breaks a theorem keeps its recorded counts. */
 function playProgrammes(): void {
-  const isChosen = ({ name }: Programme): boolean => name.includes(values.programme ?? '');
+  const isChosen = (each: Programme): boolean => each.name.includes(values.programme ?? '') && isInScope(each);
   const ofOneCore = isWanted('core') ? programmes.filter(isChosen) : [];
   const ofTwoCores = isWanted('two cores') ? federatedProgrammes.filter(isChosen) : [];
   if (ofOneCore.length + ofTwoCores.length === 0) fail('no programme matches --only and --programme');

@@ -1,13 +1,17 @@
-/** How much of a random or exhaustive check is done: a part in `npm test`, all of it in `npm run test:full`. @module */
+/** How much of a random or exhaustive check is done: a little in `npm test`, more in `.ci/run`, and all of it in
+ *  `npm run test:full`. @module */
 
-/** Whether all of it is to be done. */
+/** Whether the long tests run, as in `.ci/run` and `npm run test:full`. */
 export const isFull = process.env['WAYSTATE_TESTS'] === 'full';
 
+/** Whether campaigns run whole, as only in `npm run test:full`: `.ci/run` has half an hour. */
+export const isWhole = process.env['WAYSTATE_MODE'] === 'full';
+
 /** How many runs a random check has.
- *  @param all in full; a tenth of them in `npm test` */
-export const runs = (all: number): number => (isFull ? all : Math.ceil(all / 10));
+ *  @param all in `npm run test:full`; a third of them in `.ci/run`, and a tenth in `npm test` */
+export const runs = (all: number): number => Math.ceil(all / (isWhole ? 1 : isFull ? 3 : 10));
 
 /** The cases of a campaign that takes minutes: all in `npm run test:full`, and every fourth in `.ci/run`, to save
  *  time there. */
 export const sampleOf = <T>(cases: readonly T[]): readonly T[] =>
-  process.env['WAYSTATE_MODE'] === 'full' ? cases : cases.filter((_, index) => index % 4 === 0);
+  isWhole ? cases : cases.filter((_, index) => index % 4 === 0);

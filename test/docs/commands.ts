@@ -63,7 +63,9 @@ export function faultOf([program = '', ...words]: readonly string[]): string | u
       if (words[0] === 'tsc') return faultOfFile(words.at(-1));
       if (['node', 'vitest', 'waystate'].includes(words[0] ?? '')) return faultOf(words);
       return `npx ${words[0] ?? ''} is not known here`;
-    case 'vitest': return words[0] === 'run' ? faultOfFile(words[1]) : `vitest ${words[0] ?? ''} is not known here`;
+    case 'vitest':
+      if (words[0] !== 'run') return `vitest ${words[0] ?? ''} is not known here`;
+      return faultOfFile(words[words[1] === '--mode' ? 3 : 1]);
     case 'python3': return faultOfFile(words[0]);
     case 'runuser': return faultOf(words.slice(words.indexOf('--') + 1));
     case 'node': case 'node_modules/.bin/node': return faultOfNode(words.filter((word) => word !== '--test'));

@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { sampleOf } from '../effort.ts';
 import { entryPoints, programNamed } from './installed.ts';
 import { doJob, wellDone } from './job.ts';
 import { expectOneXState, xstates } from './xstate.ts';
@@ -71,7 +72,7 @@ const sources: readonly {
 
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { readonly version: string };
 
-for (const [index, { from, lacks, make }] of sources.entries()) {
+for (const [index, { from, lacks, make }] of sampleOf(sources).entries()) {
   test.skipIf(lacks)(
     `install: from ${from} come a command that serves, every entry point, and one XState${lacks === undefined ? '' : ` (skipped: ${lacks} is not installed)`}`,
     { timeout: 600_000 },

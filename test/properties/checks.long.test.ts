@@ -5,6 +5,7 @@ import { constants, getPriority, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { missingPrograms } from '../../properties/spin.ts';
+import { isWhole } from '../effort.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -19,14 +20,15 @@ const failureOf = (command: string, args: readonly string[]): Promise<string | u
 });
 
 const missing = missingPrograms();
+const scope = ['--scope', isWhole ? 'pull-request' : 'test'];
 
 test.concurrent.each([
   { command: 'prove', args: [], what: 'the theorems are proved, and the process ends' },
-  { command: 'explore', args: [], what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
-  { command: 'mutants', args: ['--scope', 'test'], what: 'a theorem notices every mutant, but for those that are listed' },
+  { command: 'explore', args: scope, what: 'every interleaving keeps the theorems, and each wrong server breaks one' },
+  { command: 'mutants', args: scope, what: 'a theorem notices every mutant, but for those that are listed' },
   { command: 'run', args: ['--seed', '1', '--require-coverage'], what: 'the whole server keeps the theorems, and all that can occur does' },
   { command: 'simulate', args: ['--seed', '5000', '--runs', '10', '--ticks', '9000'], what: 'so do long histories' },
-])('properties/$command.ts: $what', { timeout: 3_600_000 }, async ({ command, args }) => {
+])('$command: $what', { timeout: 3_600_000 }, async ({ command, args }) => {
   expect(await failureOf(command, args)).toBeUndefined();
 });
 

@@ -11,7 +11,7 @@ import { historyOf } from '../../properties/simulator/generator/history.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { traceOf } from '../../properties/simulator/trace.ts';
 import { decodeTrace, encodeTrace } from '../../src/core/traces/trace.ts';
-import { isFull } from '../effort.ts';
+import { isFull, sampleOf } from '../effort.ts';
 import { wrongServers } from './wrong-servers.ts';
 
 const seeds = (count: number, first = 1) => Array.from({ length: count }, (_, index) => first + index);
@@ -93,7 +93,8 @@ describe('the whole server', () => {
 });
 
 describe('a wrong server', () => {
-  test.each(wrongServers.filter((_, index) => isFull || index % 10 === 0))('that %s is refuted', async (about, wrong, name) => {
+  const tried = isFull ? sampleOf(wrongServers) : wrongServers.filter((_, index) => index % 10 === 0);
+  test.each(tried)('that %s is refuted', async (about, wrong, name) => {
     expect(await refute(about, wrong, name)).toBeDefined();
   });
 

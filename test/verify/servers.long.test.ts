@@ -5,6 +5,7 @@ import { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
 import type { CheckOptions, VerifyOptions } from '../../src/cli/commands/verify.ts';
+import { runs } from '../effort.ts';
 import { createAuthority } from '../peers/authority.ts';
 import { startEjabberd } from '../peers/ejabberd.ts';
 import { installedPeers } from '../peers/installed.ts';
@@ -78,12 +79,12 @@ describe('what the command finds', async () => {
   afterAll(() => server.stop());
 
   test(
-    'Waystate keeps to both profiles in 100 histories, and in as many with another server, under TLS, without a false alarm',
+    'Waystate keeps to both profiles, alone and with another server, under TLS, without a false alarm',
     { timeout: 600_000 },
     async () => {
       const { exitCode, printed } = await check(
         `${server.c2s.host}:${server.c2s.port}`,
-        { domain: 'waystate.test', ...elsewhere, runs: 100, seed: 6121 },
+        { domain: 'waystate.test', ...elsewhere, runs: runs(100), seed: 6121 },
         { profiles: ['rfc6121', 'strict'] },
       );
       expect(printed).not.toMatch(/^(fails|not seen)/m);

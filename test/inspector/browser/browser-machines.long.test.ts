@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { catalogue } from '../../../machines/catalogue.ts';
 import type { RunningServer } from '../../../src/cli/serve/serve.ts';
 import { matrixOf } from '../../../src/inspector/data/matrix.ts';
+import { isWhole } from '../../effort.ts';
 import { browsing, isInstalled } from './browsing.ts';
 import { lookedAt, person } from '../looking.ts';
 
@@ -152,6 +153,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
       for (const [index, text] of (await cites.allTextContents()).entries()) {
         if (seen.has(text)) continue;
         seen.add(text);
+        if (!isWhole && seen.size % 4 !== 0) continue;
         await cites.nth(index).dispatchEvent('click');
         await panel(page).locator(':is(.prose > *, .parts li)').first().waitFor();
         expect(await panel(page).locator('h2').textContent(), text).not.toBe('');
