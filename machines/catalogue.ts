@@ -146,6 +146,7 @@ export const catalogue: readonly CatalogueEntry[] = [
       { type: 'message.sent', isUrgent: false }, { type: 'message.sent', isUrgent: true },
       { type: 'message.acknowledged', isLast: false }, { type: 'message.acknowledged', isLast: true },
       { type: 'session.detached' }, { type: 'session.resumed' }, { type: 'queue.overflowed' }, { type: 'push.ended' },
+      { type: 'session.terminated' },
       { type: 'xstate.after.pushDelay.notification.pending' },
       { type: 'xstate.after.resumptionTimeout.notification.detached.expected' },
     ],

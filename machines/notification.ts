@@ -7,7 +7,7 @@ import type { Cite } from './step.ts';
 
 /** What concerns the notifications of one session. */
 export type NotificationEvent =
-  /** A message that is worth a notification is on its way to the session. `isUrgent`: it is a call. */
+  /** A request, or a message that is worth a notification, is on its way to the session. `isUrgent`: a call. */
   | { readonly type: 'message.sent'; readonly isUrgent: boolean }
   /** The client has acknowledged one. `isLast`: no other is on its way. */
   | { readonly type: 'message.acknowledged'; readonly isLast: boolean }
@@ -15,6 +15,8 @@ export type NotificationEvent =
   | { readonly type: 'session.resumed' }
   /** More of what rooms say waits for the detached session than is kept. */
   | { readonly type: 'queue.overflowed' }
+  /** The server has ended the session, and the device may be asleep. */
+  | { readonly type: 'session.terminated' }
   /** The session has ended, or its device has no push service any more. */
   | { readonly type: 'push.ended' };
 
@@ -43,6 +45,8 @@ export const notificationMachine = setup({
   actions: {
     /** Send one notification for all messages that are not acknowledged and have had none. */
     notify: () => {},
+    /** Send a silent notification: without a new session the device hears nothing of its rooms. */
+    wake: () => {},
     /** End the session if it keeps a message from the account's other clients. */
     reviewQueue: () => {},
     /** Discard the queued stanzas that no other client could be given. */
@@ -68,6 +72,7 @@ export const notificationMachine = setup({
           { target: 'pending', meta: acknowledging },
         ],
         'session.detached': { target: 'detached', meta: resuming },
+        'session.terminated': { target: 'ended', meta: notifying, actions: 'wake' },
         'push.ended': { target: 'ended', meta: notifying },
       },
     },
@@ -82,6 +87,7 @@ export const notificationMachine = setup({
           { target: 'pending', reenter: true, meta: acknowledging },
         ],
         'session.detached': { target: 'detached', meta: notifying, actions: 'notify' },
+        'session.terminated': { target: 'ended', meta: notifying, actions: ['notify', 'wake'] },
         'push.ended': { target: 'ended', meta: notifying, actions: 'notify' },
       },
     },
@@ -92,6 +98,7 @@ export const notificationMachine = setup({
       on: {
         'session.resumed': { target: 'idle', meta: resuming },
         'queue.overflowed': { meta: resuming, actions: ['noteOverflow', 'discardQueue'] },
+        'session.terminated': { target: 'ended', meta: notifying, actions: 'wake' },
         'push.ended': { target: 'ended', meta: notifying },
       },
       states: {

@@ -123,7 +123,7 @@ function randomGroup(): GroupSheet {
   };
 }
 
-/** What clients can choose so that nothing is owed, and the excuses and known faults that the judge may cite. */
+/** What clients can choose so that nothing is owed, and the excuses that the judge may cite. */
 function exemptionsOf({ unless, excuses }: Pick<(typeof statements)[number], 'unless' | 'excuses'>): string {
   const cited = excuses.map((name) => `\`${name}\``).join(', ');
   return [unless && `Not owed if ${unless}.`, cited && `May cite ${cited}.`].filter(Boolean).join(' ') || 'nothing';

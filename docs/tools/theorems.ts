@@ -4,7 +4,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bounds } from '../../properties/simulator/bounds.ts';
-import { knownFaults } from '../../properties/simulator/known-faults.ts';
 import { models } from '../../properties/models/all.ts';
 import type { Model } from '../../properties/models/model.ts';
 import { wrongSites } from '../../properties/checker/federated/wrong-sites.ts';
@@ -59,8 +58,6 @@ export function theoremsPage(data: TheoremsSheet): string {
     ...groupsOf(ways.simulated).map(({ theorems }) => table(['Theorem', 'In words', 'Exempt', 'Sections'], theorems.map(({ name, statement, exempt, spec }) => [name, statement, exempt ?? '', spec.join(', ')]))), '',
     'Excuses are the rows of [what can still be lost](../explanation/failure-model.md#what-can-still-be-lost). The theorems state these bounds:', '',
     table(['Bound', 'Value', 'Meaning'], Object.entries(bounds).map(([name, { value, about }]) => [`\`${name}\``, String(value), about])), '',
-    'The judges find these faults of the server, which are not mended yet. A run counts them apart, and goes on:', '',
-    table(['Known fault', 'What goes wrong'], Object.entries(knownFaults).map(([name, about]) => [`\`${name}\``, about])), '',
     '## Models of single subjects', '',
     '`npm run properties`: short histories in which a model predicts what each client and peer reads.', '',
     table(['Theorem', 'In words', 'Exempt', 'Histories', 'Sections'], models.map(modelCells)), '',

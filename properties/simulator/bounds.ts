@@ -31,6 +31,18 @@ export const bounds = {
     value: 1_000,
     about: 'A notification may be so late, and a session may stop being resumable so early.',
   },
+  retryMs: {
+    value: 90_000_000,
+    about: 'A server may keep trying for so long to reach a server or a push service that never comes.',
+  },
+  pushBurst: {
+    value: 5,
+    about: 'A device gets so many notifications at once. Calls don’t count.',
+  },
+  pushSpacingMs: {
+    value: 5_000,
+    about: 'After a burst, a device’s notification may wait so long, and then stands for all messages since the last.',
+  },
   reversedMessages: {
     value: 4,
     about:

@@ -1,8 +1,6 @@
 /** The only reasons for which an obligation may stay unmet. Each is a row of "What can still be lost" in
- *  docs/explanation/failure-model.md, and each row is one of them. Not here: faults that are known, and are no promise
- *  to anybody (known-faults.ts). @module */
+ *  docs/explanation/failure-model.md, and each row is one of them. @module */
 import type { Failure, FailureKind } from './failures.ts';
-import type { KnownFault } from './known-faults.ts';
 
 /** By name: the kinds of failure that the excuse can cite. */
 export const excuses = {
@@ -17,7 +15,7 @@ export const excuses = {
   late: ['crash', 'stop', 'store', 'link', 'connection'],
 } as const satisfies Record<string, readonly FailureKind[]>;
 
-export type ExcuseName = keyof typeof excuses | KnownFault;
+export type ExcuseName = keyof typeof excuses;
 
 /** Why one obligation is unmet, and the failure that has touched it. */
 export interface Excuse {

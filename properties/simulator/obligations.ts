@@ -101,8 +101,8 @@ export class Obligations {
   #excuse(fault: string, excuse: Excuse | undefined): Excuse | undefined {
     if (excuse === undefined) return void this.#listener.violated(fault);
     const { name, failure } = excuse;
-    const kinds = (excuses as Partial<Record<ExcuseName, readonly FailureKind[]>>)[name];
-    if (this.#theorem.excuses.includes(name) && kinds?.includes(failure.kind) !== false) return excuse;
+    const kinds: readonly FailureKind[] = excuses[name];
+    if (this.#theorem.excuses.includes(name) && kinds.includes(failure.kind)) return excuse;
     throw new Error(`"${this.#theorem.name}" has no excuse ${name} for a failure of the kind ${failure.kind}`);
   }
 }

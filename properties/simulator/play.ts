@@ -114,6 +114,7 @@ class Run {
     if (pause === 'none') return;
     if (pause === 'moment') return this.world.loop.pass(4);
     await this.#rest('acts');
+    if (this.world.connectPushServices()) await this.#rest('acts');
     if (pause !== 'rest') await this.#wait(pause * 1_000, 'acts');
   }
 
@@ -122,6 +123,7 @@ class Run {
     const { world } = this;
     await this.#rest('acts');
     for (const stream of world.streams) stream.readAt(speeds.full);
+    world.connectPushServices();
     await this.#rest('acts');
     const isWaiting = world.streams.some(({ line, releasedAt }) => line.state === 'silent' && releasedAt === undefined);
     const recoveryMs = Math.max(world.conditions.healsAt - world.loop.now, bounds.linkRecoveryMs.value);
@@ -172,7 +174,9 @@ class Run {
     for (const session of others) close(world, session, 'tag');
     for (const stream of world.streams) if (!others.some((each) => each.stream === stream)) stream.hangUp();
     await this.#rest('acts');
-    await this.#wait(2 * (world.config.s2s.idleMs + DEADLINES_MS), 'empty');
+    const hasAbsentService = this.#history.acts.some((act) => act.do === 'request' && act.what.startsWith('push'));
+    const retryMs = hasAbsentService || !world.conditions.areLinksSound ? bounds.retryMs.value : 0;
+    await this.#wait(retryMs + 2 * (world.config.s2s.idleMs + DEADLINES_MS), 'empty');
   }
 
   async #wait(ms: number, phase: Phase): Promise<void> {

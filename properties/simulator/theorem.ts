@@ -12,7 +12,7 @@ export interface Statement {
   readonly statement: string;
   /** What clients or the operator can choose so that nothing is owed. A failure is no such choice. */
   readonly unless?: string;
-  /** The excuses and known faults that its judge may cite. */
+  /** The excuses that its judge may cite. */
   readonly excuses: readonly ExcuseName[];
   readonly spec: readonly string[];
 }

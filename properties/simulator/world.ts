@@ -307,12 +307,6 @@ export class World implements DeviceHost {
     for (const service of closed) {
       const stream = this.connect(service.domain, { kind: 'component', transport: 'starttls' });
       if (stream !== undefined) service.connect(stream);
-      // A server forgets a service that has been missing for too many notifications.
-      for (const { domain, registration } of this.devices) {
-        if (domain === service.domain && registration.state === 'on' && this.messages.size > 10) {
-          registration.doubt(this.loop.now);
-        }
-      }
     }
     return closed.length > 0;
   }

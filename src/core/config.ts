@@ -32,6 +32,9 @@ export interface Delays {
   readonly idleTimeout: number;
   /** How long another server may take to come back to a stream that was lost (XEP-0198 §5); 10,000 unless given. */
   readonly returnTimeout?: number;
+  /** How often rooms of other domains are asked whether the users of this server are still in them (XEP-0410 §3.2);
+   *  900,000 unless given. Contacts there are probed every fourth time. */
+  readonly checkInterval?: number;
 }
 
 /** How this server deals with others (RFC 6120 §2.4). */
@@ -208,7 +211,7 @@ export const defaultFederation: FederationConfig = { deny: [], tlsRequired: true
 export const defaultDelays: Required<Delays> = {
   slowLoginTimeout: 0,
   unauthenticatedTimeout: 30_000, closeTimeout: 2_000, drainTimeout: 5_000, resumptionTimeout: 600_000, ackDelay: 1_000, requestTimeout: 60_000, linkTimeout: 30_000, idleTimeout: 600_000,
-  returnTimeout: 10_000, pushDelay: 15_000, pushResumptionTimeout: 259_200_000,
+  returnTimeout: 10_000, pushDelay: 15_000, pushResumptionTimeout: 259_200_000, checkInterval: 900_000,
 };
 
 /** The defaults of everything but the domain.

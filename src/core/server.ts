@@ -43,6 +43,7 @@ import type { Standing } from './watching/standing.ts';
 import { waitingMessagesIn } from './watching/waiting.ts';
 import type { WaitingMessage } from './kernel/wait.ts';
 import type { Task } from './store/task.ts';
+import { Reconciler } from './federation/beliefs/reconciler.ts';
 import { Federation } from './federation/federation.ts';
 import { advanceShutdown, noteClientsLeft } from './homes/leaving.ts';
 import { finish, retryRecovery, start } from './homes/restart.ts';
@@ -137,6 +138,8 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     closeLinks: (): void => federation.stop(),
   }));
   if (config.push === true) kernel.push = new Notifier(kernel);
+  if (config.federation !== undefined || (config.components?.length ?? 0) > 0)
+    kernel.reconciler = new Reconciler(kernel);
   const federation = new Federation(kernel);
   if (config.rooms !== undefined) kernel.services.set(config.rooms.domain, roomsService(kernel, config.rooms));
   if (config.files !== undefined) addService(kernel, 'upload', uploadService(kernel, config.files));

@@ -10,7 +10,6 @@ import type { Act } from '../../properties/simulator/generator/acts.ts';
 import type { History } from '../../properties/simulator/generator/history.ts';
 import { DEVICES, plainProfile, plainSettings } from '../../properties/simulator/generator/settings.ts';
 import type { Profile, Settings } from '../../properties/simulator/generator/settings.ts';
-import { knownFaults } from '../../properties/simulator/known-faults.ts';
 import { Obligations } from '../../properties/simulator/obligations.ts';
 import { backwards, forgetfulAtFirst, without, wrongStore } from './wrong-servers.ts';
 
@@ -20,7 +19,6 @@ const chat = { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat'
 const burst = { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then } as const;
 const crash = { do: 'restart', server: 0, signal: 'SIGKILL', then } as const;
 const login = (by: number): Act => ({ do: 'login', by, then });
-const join = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'own', then });
 const cut = (by: number, how: 'reset' | 'silence' = 'reset'): Act => ({ do: 'cut', by, how, then });
 const close = (by: number): Act => ({ do: 'close', by, how: 'tag', then });
 const resumable = { management: 'resumption', presence: 0 } as const;
@@ -32,8 +30,8 @@ function historyOf(acts: Act[], profile: Partial<Profile> = {}, changes: Partial
   return { settings: { ...plainSettings, seed: 1, servers: 2, storeLatencyMs: 2, profiles, ...changes }, acts };
 }
 
-describe('each excuse and each known fault', () => {
-  const needing: Record<keyof typeof excuses | keyof typeof knownFaults, History> = {
+describe('each excuse', () => {
+  const needing: Record<keyof typeof excuses, History> = {
     'dead-socket': historyOf([login(JULIET), cut(JULIET, 'silence'), chat]),
     'slow-reader': historyOf(
       [
@@ -89,21 +87,6 @@ describe('each excuse and each known fault', () => {
       ],
       resumable,
     ),
-    'stale-presence': historyOf([login(JULIET), login(NURSE), { ...crash, then: 130 }], available, {
-      contacts: 'both',
-    }),
-    'stale-group': historyOf(
-      [
-        login(JULIET),
-        login(ROMEO),
-        { do: 'groups', server: 0, is: true, then },
-        { ...crash, signal: 'SIGTERM' },
-        { ...login(ROMEO), then: 700 },
-      ],
-      resumable,
-      { config: { 'resumption.acrossRestarts': true } },
-    ),
-    'stale-room': historyOf([join(NURSE, 1), join(JULIET, 1), { ...crash, then: 130 }]),
   };
 
   test.each(Object.entries(needing))('%s is needed in a history that holds', async (name, history) => {
@@ -115,7 +98,7 @@ describe('each excuse and each known fault', () => {
 
   test('is stated by a theorem', () => {
     const stated = new Set(statements.flatMap((each) => each.excuses));
-    expect([...stated].sort()).toEqual(Object.keys({ ...excuses, ...knownFaults }).sort());
+    expect([...stated].sort()).toEqual(Object.keys(excuses).sort());
   });
 });
 

@@ -12,6 +12,7 @@ const statements = {
   'T16 notified':
     'A notification is sent for a call, for a message to a detached session, and for unacknowledged messages when '
     + 'their time is over or the session loses its stream or ends; and at no other time (XEP-0357 §7).',
+  'T16 woken': 'The device is woken when the server ends its session, and not when its client does (XEP-0357 §7).',
   'T16 soon':
     'A timer runs exactly while a message is neither acknowledged nor notified. It begins anew when the client '
     + 'acknowledges one, and not when another is sent (XEP-0198 §4).',
@@ -34,7 +35,7 @@ const setting: Setting<Field, keyof typeof statements> = {
   about: 'The notifications of one session, while messages come and its client acknowledges, freezes or goes.',
   statements,
   bounds: 'one session, and up to two unacknowledged messages; a session whose queue has overflowed is not resumed',
-  pinned: [10, 34, 4],
+  pinned: [10, 41, 4],
   memory: { due: 0, isDetached: 0, isUnreviewed: 0, isOverflowed: 0, isEnded: 0, pushDelay: 0, resumptionTimeout: 0 },
   occurrences: [
     occurs('a message is sent', { type: 'message.sent', isUrgent: false }, ({ due }) => due < 2),
@@ -45,6 +46,7 @@ const setting: Setting<Field, keyof typeof statements> = {
     occurs('the client resumes', { type: 'session.resumed' }, (memory) => memory.isDetached > memory.isOverflowed),
     occurs('the queue overflows', { type: 'queue.overflowed' }, (memory) => memory.isDetached > memory.isOverflowed),
     occurs('the session ends', { type: 'push.ended' }, () => true),
+    occurs('the server ends the session', { type: 'session.terminated' }, () => true),
     timesOut('xstate.after.pushDelay.notification.pending'),
     timesOut('xstate.after.resumptionTimeout.notification.detached.expected'),
   ],
@@ -53,16 +55,19 @@ const setting: Setting<Field, keyof typeof statements> = {
     if (type === 'message.acknowledged') memory.due -= 1;
     if (orders.includes('notify')) memory.due = 0;
     if (type === 'session.detached') memory.isDetached = 1;
-    if (type === 'session.resumed' || type === 'push.ended') Object.assign(memory, { isDetached: 0, isUnreviewed: 0 });
+    const isEnd = type === 'push.ended' || type === 'session.terminated';
+    if (type === 'session.resumed' || isEnd) Object.assign(memory, { isDetached: 0, isUnreviewed: 0 });
     if (type === 'session.detached' || type === 'message.sent') memory.isUnreviewed = memory.isDetached;
     if (orders.includes('reviewQueue')) memory.isUnreviewed = 0;
     if (type === 'queue.overflowed') memory.isOverflowed = 1;
-    if (type === 'push.ended') memory.isEnded = 1;
+    if (isEnd) memory.isEnded = 1;
   },
   due({ event }, { due, isDetached }) {
     const { type } = event;
     if (type === 'queue.overflowed') return { statement: 'T16 overflow', oneOf: [['discardQueue']] };
     if (type.includes('resumptionTimeout')) return { statement: 'T16 reviewed', oneOf: [['reviewQueue']] };
+    if (type === 'session.terminated')
+      return { statement: 'T16 woken', oneOf: [due > 0 ? ['notify', 'wake'] : ['wake']] };
     const isAtOnce = 'isUrgent' in event && (event.isUrgent === true || isDetached === 1);
     const isLastChance = due > 0 && (type === 'session.detached' || type === 'push.ended' || type.includes('Delay'));
     return { statement: 'T16 notified', oneOf: isAtOnce || isLastChance ? notify : nothing };

@@ -12,6 +12,7 @@ export interface Notification {
   /** The device's account and name, as in a full JID. */
   readonly node: string;
   readonly sender: string;
+  /** Empty for a silent notification. */
   readonly text: string;
   /** The names of the fields of its summary, and the secret of its publish options. */
   readonly fields: readonly string[];

@@ -129,7 +129,9 @@ export class Server {
     }).core;
     const deriveCredentials = (): Promise<Credentials> => loop.thread(Promise.resolve(credentials));
     const options = { store, authenticator, deriveCredentials, log, clock: now, entropy, connect, recovers: true };
-    this.driver = createDriver({ ...options, core: this.#whileRunning(this.core, parts.beforeStep) }, this.#clock);
+    const savesSessions = coreConfig.recovery?.acrossRestarts === true;
+    const running = this.#whileRunning(this.core, parts.beforeStep);
+    this.driver = createDriver({ ...options, savesSessions, core: running }, this.#clock);
     const liveness = new Liveness(config.limits, this.#clock);
     const listening = { driver: this.driver, authenticator, log, limits: config.limits, domain: config.domain };
     this.#surroundings = (kind) => ({ ...surroundingsOf(listening, liveness, kind, false), ...parts.observer });

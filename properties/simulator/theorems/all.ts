@@ -16,7 +16,7 @@ import { once } from './repetitions.ts';
 import { monitors, noErrors, nothingLeft, nothingStranded } from './resources.ts';
 import { survival } from './restarts.ts';
 import { answers, continuity, liveness, resumption } from './sessions.ts';
-import { lasting, notHidden } from './sleeping.ts';
+import { lasting, notHidden, wokenAtEnd } from './sleeping.ts';
 import { occupants, roomMessages, rosters } from './views.ts';
 
 /** The two guarantees first, then by number. At a rest they are judged in this order. */
@@ -59,6 +59,7 @@ export const theorems: readonly Theorem[] = [
   notWoken,
   discreet,
   lasting,
+  wokenAtEnd,
   notHidden,
   survival,
   // Last: where a server is wrong, the theorem about what clients read names the fault better.

@@ -40,7 +40,7 @@ export const goodbye: Theorem = {
     + 'each of its rooms, local or remote, and then the closing tag. At a stop, a client that may resume reads the '
     + 'goodbyes but no closing tag, at which it would forget its session.',
   unless: 'the client has stopped reading; its session goes on without its stream',
-  excuses: ['slow-reader', 'in-memory', 'stale-room', 'link-down'],
+  excuses: ['slow-reader', 'in-memory', 'link-down'],
   spec: ['RFC 6121 §4.5.2', 'XEP-0045 §7.14', 'RFC 6120 §4.4', 'DESIGN D5'],
   judge: (world, ledger) => {
     const judgeOf = judgesOf();

@@ -7,7 +7,7 @@ import { statusOf } from '../client/stanzas.ts';
 import { isOfRoom } from '../client/view.ts';
 import { citing, lostIn } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
-import { LOSSY, RESTARTS, siteOf } from '../failures.ts';
+import { LOSSY, siteOf } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { World } from '../world.ts';
 import { describe } from './messages.ts';
@@ -60,28 +60,14 @@ function isBlockedSilently(
 }
 
 /** The failure that has kept a watcher from the truth about a resource.
- *  @param since when the truth was last known to it, or was last sent to it
- *  @param shownAfter the rest before the resource's last available presence that it has read */
-function excuseOfBelief(
-  world: World,
-  watcher: Session,
-  jid: string,
-  { since, shownAfter }: { readonly since: number; readonly shownAfter: number | undefined },
-): Excuse | undefined {
+ *  @param since when the truth was last known to it, or was last sent to it */
+function excuseOfBelief(world: World, watcher: Session, jid: string, since: number): Excuse | undefined {
   const { failures } = world;
   const parties = [watcher.jid, jid];
   const subject = world.sessions.findLast((session) => session.jid === jid);
-  const isRemote = siteOf(jid) !== siteOf(watcher.jid);
-  // The groups of a history are in no configuration file, so they end with their process.
-  const hasLostGroups = world.conditions.hasGroups && !isRemote && !isSubscribed(world, watcher.account, bareOf(jid));
   const refusal =
     failures.find(['store'], parties, since) ?? world.refusalOf(watcher) ?? (subject && world.refusalOf(subject));
-  return (
-    citing('link-down', failures.find(['limits'], parties, since))
-    ?? citing('stale-presence', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
-    ?? citing('store-refused', refusal)
-    ?? citing('stale-group', hasLostGroups ? failures.find(['stop'], [watcher.jid], shownAfter ?? Infinity) : undefined)
-  );
+  return citing('link-down', failures.find(['limits'], parties, since)) ?? citing('store-refused', refusal);
 }
 
 export const beliefs: Theorem = {
@@ -94,7 +80,7 @@ export const beliefs: Theorem = {
   unless:
     'the client is inactive; the two rosters disagree; a privacy list is active between the two; the client blocks a '
     + 'user of another server while it is unavailable or has no subscription to them',
-  excuses: ['store-refused', 'link-down', 'stale-presence', 'stale-group'],
+  excuses: ['store-refused', 'link-down'],
   spec: ['RFC 6121 §4.2.2', 'RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0186 §3', 'XEP-0191 §3.3'],
   judge: (world, ledger) => {
     const judgeOf = judgesOf();
@@ -122,11 +108,7 @@ export const beliefs: Theorem = {
           key: `${watcher.name} ${jid}`,
           parties: [watcher.jid, jid],
           fault: fault && `${watcher.name} ${fault}`,
-          excuse: (metAt) =>
-            excuseOfBelief(world, watcher, jid, {
-              since: Math.max(metAt, toldAt, watcher.begunAt),
-              shownAfter: shownAfter.get(`${watcher.name} ${jid}`),
-            }),
+          excuse: (metAt) => excuseOfBelief(world, watcher, jid, Math.max(metAt, toldAt, watcher.begunAt)),
         });
       for (const subject of connected.filter((each) => each !== watcher)) {
         const { jid, account, name, status, presenceAt } = subject;

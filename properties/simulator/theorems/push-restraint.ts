@@ -42,9 +42,9 @@ export const notWoken: Theorem = {
   number: 'T16',
   name: 'nothing else wakes a device',
   statement:
-    'Each notification is for text, an invitation or a call from somebody else, and is the device’s only one for it. '
-    + 'A device that reads and acknowledges is woken for calls only. One that has disabled push, or whose password has '
-    + 'been changed by somebody else, is not woken at all.',
+    'Each notification that is not silent is for text, an invitation or a call from somebody else, and is the device’s '
+    + 'only one for it. A device that reads and acknowledges gets those for calls only. One that has disabled push, or '
+    + 'whose password has been changed by somebody else, is not woken at all.',
   unless:
     'for a repetition or a device that is awake, limits are lowered or flooded; the device logs in or opts in while '
     + 'the message is under way',
@@ -104,7 +104,7 @@ export const discreet: Theorem = {
     notified({ node, text, fields, secret }) {
       const own = world.devices.find(({ registration }) => registration.node === node)?.registration;
       ledger.check(secret !== own?.secret && `the notification for ${node} lacks its publish options`);
-      const isTelling = fields.includes('last-message-sender') || !['New message', 'Incoming call'].includes(text);
+      const isTelling = fields.includes('last-message-sender') || !['', 'New message', 'Incoming call'].includes(text);
       const isLeaked = world.settings.isPushDiscreet === true ? isTelling : text === 'sealed';
       ledger.check(isLeaked && `the notification for ${node} tells who has written, or what`);
     },

@@ -16,6 +16,7 @@ import { disturbanceOf, isAbout, isUnrestricted, isWorthwhile, loginsOf } from '
 import { VISIT_LOSSES, excuseOfVisit } from './visits.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
+const [BURST, SPACING_MS] = [bounds.pushBurst.value, bounds.pushSpacingMs.value];
 
 /** Whether a message is sure to be sent towards a device, or kept where the device can fetch it. */
 function isFor(world: World, device: Device, message: Message, isAbsent: boolean): boolean {
@@ -83,7 +84,8 @@ export const woken: Theorem = {
   name: 'a device is woken for what it has not acknowledged',
   statement:
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
-    + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it.',
+    + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it. '
+    + 'After `pushBurst` notifications the next may take `pushSpacingMs` longer.',
   unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
@@ -91,7 +93,18 @@ export const woken: Theorem = {
     const sent: Message[] = [];
     const notifications: Notification[] = [];
     let dues: Due[] = [];
-    const judge = ({ device, message, until, isAbsent }: Due): void => {
+    /** Whether a device has had so many notifications of late that the next one may wait. */
+    const isInBurst = ({ device, message, until }: Due): boolean => {
+      const since = message.sentAt - (BURST + 1) * SPACING_MS;
+      const recent = notifications.filter(
+        ({ node, at }) => node === device.registration.node && at >= since && at <= until,
+      );
+      return message.content !== 'call' && recent.length >= BURST;
+    };
+    const deadlineOf = (due: Due): number => due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0);
+    const judge = (due: Due): void => {
+      const { device, message } = due;
+      const [until, isAbsent] = [deadlineOf(due), due.isAbsent];
       const { registration, account } = device;
       const { id, sentAt } = message;
       const hasRead = world.readings
@@ -108,7 +121,11 @@ export const woken: Theorem = {
       if (isExempt) return;
       const isWoken = notifications.some((each) => {
         const isInTime = each.at >= sentAt && each.at <= until;
-        return each.node === registration.node && isInTime && (!isAbsent || isAbout(each, message));
+        return (
+          each.node === registration.node
+          && isInTime
+          && (isAbsent && !isInBurst(due) ? isAbout(each, message) : each.text !== '')
+        );
       });
       ledger.check(!isWoken && `${registration.node} is not woken for ${describe(message)}`, () => {
         const visitor = message.target === 'room' ? device.sessions.at(-1) : undefined;
@@ -126,8 +143,8 @@ export const woken: Theorem = {
         for (const message of sent.splice(0).filter(({ acceptedAt }) => acceptedAt !== undefined)) {
           dues.push(...world.devices.flatMap((device) => dueTo(world, device, message) ?? []));
         }
-        dues.filter(({ until }) => until <= world.loop.now).forEach(judge);
-        dues = dues.filter(({ until }) => until > world.loop.now);
+        dues.filter((due) => deadlineOf(due) <= world.loop.now).forEach(judge);
+        dues = dues.filter((due) => deadlineOf(due) > world.loop.now);
       },
     };
   },

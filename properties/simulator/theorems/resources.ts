@@ -39,7 +39,9 @@ export const nothingStranded: Theorem = {
 export const nothingLeft: Theorem = {
   number: 'T8',
   name: 'nothing is left of those who have gone',
-  statement: 'Once everybody has left, a server has no socket, stream, route, account, timer, link or farewell.',
+  statement:
+    'Once everybody has left, a server has no socket, stream, route, account, timer, link or farewell. Where links or '
+    + 'a push service never work, that may take `retryMs`.',
   excuses: [],
   spec: ['DESIGN D1', 'RFC 6120 §4.4'],
   judge: (world, ledger) => ({

@@ -2,11 +2,13 @@
 import { bareOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../bounds.ts';
 import type { Message, Session } from '../client/session.ts';
-import { DISTURBING } from '../failures.ts';
+import type { Notification } from '../client/push-service.ts';
+import { citing } from '../excuses.ts';
+import { DISTURBING, RESTARTS } from '../failures.ts';
 import type { Theorem } from '../theorem.ts';
 import type { Reading, World } from '../world.ts';
 import { describe, isDurable } from './messages.ts';
-import { isWorthwhile } from './push-causes.ts';
+import { isWorthwhile, loginsOf } from './push-causes.ts';
 import { excuseOfEnd, hasCause } from './sessions.ts';
 
 const SLACK_MS = bounds.timerSlackMs.value;
@@ -36,7 +38,8 @@ export const lasting: Theorem = {
         if (target === 'account') writtenAt.set(bareOf(to), world.loop.now);
       },
       notified({ node, text, at }) {
-        if (world.messages.get(text.split(' ')[0] ?? '')?.target !== 'room') writtenAt.set(bareOf(node), at);
+        if (text !== '' && world.messages.get(text.split(' ')[0] ?? '')?.target !== 'room')
+          writtenAt.set(bareOf(node), at);
       },
       loggedIn({ resuming, account, device: name }, session) {
         const { conditions, loop } = world;
@@ -55,6 +58,46 @@ export const lasting: Theorem = {
           session !== resuming && `${resuming.name} has push, and can't resume its session after ${awayMs} ms`,
           () => excuseOfEnd(world, resuming),
         );
+      },
+    };
+  },
+};
+
+export const wokenAtEnd: Theorem = {
+  number: 'T16',
+  name: 'a device is woken when its session ends without it',
+  statement:
+    'A device with push that has lost its connection, and doesn’t come back, is notified once its session has ended: '
+    + 'by its time, by a limit, by a stop or by a crash. The notification is silent, unless it is for a message too.',
+  unless: 'the device or its account changes; another login has its name',
+  excuses: ['store-refused'],
+  spec: ['XEP-0357 §7', 'XEP-0198 §5'],
+  judge: (world, ledger) => {
+    const notifications: Notification[] = [];
+    return {
+      notified: (notification) => void notifications.push(notification),
+      rested(phase) {
+        for (const device of phase === 'healed' ? world.devices : []) {
+          const { registration, account, sessions } = device;
+          const session = sessions.at(-1);
+          const awakeAt = session && world.readUntil.get(session);
+          if (session?.counts?.id === undefined || awakeAt === undefined || !world.hasEnded(session)) continue;
+          const { stream } = session;
+          const isChanged =
+            registration.state !== 'on'
+            || registration.changedAt > awakeAt
+            || world.conditions.happened(['removal', 'password'], account, 0)
+            || loginsOf(world, device).at(-1)?.stream !== stream;
+          if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
+          const own = notifications.filter(({ node, at }) => node === registration.node && at > awakeAt);
+          const isWoken =
+            own.some(({ text }) => text === '')
+            || own.length >= bounds.pushBurst.value
+            || (own.length > 0 && world.failures.find(RESTARTS, [account], awakeAt) !== undefined);
+          ledger.check(!isWoken && `${registration.node} is not woken at the end of its session`, () =>
+            citing('store-refused', world.failures.find(['store'], [account], session.begunAt)),
+          );
+        }
       },
     };
   },

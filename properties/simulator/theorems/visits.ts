@@ -2,12 +2,11 @@
 import type { Session } from '../client/session.ts';
 import { citing } from '../excuses.ts';
 import type { Excuse } from '../excuses.ts';
-import { RESTARTS, siteOf } from '../failures.ts';
 import type { Failure } from '../failures.ts';
 import type { World } from '../world.ts';
 
 /** What {@link excuseOfVisit} can say. */
-export const VISIT_LOSSES = ['store-refused', 'link-down', 'stale-room'] as const;
+export const VISIT_LOSSES = ['store-refused', 'link-down'] as const;
 
 /** The failure that has touched the last visit of a session to a room, from its request to enter. A room knows
  *  only the full JID, so a session that has made no request has the visit of the last one that has. */
@@ -18,13 +17,11 @@ export function excuseOfVisit(world: World, session: Session, room: string): Exc
     ({ jid, begunAt, enteredAt }) => jid === session.jid && begunAt <= session.begunAt && enteredAt.has(room),
   );
   const since = visitor?.enteredAt.get(room) ?? session.begunAt;
-  const isRemote = siteOf(room) !== siteOf(session.jid);
   // A visit needs the store where it begins, changes or ends.
   const askedAt = visitor?.askedAt.get(room) ?? since;
   const refusalAt = (at: number): Failure | undefined => failures.during(['store'], parties, at);
   return (
     citing('link-down', failures.find(['limits'], parties, since))
-    ?? citing('stale-room', isRemote ? failures.find(['link', ...RESTARTS], parties, since) : undefined)
     ?? citing('store-refused', refusalAt(since) ?? refusalAt(askedAt) ?? world.refusalOf(session))
   );
 }

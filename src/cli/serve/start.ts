@@ -121,6 +121,7 @@ async function startParts(config: Config, surroundings: Surroundings, store: Ope
   };
   const server = await startRuntime({
     ...engine.driven, onDriver, recovers, log, tls: await certificates.read(), ...options,
+    savesSessions: coreConfig.recovery?.acrossRestarts === true,
     ...(files !== undefined && secret !== undefined && { files: files.options(secret, fileStorage) }),
   });
   atStop(() => server.stop());

@@ -10,6 +10,15 @@ const MOST_REMEMBERED = 1_000;
 /** The recently answered requests. */
 export class Answers {
   readonly #had = new Recent<true>(MOST_REMEMBERED);
+  readonly #expected = new Map<string, () => void>();
+
+  /** Takes the answer to a request of a link's own, which goes to nobody else.
+   *  @returns stops expecting it */
+  expect({ from, to, id }: Record<'from' | 'to' | 'id', string>, answered: () => void): () => void {
+    const key = keyOf(from, to, id);
+    this.#expected.set(key, answered);
+    return () => void this.#expected.delete(key);
+  }
 
   /** Notes an outgoing stanza. A new request with the same `id` gets a new answer. */
   ask(stanza: Element): void {
@@ -25,7 +34,13 @@ export class Answers {
   /** Notes a stanza from another server.
    *  @returns whether it is to be taken: a second answer is not */
   isWanted({ name, attrs: { type, from, to, id } }: Element): boolean {
-    return name !== 'iq' || (type !== 'result' && type !== 'error') || this.#settle(keyOf(to, from, id));
+    if (name !== 'iq' || (type !== 'result' && type !== 'error')) return true;
+    const key = keyOf(to, from, id);
+    const answered = this.#expected.get(key);
+    if (answered === undefined) return this.#settle(key);
+    this.#expected.delete(key);
+    answered();
+    return false;
   }
 
   #settle(key: string): boolean {

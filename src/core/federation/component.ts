@@ -22,8 +22,11 @@ import { streamErrorXml } from '../streams/error.ts';
 import { pingXml } from '../stanzas/ping.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import type { Goodbyes } from './beliefs/goodbyes.ts';
+import type { Outages } from './beliefs/outages.ts';
 import { Inbox, keepsItsOrder } from './inbox.ts';
 import { Lanes } from './lanes.ts';
+import { isGoodbye, noteOutbound } from './outbound-stanza.ts';
 
 /** The domain of a component, whether that is connected or not. */
 export class ComponentService implements Service {
@@ -32,11 +35,15 @@ export class ComponentService implements Service {
   readonly reportsFates = true;
   readonly #secret: string;
   readonly #kernel: Kernel;
+  readonly #goodbyes: Goodbyes;
+  readonly #outages: Outages;
   /** The stream of the component that is connected. */
   stream: StreamId | undefined;
 
-  constructor(kernel: Kernel, { domain, secret }: ComponentConfig) {
+  constructor(kernel: Kernel, { domain, secret }: ComponentConfig, goodbyes: Goodbyes, outages: Outages) {
     this.#kernel = kernel;
+    this.#goodbyes = goodbyes;
+    this.#outages = outages;
     this.domain = domain;
     this.name = domain;
     this.#secret = secret;
@@ -47,11 +54,33 @@ export class ComponentService implements Service {
     return handshake === this.#kernel.secrets.handshake(this.#secret, id);
   }
 
-  receive(stanza: Element, _from: Jid, to: Jid): void {
+  /** The component has connected. It is told the goodbyes that it has missed, and may have forgotten the rest. */
+  attach(stream: StreamId): void {
+    this.stream = stream;
+    for (const { stanza } of this.#goodbyes.take(this.domain)) {
+      this.#kernel.send({ id: stream }, serialize(stanza));
+      this.#kernel.notes?.release(stanza);
+    }
+    this.#outages.noteConnected(this.domain, 'component');
+  }
+
+  detach(): void {
+    this.stream = undefined;
+    this.#outages.noteLost(this.domain);
+  }
+
+  receive(stanza: Element, from: Jid, to: Jid): void {
     const { domain, stream } = this;
     const kernel = this.#kernel;
     if (stream === undefined) {
-      return reject(kernel, stanza, 'service-unavailable', { code: 'component-offline', domain });
+      if (isGoodbye(stanza)) {
+        noteOutbound(kernel, stanza, from);
+        this.#goodbyes.keep(domain, { stanza, to, number: 0 });
+      }
+      // To a ping of this server, `service-unavailable` would say that the component is there (XEP-0199 §4.3).
+      const isPing = from.bare === kernel.config.domain && stanza.getChild('ping', NS.ping) !== undefined;
+      const condition = isPing ? 'remote-server-timeout' : 'service-unavailable';
+      return reject(kernel, stanza, condition, { code: 'component-offline', domain });
     }
     kernel.send({ id: stream }, serialize(stanza));
     if (stanza.name !== 'message') return;
@@ -173,7 +202,7 @@ export class ComponentStream implements PeerStream {
   #advance(event: ComponentEvent | TimerEvent): void {
     const { state, effects } = this.#kernel.transit('component', this.#stream, stepComponent, this.#state, event);
     this.#state = state;
-    if (state.value !== 'established' && this.#service?.stream === this.#stream) this.#service.stream = undefined;
+    if (state.value !== 'established' && this.#service?.stream === this.#stream) this.#service.detach();
     if (state.value === 'closed') {
       this.#kernel.peers.delete(this.#stream);
       this.#inbox.clear();
@@ -191,7 +220,7 @@ export class ComponentStream implements PeerStream {
       case 'sendHandshake':
         return this.#kernel.send(at, '<handshake/>');
       case 'admit':
-        if (this.#service !== undefined) this.#service.stream = stream;
+        this.#service?.attach(stream);
         this.#kernel.effects.push({ type: 'trust', stream });
         return;
       case 'sendStreamError':

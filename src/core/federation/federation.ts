@@ -8,15 +8,19 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
 import type { WaitingMessage } from '../kernel/wait.ts';
 import { mayFederate } from '../kernel/destination.ts';
+import { noteRoomMessage } from '../kernel/room-messages.ts';
 import type { Task } from '../store/task.ts';
 import { Answers } from './answers.ts';
+import { Goodbyes } from './beliefs/goodbyes.ts';
+import { Outages } from './beliefs/outages.ts';
 import { ComponentService, ComponentStream } from './component.ts';
 import type { Pair } from './dialback.ts';
 import { Duplicates } from './duplicates.ts';
 import { Inbound } from './inbound/inbound.ts';
 import { Lanes } from './lanes.ts';
 import { Link } from './link/link.ts';
-import { isDurable, noteOutbound, refuse } from './outbound-stanza.ts';
+import { isDurable, isGoodbye, noteOutbound, refuse } from './outbound-stanza.ts';
+import type { OutboundStanza } from './outbound-stanza.ts';
 import { Resumptions } from './resumptions.ts';
 
 /** What is beyond the accounts of this server. */
@@ -29,13 +33,18 @@ export class Federation {
   readonly #answers = new Answers();
   readonly #duplicates = new Duplicates();
   readonly #resumptions: Resumptions;
+  readonly #goodbyes: Goodbyes;
+  readonly #outages: Outages;
   #lastStream = 0;
+  #lastStanza = 0;
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
-    this.#resumptions = new Resumptions(kernel, () => [...this.#links.values()]);
+    this.#goodbyes = new Goodbyes(kernel);
+    this.#outages = new Outages(kernel);
+    this.#resumptions = new Resumptions(kernel, this.#outages, () => [...this.#links.values()]);
     for (const component of kernel.config.components ?? []) {
-      const service = new ComponentService(kernel, component);
+      const service = new ComponentService(kernel, component, this.#goodbyes, this.#outages);
       this.#components.set(service.domain, service);
       kernel.services.set(service.domain, service);
     }
@@ -72,16 +81,21 @@ export class Federation {
     const kernel = this.#kernel;
     const { federation, secret } = kernel.config;
     const { domain } = to;
+    const outbound = { stanza, to, at: kernel.at, number: (this.#lastStanza += 1) };
     if (federation === undefined || secret === undefined || !mayFederate(federation, domain)) {
       const code = federation === undefined || secret === undefined ? 'federation-off' : 'server-denied';
-      refuse(kernel, { stanza, to }, 'remote-server-not-found', { code, domain });
+      refuse(kernel, outbound, 'remote-server-not-found', { code, domain });
     } else {
-      const link = this.#linkOf({ from: from.domain, to: domain }, federation, secret);
+      const linkOf = (): Link | undefined => this.#linkOf({ from: from.domain, to: domain }, federation, secret);
+      const keep = (goodbye: OutboundStanza): void =>
+        this.#goodbyes.keep(`${from.domain} ${domain}`, goodbye, () => linkOf()?.open());
+      const [link, carried] = [linkOf(), isGoodbye(stanza) ? { ...outbound, keep } : outbound];
       const reason = { code: 'too-many-links', domain, limit: federation.linkLimit } as const;
       noteOutbound(kernel, stanza, from);
       this.#duplicates.noteOutbound(stanza);
-      if (link === undefined) refuse(kernel, { stanza, to }, 'resource-constraint', reason);
-      else link.carry(stanza, to);
+      if (stanza.attrs.type === 'groupchat' && isDurable(kernel, stanza, from)) noteRoomMessage(kernel, stanza);
+      if (link === undefined) refuse(kernel, carried, 'resource-constraint', reason);
+      else link.carry(carried);
     }
     return isDurable(kernel, stanza, from) ? kernel.untilStored() : undefined;
   }
@@ -101,8 +115,10 @@ export class Federation {
       lanes: this.#lanes,
       answers: this.#answers,
       duplicates: this.#duplicates,
+      outages: this.#outages,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
+      goodbyes: this.#goodbyes,
       nextStream: () => this.#nextStream(),
       isHosted: (domain) => this.#isHosted(domain),
       rested: (rested) => void this.#links.delete(rested.name),
@@ -132,6 +148,7 @@ export class Federation {
       lanes: this.#lanes,
       answers: this.#answers,
       duplicates: this.#duplicates,
+      outages: this.#outages,
       keyOf: (keyed, id) => this.#kernel.secrets.dialbackKey(secret, keyed, id),
       federation,
       isHosted: (domain) => this.#isHosted(domain),

@@ -12,6 +12,8 @@ import { bounce, reject, settle } from '../messages/fate.ts';
 import { messageNameOf } from '../messages/report.ts';
 import { domainOf } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { childIn } from '../stanzas/stanza.ts';
+import { NS } from '../xml/namespaces.ts';
 import { serialize } from '../xml/writer.ts';
 
 /** A stanza, and where it goes. */
@@ -22,6 +24,12 @@ export interface OutboundStanza {
   readonly at?: number;
   /** Whether the stanza was sent before, over a stream that was lost, and may have arrived. */
   readonly isRepeated?: true;
+  /** Its place among all stanzas for other servers. */
+  readonly number: number;
+  /** For a goodbye: keeps it when it can't be sent (beliefs/goodbyes.ts). */
+  readonly keep?: ((outbound: OutboundStanza) => void) | undefined;
+  /** For a goodbye that has been kept, for how many milliseconds. Its sender has had its error. */
+  readonly waitedMs?: number;
 }
 
 /** The queue that takes unacknowledged stanzas back. */
@@ -37,18 +45,32 @@ export function isDurable(kernel: Kernel, stanza: Element, from: Jid): boolean {
   return (type !== 'groupchat' || isOfDomain(kernel, from)) && isLasting(stanza);
 }
 
-/** Notes a message for the next core. The note is its sender's, so that the store removes it only after it has kept an
+/** Whether a stanza says that a resource has gone, or that a room has put its recipient out (THEOREMS T17). One who
+ *  misses any other presence of a room is put out for that. */
+export function isGoodbye(stanza: Element): boolean {
+  const { type, from = '' } = stanza.attrs;
+  if (stanza.name !== 'presence' || type !== 'unavailable' || !from.includes('/')) return false;
+  const codes = childIn(stanza, 'x', NS.mucUser)
+    ?.getChildren('status')
+    .map(({ attrs }) => attrs['code']);
+  return codes === undefined || (codes.includes('110') && !codes.includes('303'));
+}
+
+/** Notes a message or a goodbye for the next core. The note is its sender's, so that the store removes it only after it has kept an
  *  error for that sender. */
 export function noteOutbound(kernel: Kernel, stanza: Element, from: Jid): void {
-  if (isDurable(kernel, stanza, from))
+  if (isDurable(kernel, stanza, from) || isGoodbye(stanza))
     kernel.notes?.owe(stanza, from.bare, '', { type: 'outbound', xml: serialize(stanza), at: kernel.at });
 }
 
 /** Reports a message as routed: the other server has it, as far as is known. */
-export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza, isAcknowledged = true): void {
+export function handedOver(kernel: Kernel, { stanza, to }: OutboundStanza): void {
   kernel.notes?.release(stanza);
   if (stanza.name !== 'message' || kernel.onFate === undefined) return;
-  settle(kernel, stanza, to, { fate: 'routed', reason: { code: 'to-server', domain: to.domain, isAcknowledged } });
+  settle(kernel, stanza, to, {
+    fate: 'routed',
+    reason: { code: 'to-server', domain: to.domain, isAcknowledged: true },
+  });
 }
 
 /** The messages among stanzas that all wait for the same. */
@@ -61,22 +83,24 @@ export function* waitingAmong(stanzas: Iterable<OutboundStanza>, wait: Wait): Ge
 /** Bounces a stanza that can't be sent (RFC 6120 §10.4.3), unless the next core will try again. */
 export function refuse(
   kernel: Kernel,
-  { stanza, to, isRepeated }: OutboundStanza,
+  outbound: OutboundStanza,
   condition: StanzaErrorCondition,
   reason: FateReason,
 ): void {
+  const { stanza, to, isRepeated, keep, waitedMs } = outbound;
   const { notes } = kernel;
   if (notes !== undefined && hasClosedLinks(kernel.shutdown) && notes.owedBy(stanza).length > 0) return;
-  notes?.release(stanza);
-  if (isRepeated === true && stanza.name !== 'iq' && isOfService(kernel, stanza)) {
-    if (stanza.name === 'message')
-      settle(kernel, stanza, to, {
-        fate: 'dropped',
-        rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',
-        reason,
-      });
-  } else if (stanza.name === 'message') bounce(kernel, stanza, to, reason, condition);
-  else if (!isOwnProbe(stanza)) reject(kernel, stanza, condition, reason);
+  if (keep === undefined) notes?.release(stanza);
+  else keep(outbound);
+  if (stanza.name !== 'message') {
+    if (!isOwnProbe(stanza) && waitedMs === undefined) reject(kernel, stanza, condition, reason);
+  } else if (isRepeated === true && isOfService(kernel, stanza)) {
+    settle(kernel, stanza, to, {
+      fate: 'dropped',
+      rule: 'XEP-0045 §18.1.2: an error tells a room that its occupant is gone, who may have had this',
+      reason,
+    });
+  } else bounce(kernel, stanza, to, reason, condition);
 }
 
 const isOfService = (kernel: Kernel, { attrs: { from = '' } }: Element): boolean =>

@@ -44,6 +44,12 @@ export class Proofs {
     return from === this.certified || this.#pairs.has(nameOf({ from, to }));
   }
 
+  /** The domains that the peer has proved. */
+  get domains(): readonly string[] {
+    const proved = [...this.#pairs].map((name) => name.slice(0, name.indexOf(' ')));
+    return this.certified === undefined ? proved : [this.certified, ...proved];
+  }
+
   /** Whether all that was proved on another stream is proved on this one. */
   includes(other: Proofs): boolean {
     return (other.certified === undefined || other.certified === this.certified) && [...other.#pairs].every((pair) => this.#pairs.has(pair));

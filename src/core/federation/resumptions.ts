@@ -7,6 +7,7 @@ import { Recent } from '../recent.ts';
 import { countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { NS } from '../xml/namespaces.ts';
 import type { Acknowledgements, CountedStream } from './acknowledgements.ts';
+import type { Outages } from './beliefs/outages.ts';
 import type { Proofs } from './proofs.ts';
 
 /** The most expired streams whose handled count is remembered. */
@@ -50,11 +51,13 @@ interface Session {
 /** The resumable incoming streams of a server. */
 export class Resumptions {
   readonly #kernel: Kernel;
+  readonly #outages: Outages;
   readonly #links: () => readonly SendingLink[];
   readonly #sessions = new Map<string, Session>();
   readonly #ended = new Recent<{ readonly party: PeerIdentity; readonly handled: number }>(MOST_REMEMBERED);
 
-  constructor(kernel: Kernel, links: () => readonly SendingLink[]) {
+  constructor(kernel: Kernel, outages: Outages, links: () => readonly SendingLink[]) {
+    this.#outages = outages;
     this.#kernel = kernel;
     this.#links = links;
   }
@@ -129,6 +132,7 @@ export class Resumptions {
     if (session.counts.areHandled)
       this.#ended.set(session.id, { party: session.party, handled: session.counts.handled });
     session.counts.release();
+    for (const domain of session.party.proofs.domains) this.#outages.noteLost(domain);
     for (const link of this.#waitingFor(session.counts)) {
       if (stream === undefined || counts === undefined) link.noteFate('stream.lost');
       else link.proceed(stream.id, counts);

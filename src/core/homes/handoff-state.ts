@@ -12,6 +12,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { askNotes } from '../kernel/notes.ts';
 import type { Notes } from '../kernel/notes.ts';
 import { noteReceived } from '../messages/unreceived.ts';
+import { underFormerGroups } from '../presence/groups.ts';
 import type { Account } from '../state/resources.ts';
 import { packRoom, unpackRoom } from '../rooms/moved-room.ts';
 import type { MovedRoom } from '../rooms/moved-room.ts';
@@ -92,7 +93,8 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, notes: r
     // The list of rooms is read first: few stanzas may wait for it, and all those sent during the move come at once.
     if (rooms !== undefined && states.some(({ room }) => room !== undefined)) yield* rooms.readList();
     yield* kernel.all(notes.map(({ owner, key }) => askNotes({ op: 'note.remove', shard: config.shard, owner, key })));
-    restore(kernel, states);
+    const groups = states.find(({ shard }) => shard !== undefined)?.shard?.groups;
+    underFormerGroups(kernel, groups, () => restore(kernel, states));
     return lockouts;
   } finally {
     for (const account of accounts) release(kernel, account);

@@ -2,6 +2,7 @@
  *  XEP-0198 §5, THEOREMS T4. Not here: one session (moved-session.ts), how the format may change (handoff-state.ts).
  *  @module */
 import { parse } from 'ltx';
+import type { BareJid } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
 import { invariant } from '../invariant.ts';
@@ -29,6 +30,7 @@ export interface MovedAccount {
   readonly messages: readonly MovedMessage[];
   /** The roster's state; absent where the roster was never loaded. */
   readonly roster: { readonly isBehind: boolean } | undefined;
+  readonly believed?: Entries<readonly string[], BareJid> | undefined;
   readonly copied: Entries<true> | undefined;
   /** `Account.privateMessages`, under the name that the handoff format has for them. */
   readonly whispers:
@@ -52,6 +54,7 @@ export function packAccount(kernel: Kernel, account: Account): MovedAccount {
     backlog: backlog.all().flatMap((held) => packHeld(held, stanzas) ?? []),
     messages: stanzas.messages,
     roster: roster && { isBehind: roster.isBehind },
+    believed: account.believed && mapEntries(account.believed, (addresses) => [...addresses.keys()]),
     copied: copied?.entries(),
     whispers:
       privateMessages
@@ -81,6 +84,8 @@ export function unpackAccount(kernel: Kernel, account: Account, moved: MovedAcco
   const backlog = moved.backlog.map((held) => unpackHeld(kernel, account, held, { resources, stanzas }));
   stanzas.finish();
   if (account.roster !== undefined) account.roster.isBehind = moved.roster?.isBehind === true;
+  account.believed =
+    moved.believed && new Map(mapEntries(moved.believed, (all) => new Map(all.map((address) => [address, true]))));
   account.copied = moved.copied && refill(new Recent(MOST_COPIED), moved.copied);
   if (moved.whispers !== undefined)
     refill(

@@ -4,6 +4,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { refill } from '../kernel/moved.ts';
 import type { Entries } from '../kernel/moved.ts';
+import type { FilledGroups } from '../presence/groups.ts';
 import { audienceOf } from '../pubsub/audience.ts';
 import type { MovedAudience } from '../pubsub/audience.ts';
 
@@ -12,6 +13,7 @@ export interface MovedShard {
   readonly lastLogin: Entries<number>;
   readonly departures: readonly BareJid[];
   readonly audience: MovedAudience;
+  readonly groups?: FilledGroups;
 }
 
 export const packShard = (kernel: Kernel): MovedShard => ({
@@ -19,6 +21,7 @@ export const packShard = (kernel: Kernel): MovedShard => ({
   lastLogin: kernel.lastLogin.entries(),
   departures: kernel.departures.accounts,
   audience: audienceOf(kernel).pack(),
+  groups: { wanted: kernel.groups.wanted, accounts: kernel.groups.accounts },
 });
 
 /** Restores the shard's state, after its sessions.

@@ -19,7 +19,7 @@ import { goodbye } from '../presence/farewells.ts';
 import { isAllowed } from '../privacy/filter.ts';
 import { roomsOf } from '../rooms/service.ts';
 import { endSaved } from '../sessions/expel.ts';
-import { HANDOFF_KEY } from '../shards.ts';
+import { FIRST_SHARD, HANDOFF_KEY } from '../shards.ts';
 import type { Note } from '../shards.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
@@ -54,6 +54,10 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
   }
   // The other server may dial back at once, so this comes last.
   sendOutbound(kernel, notes, left);
+  kernel.reconciler?.noteRestored();
+  // The links have ended with the former home of this shard.
+  if (kernel.reconciler !== undefined && notes.config.shard === FIRST_SHARD)
+    kernel.home?.sendToOthers({ type: 'domain.lost' });
   // Expired sessions end before new stanzas arrive, which would overtake their unacknowledged ones.
   for (const resource of [...kernel.detached])
     if ((resource.outbox?.expiresAt ?? 0) <= kernel.at) kernel.wiring.session(resource, resumptionTimeout);
@@ -65,7 +69,7 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
  *  @throws StoreFailure */
 export function* recoverLate(kernel: Kernel, notes: Notes, progress: Progress, until: number): Task {
   const left = (progress.left ??= new Set((yield* listNotes(notes)).filter((note) => !notes.isOwn(note))));
-  sendOutbound(kernel, notes, left);
+  sendOutbound(kernel, notes, left, true);
   function* abandon(note: Note): Task {
     yield* abandonHandoffState(kernel, notes, note);
     left.delete(note);
@@ -97,10 +101,10 @@ function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: numbe
   yield* kernel.all([...byOwner].map(settleOwner));
 }
 
-function sendOutbound(kernel: Kernel, notes: Notes, left: Set<Note>): void {
+function sendOutbound(kernel: Kernel, notes: Notes, left: Set<Note>, isLate = false): void {
   for (const note of [...left].filter(isOutbound).sort((a, b) => numberOf(a) - numberOf(b))) {
     left.delete(note);
-    sendAgain(kernel, notes, note);
+    sendAgain(kernel, notes, note, isLate);
   }
 }
 
@@ -109,13 +113,16 @@ const contentOf = ({ text }: Note): RecoveryNote => JSON.parse(text) as Recovery
 /** The place of a note among those that its core has written. */
 const numberOf = ({ key }: Note): number => Number(key.slice(key.lastIndexOf(' ')));
 
-/** The message gets a new note before the old one is removed. */
-function sendAgain(kernel: Kernel, notes: Notes, note: Note): void {
+/** The message or goodbye gets a new note before the old one is removed. */
+function sendAgain(kernel: Kernel, notes: Notes, note: Note, isLate: boolean): void {
   const { xml, at } = contentOf(note) as Extract<RecoveryNote, { type: 'outbound' }>;
-  const message = parse(xml);
-  const to = parseJid(message.attrs.to ?? '');
-  stamp(kernel, message, at);
-  if (to !== undefined) deliver(kernel, message, to);
+  const stanza = parse(xml);
+  const { from = '', to: address = '' } = stanza.attrs;
+  const to = parseJid(address);
+  if (stanza.name === 'message') stamp(kernel, stanza, at);
+  const isOutdated = (recipient: Jid): boolean =>
+    isSeenAgain(kernel, note.owner, from, recipient) || hasEnteredAgain(kernel, note.owner, address);
+  if (to !== undefined && !(isLate && stanza.name === 'presence' && isOutdated(to))) deliver(kernel, stanza, to);
   notes.settle(note);
 }
 
@@ -127,7 +134,7 @@ function debtorOf(
   content: RecoveryNote,
 ): readonly [object, string] | undefined {
   const resources = kernel.accounts.get(owner)?.resources;
-  const resource = 'from' in content ? resources?.get(content.from.slice(owner.length + 1)) : undefined;
+  const resource = 'from' in content ? resources?.get(content.from?.slice(owner.length + 1) ?? '') : undefined;
   const room = roomsOf(kernel)?.loaded.get(owner);
   switch (content.type) {
     case 'shown':
@@ -140,6 +147,8 @@ function debtorOf(
         : undefined;
     case 'unreceived':
       return (resources?.size ?? 0) > 0 ? [watchOn(kernel, notes, owner, content), ''] : undefined;
+    case 'push':
+      return resource?.push && [resource, 'push'];
     case 'outbound':
       return undefined;
   }
@@ -165,6 +174,7 @@ function* settle(kernel: Kernel, owner: BareJid, contents: readonly RecoveryNote
     const to = 'to' in content ? parseJid(content.to) : undefined;
     if (content.type === 'shown') for (const subscriber of seers.get(content) ?? []) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
+    else if (content.type === 'push') kernel.push?.recovered(owner, content);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))
       deliver(kernel, goodbye(owner, content.nick, content.to as FullJid), to);
   }

@@ -7,6 +7,7 @@ import type { ShardRequest, ShardRequests } from '../kernel/shard-request.ts';
 import { invariant } from '../invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
+import { takeRoomMessage } from '../kernel/room-messages.ts';
 import { takeBackOrphaned } from '../messages/congested.ts';
 import { routeAgain } from '../messages/repeated.ts';
 import { noteReceived } from '../messages/unreceived.ts';
@@ -81,6 +82,12 @@ export const handlers: {
   'presence.show': showNeighbours,
   'presence.believed': (kernel, { to, from }) => mayBelieve(kernel, parseJid(to), from),
   'presence.gone': (kernel, { addresses }) => addresses.filter((address) => hasGone(kernel, address)),
+  'domain.lost': ({ reconciler }, { domain }) => reconciler?.noteLost(domain),
+  'domain.back'({ reconciler }, { domain, isConnected }) {
+    reconciler?.noteBack(domain);
+    if (isConnected) reconciler?.noteConnected(domain);
+  },
+  'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
   'rooms.survey': ({ rooms }, { creator }) => rooms?.survey(creator) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {

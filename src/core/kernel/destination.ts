@@ -53,6 +53,13 @@ export function route(kernel: Kernel, stanza: Element, to: Jid): Task | undefine
 /** Whether an address is of another server. */
 export const isRemote = (kernel: Kernel, to: Jid): boolean => !isOfDomain(kernel, to) && !kernel.services.has(to.domain);
 
+/** Whether an address is served by another process than this server's: by another server, or by a component. */
+export function isForeign(kernel: Kernel, to: Jid): boolean {
+  const { federation, components } = kernel.config;
+  if (isRemote(kernel, to)) return mayFederate(federation, to.domain);
+  return components?.some(({ domain }) => domain === to.domain) === true;
+}
+
 /** Whether stanzas for an address may follow each other while the first is not yet durable: a room keeps their order,
  *  and so do a link and another home. */
 export function keepsOrderFor(kernel: Kernel, to: Jid): boolean {

@@ -29,7 +29,7 @@ import type { StreamId } from '../input.ts';
 import { FIRST_SHARD } from '../shards.ts';
 import type { Secrets } from './secrets.ts';
 import type { Service } from './service.ts';
-import type { PeerStream, Push, Wiring } from './wiring.ts';
+import type { PeerStream, Push, Reconciliation, Wiring } from './wiring.ts';
 import { TaskRunner } from './task-runner.ts';
 
 /** Accounts of which it is remembered when they were there last. */
@@ -49,6 +49,8 @@ export class Kernel extends TaskRunner implements Host {
   extensions: Extensions;
   /** Absent where push notifications are switched off. */
   push: Push | undefined;
+  /** Absent where there are neither other servers nor components. */
+  reconciler: Reconciliation | undefined;
   /** Absent where this core is the whole server. */
   readonly home: Home | undefined;
   /** Absent where no later core recovers what this one leaves. */
@@ -87,6 +89,8 @@ export class Kernel extends TaskRunner implements Host {
   readonly services = new Map<string, Service>();
   /** Of accounts that are away and were written to of late: to make them costs four times as much as an identifier. */
   readonly archiveIds = new Recent<ArchiveIds>(MOST_REMEMBERED);
+  /** What users have lately said in rooms of other servers (room-messages.ts). */
+  readonly remoteRoomMessages = new Recent<true>(MOST_REMEMBERED);
   /** The streams that have been given more time to log in (streams/login-time.ts). */
   readonly slowLogins = new Set<StreamId>();
   /** For each full account whose clients are being asked for a sign of life, the bindings that wait for that. */
@@ -179,6 +183,8 @@ export class Kernel extends TaskRunner implements Host {
 
   /** Ends a session. Its client is told why, if it is there. */
   dismiss(resource: Resource, error: StreamErrorContent): void {
+    // The app may be frozen, with its connection open.
+    if (!resource.isDetached) resource.push?.advance({ type: 'session.terminated' });
     if (resource.isDetached) this.wiring.session(resource, { type: 'session.abandoned', reason: error.text ?? error.condition });
     else this.wiring.stream(resource.stream, { type: 'stream.failed', ...error });
   }

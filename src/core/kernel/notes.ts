@@ -19,8 +19,17 @@ export type RecoveryNote =
   /** A session is an occupant of the room. */
   | { readonly type: 'occupant'; readonly nick: string; readonly to: string }
   | UnreceivedNote
-  /** This message, accepted at this time, may not have reached another server. */
+  | PushNote
+  /** This message or goodbye, accepted at this time, may not have reached another server or a component. */
   | { readonly type: 'outbound'; readonly xml: string; readonly at: number };
+
+/** A device is owed a push notification; with `from`, only if that session is not restored. */
+export interface PushNote {
+  readonly type: 'push';
+  readonly client: string;
+  readonly isSilent: boolean;
+  readonly from?: string;
+}
 
 /** The account's archived messages from a time on, and after a number, may not have been received. */
 export interface UnreceivedNote {
@@ -100,7 +109,7 @@ export class Notes {
     const note = { owner, text, key: known?.key ?? `${epoch} ${shard} ${(this.#lastNote += 1)}` };
     this.#owed.set(debtor, notes.set(name, note));
     // The task of a message waits for its own note.
-    const mayLag = content.type === 'unreceived' || content.type === 'outbound';
+    const mayLag = content.type === 'unreceived' || content.type === 'outbound' || content.type === 'push';
     // A failure is in the log, and changes nothing here: on a full disk people go on talking.
     this.#ask({ op: 'note.write', shard, ...note, ...(mayLag && { mayLag }) }, ignore, ignore);
   }

@@ -156,6 +156,12 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'presence.believed': { request: { readonly to: string; readonly from: string }; reply: boolean };
   /** Which of these addresses were connected and no longer are. */
   'presence.gone': { request: { readonly addresses: readonly string[] }; reply: readonly string[] };
+  /** Stanzas to or from another domain may have been lost; without `domain`, those of any. */
+  'domain.lost': { request: { readonly domain?: string }; reply: null };
+  /** The outage of another domain is over. `isConnected`: stanzas can go to it. */
+  'domain.back': { request: { readonly domain: string; readonly isConnected: boolean }; reply: null };
+  /** Whether an error returns what a user has said in a room of another server (room-messages.ts). */
+  'room.returned': { request: { readonly key: string }; reply: boolean };
   'rooms.survey': { request: { readonly creator: BareJid | undefined }; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };

@@ -1,6 +1,7 @@
 /** How the modules of the core reach each other without importing each other. Not here: who is wired to whom
  *  (server.ts). @module */
 import type { Element } from 'ltx';
+import type { PushNote } from './notes.ts';
 import type { Observer } from './observer.ts';
 import type { InboxEvent } from '../../../machines/inbox.ts';
 import type { PresenceEvent } from '../../../machines/presence.ts';
@@ -74,6 +75,8 @@ export interface Push {
   bound(resource: Resource): void;
   /** A detached session with push has come from another home. */
   restored(resource: Resource, isOverflowed: boolean): void;
+  /** The former core has ended a device's session, or has not got a notification through to it. */
+  recovered(account: BareJid, note: PushNote): void;
   /** A message is about to be sent, or has been stored; absent devices are notified.
    *  @returns what the sessions that get it are to track; undefined when it causes no notification */
   reached(account: BareJid, message: Element, addressees: Addressees): Notice | undefined;
@@ -86,6 +89,28 @@ export interface Push {
   returned(resource: Resource, messages: readonly OwedMessage[]): void;
   /** Forgets the registrations of an account, but for those that one session has made. */
   revoke(account: BareJid, spared: Resource | undefined): void;
+}
+
+/** What the core tells the checks of other domains (federation/beliefs/reconciler.ts). */
+export interface Reconciliation {
+  /** An account or a room has to do with an address, which may be of another domain. */
+  watch(owner: BareJid, other: Jid): void;
+  /** The same for all contacts of an account. */
+  watchContacts(account: Account): void;
+  /** An account or a room has no session any more. */
+  unwatch(owner: BareJid): void;
+  /** Presence has arrived for an account. */
+  hear(presence: Element, from: Jid, to: Jid): void;
+  /** Takes an iq for a session, if it belongs to a check. */
+  takeIq(iq: Element, from: Jid, to: Jid): boolean;
+  /** Stanzas to or from a domain may have been lost; without one, those of any. */
+  noteLost(domain?: string): void;
+  /** The outage of a domain is over. */
+  noteBack(domain: string): void;
+  /** Stanzas can go to a domain. */
+  noteConnected(domain: string): void;
+  /** Sessions and rooms have come from a former core. */
+  noteRestored(): void;
 }
 
 /** A stream whose other end is no client. */

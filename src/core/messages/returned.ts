@@ -8,6 +8,7 @@ import { idIn } from '../archive/marked.ts';
 import { pageLengthOf } from '../config.ts';
 import { isOfDomain, isRemote } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
+import { returnsRoomMessage } from '../kernel/room-messages.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { ask } from '../store/task.ts';
@@ -59,11 +60,11 @@ export const untilErrorKept = (kernel: Kernel): Task | undefined =>
   keepsErrors(kernel) ? kernel.untilStored() : undefined;
 
 /** Whether an account has lately sent the message that another server returns. Anybody can send an error. */
-export function* hasSent({ config }: Kernel, { attrs: { id, from = '' } }: Element, { bare }: Jid): Task<boolean> {
-  const conversation = { owner: bare, with: parseJid(from)?.bare ?? '' };
-  const range = { isLast: true, limit: SEARCHED, maxLength: pageLengthOf(config) };
+export function* hasSent(kernel: Kernel, error: Element, { bare }: Jid): Task<boolean> {
+  const conversation = { owner: bare, with: parseJid(error.attrs.from ?? '')?.bare ?? '' };
+  const range = { isLast: true, limit: SEARCHED, maxLength: pageLengthOf(kernel.config) };
   const page = yield* ask({ op: 'archive.read', ...conversation, ...range });
-  const sameId = (page?.messages ?? []).map(({ xml }) => parse(xml).attrs).filter((attrs) => attrs.id === id);
+  const sameId = (page?.messages ?? []).map(({ xml }) => parse(xml).attrs).filter(({ id }) => id === error.attrs.id);
   // An error that the archive has already is not kept twice.
-  return parseJid(sameId.at(-1)?.from ?? '')?.bare === bare;
+  return parseJid(sameId.at(-1)?.from ?? '')?.bare === bare || (yield* returnsRoomMessage(kernel, error));
 }

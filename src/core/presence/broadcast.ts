@@ -28,7 +28,10 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
   const { state, effects } = kernel.transit('presence', resource.jid, stepPresence, resource.presence, event);
   const { hearsPresence: hadHeard, isAvailable: wasAvailable, priority } = resource;
   resource.presence = state;
-  if (hadHeard && !resource.hearsPresence) forgetNeighbours(resource);
+  if (hadHeard && !resource.hearsPresence) {
+    forgetNeighbours(resource);
+    if (resource.account.listening().next().done === true) resource.account.believed = undefined;
+  }
   const said = stanza ?? unavailableFrom(resource);
   for (const effect of effects) {
     switch (effect.type) {
@@ -62,6 +65,7 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
     }
   }
   if (wasAvailable && resource.isAvailable && resource.priority > priority) offerUnreceived(kernel, resource.account);
+  if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);
   if (from !== undefined) kernel.extensions.hasPassed({ stanza: said, from, resource, account: undefined });

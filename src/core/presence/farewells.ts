@@ -31,6 +31,8 @@ export function tellRoom(kernel: Kernel, resource: Resource, to: Jid, presence: 
   const known = kernel.farewells.get(resource.jid)?.get(to.bare);
   if (known === undefined && (!isAvailable || presence.getChild('x', NS.muc) === undefined)) return;
   const farewell = known ?? begin(kernel, resource.jid, to);
+  kernel.reconciler?.watch(resource.account.jid, to);
+  if (isAvailable) delete farewell.checkId;
   // An occupant that asks for another nick keeps its own until the room says otherwise (XEP-0045 §7.6).
   const isIn = farewell.state.value === 'present' && !farewell.state.context.isLeaving;
   if (isAvailable && !isIn) farewell.nick = to.resource;
@@ -53,6 +55,7 @@ export function hearRoom(kernel: Kernel, to: Jid, presence: Element): void {
     if (resource !== undefined && isPresentVisit(farewell))
       moveWithin(kernel, resource, `${from.bare}/${farewell.nick}`, from);
     resource?.parted?.delete(`${from.bare}/${from.resource}`); // it was put out, and came in anew meanwhile
+    if (resource !== undefined) kernel.reconciler?.watch(resource.account.jid, from);
     farewell.nick = from.resource;
   } else if (event.type === 'room.refused' && farewell.state.value === 'present' && from.resource !== farewell.nick && resource !== undefined) {
     // It keeps its nick (XEP-0045 §7.6). A later visit may have asked for the refused one again.
@@ -204,12 +207,18 @@ function begin(kernel: Kernel, full: FullJid, { bare, resource: nick = '' }: Jid
 
 /** The room that was left first and has not said so is spoken for, as at the end of a drain (DESIGN D5). */
 function giveUp(kernel: Kernel, full: FullJid, farewells: ReadonlyMap<BareJid, Farewell>): void {
-  const [room, farewell] = [...farewells].find(([, { state }]) => state.context.isLeaving) ?? [];
-  if (room === undefined || farewell === undefined) return;
-  const resource = resourceOf(kernel, full);
+  const [room] = [...farewells].find(([, { state }]) => state.context.isLeaving) ?? [];
+  if (room !== undefined) endVisit(kernel, full, room);
+}
+
+/** The server says the last word of a room that will not say it (THEOREMS T17). */
+export function endVisit(kernel: Kernel, full: FullJid, room: BareJid): void {
+  const [resource, farewell] = [resourceOf(kernel, full), kernel.farewells.get(full)?.get(room)];
+  if (farewell === undefined) return;
   if (resource !== undefined && farewell.state.context.visits > 0)
     put(kernel, resource, serialize(goodbye(room, farewell.nick, full)));
-  while (farewells.get(room) === farewell) advance(kernel, full, room, farewell, { type: farewell.state.value === 'present' ? 'room.left' : 'room.refused' });
+  while (kernel.farewells.get(full)?.get(room) === farewell)
+    advance(kernel, full, room, farewell, { type: farewell.state.value === 'present' ? 'room.left' : 'room.refused' });
 }
 
 /** @param isKnown the room knows of what has happened */

@@ -47,6 +47,27 @@ export function leaveGroups(kernel: Kernel, account: BareJid): void {
     );
 }
 
+/** The groups as they are, for the next core. */
+export interface FilledGroups {
+  readonly wanted: Groups;
+  readonly accounts: readonly BareJid[];
+}
+
+/** Restores sessions under the groups that their clients know, and then tells them what has changed since. */
+export function underFormerGroups(kernel: Kernel, former: FilledGroups | undefined, restore: () => void): void {
+  const { wanted, accounts } = kernel.groups;
+  const use = (groups: FilledGroups): void => {
+    kernel.groups.wanted = groups.wanted;
+    fill(kernel, groups.accounts);
+  };
+  if (former !== undefined) use(former);
+  try {
+    restore();
+  } finally {
+    if (former !== undefined) use({ wanted, accounts });
+  }
+}
+
 function fill(kernel: Kernel, accounts: readonly BareJid[]): void {
   const changed = kernel.groups.fill(accounts);
   if (changed.size > 0)

@@ -56,10 +56,15 @@ export function show(kernel: Kernel, other: Resource, resource: Resource): void 
 /** Shows a contact a resource, or tells it that the resource is not available to it any more; a contact that has
  *  been told so directly is not told again. */
 export function sendToSubscriber(kernel: Kernel, resource: Resource, contact: Jid, isAvailable: boolean): void {
+  if (isAvailable) kernel.reconciler?.watch(resource.account.jid, contact);
   const stanza = isAvailable ? resource.lastPresence : unavailableFrom(resource);
   if (stanza !== undefined && (isAvailable || !isWithdrawn(resource, contact.bare))) deliverPresence(kernel, contact, stanza);
   supersedeDirected(kernel, resource, contact.bare, isAvailable);
 }
+
+/** Whether a resource's privacy list lets it ask a contact of another domain, and hear the answer. */
+export const mayProbe = (kernel: Kernel, resource: Resource, contact: Jid): boolean =>
+  isAllowed(kernel, resource, 'presence-in', contact) && isAllowed(kernel, resource, 'other', contact);
 
 /** Asks for one contact's presence. A probe is the user's, not the resource's (RFC 6121 §4.3), which may be invisible. */
 export function probe(kernel: Kernel, resource: Resource, contact: Jid): void {
@@ -67,7 +72,7 @@ export function probe(kernel: Kernel, resource: Resource, contact: Jid): void {
     for (const other of kernel.accounts.get(contact.bare)?.shown() ?? []) {
       if (isShownTo(kernel, other, resource.account.jid) && other.lastPresence !== undefined && admits(kernel, resource, other.lastPresence)) show(kernel, other, resource);
     }
-  } else if (isAllowed(kernel, resource, 'presence-in', contact) && isAllowed(kernel, resource, 'other', contact)) {
+  } else if (mayProbe(kernel, resource, contact)) {
     deliver(kernel, presence({ from: resource.account.jid, to: contact.bare, type: 'probe' }), contact);
   }
 }

@@ -7,6 +7,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
+import { isForeign } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import type { Resource } from '../state/resources.ts';
@@ -30,7 +31,7 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
     || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
-  goodbyeNotesOf(kernel)?.owe(
+  goodbyeNotesOf(kernel, to !== undefined && isForeign(kernel, to))?.owe(
     resource,
     resource.account.jid,
     peer,
@@ -39,12 +40,13 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
   return effects.length > 0;
 }
 
-/** Goodbyes are noted only where a session may outlive its core: each note is a write. */
-const goodbyeNotesOf = ({ notes }: Kernel): Notes | undefined => (notes?.handsOver === true ? notes : undefined);
+/** Each note is a write, so a goodbye has one only where its recipient may outlive this core. */
+const goodbyeNotesOf = ({ notes }: Kernel, isForForeign: boolean): Notes | undefined =>
+  isForForeign || notes?.handsOver === true ? notes : undefined;
 
 /** Notes for the next core whether subscribers have been told of a resource. */
 export function noteShown(kernel: Kernel, resource: Resource): void {
-  goodbyeNotesOf(kernel)?.owe(
+  goodbyeNotesOf(kernel, kernel.reconciler !== undefined)?.owe(
     resource,
     resource.account.jid,
     '',

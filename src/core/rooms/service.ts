@@ -24,6 +24,7 @@ import { isCreation } from './use-cases/backend.ts';
 import { Archiving } from './archiving.ts';
 import { RoomDirectory } from './directory.ts';
 import { forgetUser, isKnownTo } from './forget.ts';
+import { noteOccupants } from './occupant-notes.ts';
 import { RoomInbox } from './inbox.ts';
 import { endIfEmpty } from './state/lifecycle.ts';
 import { record } from './state/members.ts';
@@ -239,7 +240,7 @@ class Rooms implements Service, RoomsAtHome {
     if (later !== undefined) return this.#kernel.run(later, (answers) => this.#archiving.send(room, answers, received.at), () => this.#inbox.send(refuse(received, 'internal-server-error')));
     const sent = this.#retracted.get(received) ?? receive(room, received);
     this.#inbox.report(received, sent);
-    if (received.stanza.attrs.type !== 'groupchat') this.#noteOccupants(room);
+    if (received.stanza.attrs.type !== 'groupchat') noteOccupants(this.#kernel, room);
     const isKept = this.#directory.save(room, (isDurable) => {
       for (const each of sent) if (each.isResult === true) this.#inbox.send(isDurable ? [each] : refuse(received, 'internal-server-error'));
     });
@@ -248,7 +249,7 @@ class Rooms implements Service, RoomsAtHome {
 
   /** Saves a room from which occupants were removed without a stanza of theirs, and tells them. */
   #afterRemoval(room: Room, sent: readonly Sent[]): void {
-    this.#noteOccupants(room);
+    noteOccupants(this.#kernel, room);
     endIfEmpty(room);
     this.#directory.save(room);
     this.#inbox.send(sent);
@@ -258,20 +259,6 @@ class Rooms implements Service, RoomsAtHome {
   #waitForStore(key: string, received: Received, task: Task): void {
     const start = (): void => this.#kernel.run(task, () => this.#inbox.resume(key), () => this.#inbox.fail(key));
     this.#inbox.wait(key, received, start);
-  }
-
-  /** Notes whom the next core must tell that they are out, should it not get the room. */
-  #noteOccupants(room: Room): void {
-    const { notes } = this.#kernel;
-    if (notes?.handsOver !== true) return;
-    const gone = new Set(notes.owedBy(room));
-    for (const { nick, sessions } of room.occupants.values()) {
-      for (const to of sessions.keys()) {
-        const name = `${to}\n${nick}`;
-        if (!gone.delete(name)) notes.owe(room, room.jid.bare, name, { type: 'occupant', nick, to });
-      }
-    }
-    for (const name of gone) notes.release(room, name);
   }
 
   /** What other homes have, as far as a stanza depends on it; undefined while it waits for that.

@@ -119,6 +119,7 @@ function arrivePresence(kernel: Kernel, stanza: Element, from: Jid, to: Jid): Ta
   }
   if (type === 'probe') return answerProbe(kernel, from, to, stanza.attrs.id);
   if (type === undefined || type === 'unavailable' || type === 'error') {
+    kernel.reconciler?.hear(stanza, from, to);
     takePresence(kernel, to, stanza);
     if (type !== 'error' && to.resource === undefined && kernel.extensions.hasPresenceHooks) kernel.extensions.hasPassed({ stanza, from, resource: undefined, account: to.bare });
     return undefined;

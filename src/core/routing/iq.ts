@@ -54,7 +54,8 @@ export function receiveForeignIq(kernel: Kernel, iq: Element, from: Jid, to: Jid
   const asker: Asker = { jid: from, resource: undefined };
   const fault = faultOf(iq);
   if (fault !== undefined) return refuse(kernel, asker, iq, fault);
-  if (to.local !== undefined && to.resource !== undefined) return deliverIq(kernel, asker, iq, to);
+  if (to.local !== undefined && to.resource !== undefined)
+    return kernel.reconciler?.takeIq(iq, from, to) === true ? undefined : deliverIq(kernel, asker, iq, to);
   if (isRequest(iq)) return serve(kernel, asker, iq, to);
   takeAnswer(kernel, iq, from);
   return undefined;
@@ -116,12 +117,13 @@ function request(kernel: Kernel, sender: Asker, recipient: Resource, iq: Element
       const key = keyOf(sender.jid, iq);
       const unanswered = (recipient.unanswered ??= new Set());
       unanswered.add(key);
-      put(kernel, recipient, serialize(iq), (isSent) => {
+      const receipt = (isSent: boolean): void => {
         if (!unanswered.delete(key) || isSent) return;
         // A list that has changed while the request waited takes it out, too.
         const item = itemAgainst(kernel, recipient, iq);
         withhold(kernel, sender, iq, item ? { code: 'blocked-by-recipient', item } : { code: 'session-ended' });
-      });
+      };
+      put(kernel, recipient, serialize(iq), recipient.push?.trackRequest(iq, receipt) ?? receipt);
     } else withhold(kernel, sender, iq, whyUnknown(kernel, recipient, sender.jid));
   };
   const { account } = recipient;

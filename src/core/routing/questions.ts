@@ -23,7 +23,7 @@ const keyOf = (address: string, id: string): string => `${address} ${id}`;
 export function request(
   kernel: Kernel,
   { from = kernel.config.domain, to, type, payload }: Question,
-  answered: (result: Element | undefined, error?: Element) => void,
+  answered: (result: Element | undefined, error?: Element, isAnswered?: true) => void,
 ): void {
   const address = to.full ?? to.bare;
   const resource =

@@ -122,6 +122,7 @@ function bind(kernel: Kernel, stream: Stream, account: Account, resourcepart: st
   // Who is probably dead gives its place to who is there.
   const replaced = isFull ? silentOf(account) : account.resources.get(resourcepart);
   if (isFull && replaced === undefined) return fail(kernel, stream, 'resource-constraint'); // §7.6.2.1
+  if (isFull) replaced?.push?.advance({ type: 'session.terminated' });
   // The newer stream wins, and the older one is told (RFC 6120 §7.7.2.2 rule 3).
   if (replaced !== undefined) replace(kernel, replaced);
   replaceSession(kernel, `${account.jid}/${resourcepart}` as FullJid);

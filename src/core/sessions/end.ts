@@ -29,6 +29,8 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   const before = resource.session.value;
   const { state, effects } = kernel.transit('session', resource.jid, stepSession, resource.session, event);
   resource.session = state;
+  if (state.value === 'ended' && isTerminated(kernel, resource, event))
+    resource.push?.advance({ type: 'session.terminated' });
   const notice = state.value === before ? undefined : notificationWires[state.value];
   if (notice !== undefined) resource.push?.advance(notice);
   for (const effect of effects) {
@@ -70,6 +72,11 @@ export function advanceSession(kernel: Kernel, resource: Resource, event: Sessio
   arriveOrNot(kernel, resource);
   makeRoom(kernel);
 }
+
+/** Whether it is the server that ends a session, while its client may not notice. */
+const isTerminated = ({ shutdown }: Kernel, { claim }: Resource, { type }: SessionEvent | TimerEvent): boolean =>
+  !shutdown.matches('serving')
+  || (claim === undefined && (type === 'session.abandoned' || type === resumptionTimeout.type));
 
 /** Starts the timer of a detached session, or starts it anew: its client has so many milliseconds to come back. */
 export function awaitReturn(kernel: Kernel, resource: Resource, timeMs = resumptionTimeOf(kernel, resource)): void {
@@ -167,6 +174,7 @@ function closeRoute(kernel: Kernel, resource: Resource): void {
   const { account, resourcepart } = resource;
   invariant(account.resources.get(resourcepart) === resource, 'a route that closes is in the routing table');
   account.resources.delete(resourcepart);
+  if (account.resources.size === 0) kernel.reconciler?.unwatch(account.jid);
   kernel.draining.delete(resource);
   if (resource.outbox !== undefined && resource.stream.state.value !== 'closed') {
     // Or the client sends again what was handled (XEP-0198 §4).

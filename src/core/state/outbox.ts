@@ -31,9 +31,11 @@ export interface About extends MessageHead {
 /** One message that is worth a notification. It goes along when the message is decided about again, so that no device
  *  is notified of it twice. */
 export interface Notice {
-  /** Its message, for observers. */
-  readonly message: MessageHead & { readonly to: string };
+  /** Its message, for observers; absent for a request, and for the end of a session. */
+  readonly message?: MessageHead & { readonly to: string };
   readonly isCall: boolean;
+  /** There is nothing for a person to read: only the app has to act. */
+  readonly isSilent: boolean;
   /** Who has sent it, and how it begins; only where push services may learn that. */
   readonly sender: string | undefined;
   readonly text: string | undefined;

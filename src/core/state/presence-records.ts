@@ -32,6 +32,9 @@ export interface Farewell {
   /** The server has said the room's last word to a session that was replaced: up to its own, what the room says is for
    *  nobody. */
   isSaid?: boolean;
+  /** The `id` of the server's question whether the resource is still in, until the answer or the client's next
+   *  presence to the room. */
+  checkId?: string;
 }
 
 /** Presence for a resource that does not hear any yet, in its order. */

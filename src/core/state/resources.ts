@@ -151,6 +151,9 @@ export class Account {
   groups: SharedGroups | undefined;
   /** Absent until the roster is needed. */
   roster: Roster | undefined;
+  /** By contact in another domain, the resources that its clients believe to be available; false for one that has not
+   *  answered the last probe yet. */
+  believed: Map<BareJid, Map<string, boolean>> | undefined;
   /** What it publishes, once somebody has asked. */
   nodes: Collection | undefined;
   /** The hash of the picture that it publishes, once it is known, and the node that has it; empty when there is none. */

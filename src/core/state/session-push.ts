@@ -1,4 +1,5 @@
 /** What the core asks of the push notifications of one session. Not here: the answers (features/push). @module */
+import type { Element } from 'ltx';
 import type { NotificationEvent, stepNotification } from '../../../machines/notification.ts';
 import type { Notice, Receipt } from './outbox.ts';
 
@@ -11,6 +12,8 @@ export interface SessionPush {
   /** Notes that a message is on its way to the session.
    *  @returns the receipt to send it with, which calls the one that is given */
   track(notice: Notice, receipt?: Receipt): Receipt;
+  /** The same for a request of somebody else's. */
+  trackRequest(iq: Element, receipt: Receipt): Receipt;
   /** Whether a stanza is discarded, and not queued. */
   discards(xml: string): boolean;
   /** Discards what rooms have said if too much of it is queued. */

@@ -247,6 +247,10 @@ export abstract class Connection implements Transport, Flushable, Taker, Governe
     else this.#output.whenWritten(done);
   }
 
+  withdraw(): readonly string[] {
+    return this.peer === 'client' ? this.#output.withdraw() : [];
+  }
+
   pause(): void {
     this.#pausedByCore = true;
     this.#holdIntake();

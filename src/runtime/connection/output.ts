@@ -96,6 +96,16 @@ export class Output {
     else (last.waiters ??= []).push(done);
   }
 
+  /** Gives back the same stanzas as {@link takeBack}, but goes on writing all that is no message. */
+  withdraw(): readonly string[] {
+    const [writing, waiting] = [this.#batches.slice(0, this.#writing), this.#batches.slice(this.#writing)];
+    const stanzas = this.takeBack();
+    this.#batches = writing.map((batch) => ({ ...batch, stanzas: [], waiters: undefined }));
+    this.#writing = writing.length;
+    for (const frame of waiting.flatMap(({ frames }) => frames)) if (!frame.startsWith('<message')) this.push(frame);
+    return stanzas;
+  }
+
   /** Gives back the stanzas of all batches that the socket has not accepted whole, in their order. */
   takeBack(): readonly string[] {
     const batches = this.#batches;

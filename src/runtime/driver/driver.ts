@@ -56,6 +56,9 @@ export interface DriverOptions {
   readonly connect?: Connect;
   /** The core has `recovery` in its configuration, and is told of the start and of the end of the stop. */
   readonly recovers?: boolean;
+  /** That `recovery` has `acrossRestarts`. A stop then saves before it waits for slow readers, since a supervisor may
+   *  kill the process meanwhile. */
+  readonly savesSessions?: boolean;
 }
 
 /** The driver, as connections and listeners see it.
@@ -95,6 +98,9 @@ export function createDriver(options: DriverOptions, clock: Clock = systemClock)
 
 /** How long a destroyed socket may take to say that it is gone. */
 const destroyedGraceMs = 1_000;
+
+/** How long a stop that saves sessions waits for connections to end, once the last client's stream has. */
+const beforeSavingMs = 1_500;
 
 /** Each client that acknowledges is asked a second after a stanza (XEP-0198 §4). With this slack the questions, their
  *  answers and the commits that follow from these come in ten batches a second, however many clients there are. */
@@ -168,15 +174,24 @@ class CoreDriver implements StartableDriver {
     // A peer without acknowledgements would never learn that these stanzas were dropped (RFC 6120 §4.4).
     this.#performer.flushInput();
     this.feed({ type: 'server.stopping' });
-    await this.#until(isIdle, graceMs);
+    const { clock } = this.turn;
+    const deadline = clock.now() + graceMs;
+    const timeLeft = (): number => Math.max(0, deadline - clock.now());
+    if (this.#options.savesSessions === true) {
+      await this.#until(() => this.#performer.areClientsDisconnected, graceMs);
+      await this.#until(isIdle, Math.min(beforeSavingMs, timeLeft()));
+      this.#performer.linger();
+    } else await this.#until(isIdle, graceMs);
     this.#performer.destroy();
     // Sockets report their end in a later turn; the core learns of it before it is left alone.
-    await this.#until(isIdle, destroyedGraceMs);
+    await this.#until(isIdle, destroyedGraceMs + (this.#options.savesSessions === true ? timeLeft() : 0));
     const writesNotes = this.#options.recovers === true && isIdle();
     if (writesNotes) this.feed({ type: 'server.stopped' });
     this.#stopped = true;
     this.#performer.cancelTimers();
     if (writesNotes) await this.#until(() => this.#performer.isAnswered, graceMs);
+    await this.#until(() => !this.#performer.isLingering, timeLeft());
+    this.#performer.endLingering();
   }
 
   /** @param graceMs without it, however long it takes */
@@ -194,7 +209,7 @@ class CoreDriver implements StartableDriver {
   }
 
   #feed(input: Input | AnyOrder, cause: StreamId | undefined): void {
-    if (this.#stopped) return this.#onStep?.();
+    if ((this.#performer.isLingering && this.#performer.takeLate(input)) || this.#stopped) return this.#onStep?.();
     if (this.#stepping) {
       this.#waiting.push({ input, cause });
       return;

@@ -3,7 +3,7 @@
  *  Not here: the order of inputs, and what becomes of a failure (driver.ts). @module */
 import { availableParallelism } from 'node:os';
 import type { Effect } from '../../core/effect.ts';
-import type { ConnectFailure, Input, StreamId } from '../../core/input.ts';
+import type { AnyOrder, ConnectFailure, Input, StreamId } from '../../core/input.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
@@ -30,7 +30,7 @@ export interface PerformerOptions {
   readonly logins?: LoginGuard;
   readonly timers: NamedTimers;
   /** Takes a result; `cause` is the stream whose input asked for it. */
-  readonly feed: (input: Input, cause: StreamId | undefined) => void;
+  readonly feed: (input: Input | AnyOrder, cause: StreamId | undefined) => void;
 }
 
 /** A stream: its connection, and its SASL exchange while there is one. */
@@ -39,6 +39,9 @@ interface Attached {
   exchange: SaslExchange | undefined;
   /** The client, as the core has called it for this exchange. */
   client: string | undefined;
+  /** The core has sent the closing tag, and is done with the connection. */
+  isClosed: boolean;
+  isDisconnected: boolean;
 }
 
 /** How many passwords are hashed at a time: two, or as many as the processor has cores, or the event loop
@@ -50,6 +53,8 @@ export class Performer {
   readonly #options: PerformerOptions;
   readonly #timers: NamedTimers;
   readonly #attached = new Map<StreamId, Attached>();
+  /** Connections that the core counts as lost, and whose peers may still read their closing tags. */
+  readonly #lingering = new Map<StreamId, Transport>();
   /** Connections that are being made. */
   readonly #connecting = new Map<StreamId, AbortController>();
   readonly #hashing = new FairQueue(hashesAtATime);
@@ -78,10 +83,22 @@ export class Performer {
     return this.#asked === 0;
   }
 
+  /** Whether the core has no more use for any client's connection. */
+  get areClientsDisconnected(): boolean {
+    for (const { transport: { peer = 'client' }, isDisconnected } of this.#attached.values())
+      if (peer === 'client' && !isDisconnected) return false;
+    return true;
+  }
+
+  get isLingering(): boolean {
+    return this.#lingering.size > 0;
+  }
+
   /** From now on effects of this stream go to this transport. */
   attach(stream: StreamId, transport: Transport): void {
     this.#connecting.delete(stream);
-    this.#attached.set(stream, { transport, exchange: undefined, client: undefined });
+    const attached = { transport, exchange: undefined, client: undefined, isClosed: false, isDisconnected: false };
+    this.#attached.set(stream, attached);
   }
 
   /** Effects of this stream have nowhere to go any more. */
@@ -104,6 +121,33 @@ export class Performer {
       this.#giveUp(asked);
       this.#options.feed({ type: 'connect.failed', stream: asked, condition: 'remote-server-timeout' }, asked);
     }
+  }
+
+  /** Lets the core finish without the connections that it has closed: it gets their unsent messages back and counts
+   *  them as lost, while they go on writing the rest. */
+  linger(): void {
+    const { feed } = this.#options;
+    for (const [stream, { transport, isClosed }] of [...this.#attached]) {
+      if (!isClosed || transport.withdraw === undefined || !this.#attached.has(stream)) continue;
+      transport.disconnect();
+      const stanzas = transport.withdraw();
+      if (stanzas.length > 0) feed({ type: 'stream.unsent', stream, stanzas }, stream);
+      feed({ type: 'stream.lost', stream }, stream);
+      this.#lingering.set(stream, transport);
+    }
+  }
+
+  /** Takes an input if it is of a connection that lingers.
+   *  @returns false for any other, which is for the core */
+  takeLate(input: Input | AnyOrder): boolean {
+    if (!('stream' in input) || !this.#lingering.has(input.stream)) return false;
+    if (input.type === 'stream.lost') this.#lingering.delete(input.stream);
+    return true;
+  }
+
+  /** Ends the connections that linger. */
+  endLingering(): void {
+    for (const transport of this.#lingering.values()) transport.destroy();
   }
 
   /** Has every connection feed what it has read. */
@@ -140,8 +184,12 @@ export class Performer {
     switch (effect.type) {
       case 'send': return transport.send(effect.xml, effect.isProbe);
       case 'open': return transport.open(effect.header);
-      case 'close': return transport.close();
-      case 'disconnect': return transport.disconnect();
+      case 'close':
+        attached.isClosed = true;
+        return transport.close();
+      case 'disconnect':
+        attached.isDisconnected = true;
+        return transport.disconnect();
       case 'startTls': return transport.startTls();
       case 'restart': return transport.restart();
       case 'authenticate': return this.#authenticate(effect.stream, attached, effect);

@@ -31,6 +31,8 @@ export interface Transport {
   resume(): void;
   /** Feeds all that has been read from the peer and still waits, whatever holds it back. */
   flushInput?(): void;
+  /** Gives back a client's stanzas that have not left the process, and sends only those that are no messages. */
+  withdraw?(): readonly string[];
   /** Ends the connection at once; what waits to be sent is lost. */
   destroy(): void;
 }

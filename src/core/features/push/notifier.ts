@@ -1,12 +1,13 @@
 /** The rule of push notifications: a message that is worth one (push-summary.ts) wakes each device that it is for and
  *  that has not acknowledged it, once. A device without a session is notified at once; one with a session when its
- *  machine says so (push-session.ts). Spec: XEP-0357 §7. Not here: registrations (accounts/push-services.ts), the
- *  request to a service (publisher.ts). @module */
+ *  machine says so (push-session.ts). Spec: XEP-0357 §7. Not here: registrations (accounts/push-services.ts), bursts
+ *  and retries (dispatcher.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { which } from '../../../../machines/which.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import type { PushNote } from '../../kernel/notes.ts';
 import type { Notice, OwedMessage } from '../../state/outbox.ts';
 import type { Resource } from '../../state/resources.ts';
 
@@ -23,18 +24,28 @@ import { messageTypeOf } from '../../stanzas/stanza.ts';
 import { STORE_RETRY_MS } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
+import { Dispatcher } from './dispatcher.ts';
 import { Publisher } from './publisher.ts';
 import { PushServices } from '../../accounts/push-services.ts';
 import type { Change, Enabled } from '../../accounts/push-services.ts';
 import { deviceOf, PushSession } from './push-session.ts';
-import { isWorthwhile, noticeOf } from './push-summary.ts';
+import { isWorthwhile, noticeOf, plainNotice } from './push-summary.ts';
+
+/** The devices that a former core has left to be woken have a moment to come by themselves. Then 100 a second are. */
+const FIRST_RECOVERED_MS = 1_000;
+const RECOVERED_SPACING_MS = 10;
+
+/** A function that is given an account's registrations; undefined when the store has failed. */
+type Use = (services: readonly Enabled[] | undefined) => void;
 
 export class Notifier implements Push {
   readonly services = new PushServices();
   readonly #kernel: Kernel;
   readonly #publisher: Publisher;
+  readonly #dispatcher: Dispatcher;
+  #recovered = 0;
   /** What is to be done for accounts whose registrations are being read. */
-  readonly #waiting = new Map<BareJid, ((services: readonly Enabled[]) => void)[]>();
+  readonly #waiting = new Map<BareJid, Use[]>();
   /** Messages that are decided about again; null where they cause no further notification. */
   readonly #repeated = new WeakMap<Element, Notice | null>();
   /** The services and nodes that each session has enabled itself. */
@@ -45,6 +56,7 @@ export class Notifier implements Push {
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
     this.#publisher = new Publisher(kernel, (account, change) => this.change(account, change));
+    this.#dispatcher = new Dispatcher(kernel, this.#publisher, (account, use) => this.#withServices(account, use));
   }
 
   /** Changes an account's registrations, and with them which of its sessions have push. */
@@ -59,11 +71,20 @@ export class Notifier implements Push {
       if (revocation !== undefined) revocation.kept = withNew(revocation.kept);
       return after;
     });
-    this.#withServices(account, (services) => this.#update(account, services));
+    this.#withServices(account, (services) => services && this.#update(account, services));
   }
 
-  bound({ account }: Resource): void {
-    if (account.exists === true) this.#withServices(account.jid, (services) => this.#update(account.jid, services));
+  bound(resource: Resource): void {
+    const { jid, exists } = resource.account;
+    this.#dispatcher.cancel({ account: jid, client: deviceOf(resource) });
+    if (exists === true) this.#withServices(jid, (services) => services && this.#update(jid, services));
+  }
+
+  recovered(account: BareJid, { client, isSilent }: PushNote): void {
+    const sessions = [...(this.#kernel.accounts.get(account)?.resources.values() ?? [])];
+    if (sessions.some((session) => !session.isDetached && deviceOf(session) === client)) return;
+    const delayMs = FIRST_RECOVERED_MS + RECOVERED_SPACING_MS * this.#recovered++;
+    this.#dispatcher.notify({ account, client }, [plainNotice(isSilent ? 'silent' : 'message')], delayMs);
   }
 
   restored(resource: Resource, isOverflowed: boolean): void {
@@ -96,12 +117,14 @@ export class Notifier implements Push {
     const admitted = owner === undefined || admits(kernel, owner, message) ? undefined : sessions.map(deviceOf);
     const wakesByCopy = notice.isCall && copies?.some(({ push }) => push !== undefined) === true;
     this.#withServices(account, (services) => {
+      if (services === undefined) return;
       const due = services.filter(({ client }) => {
         return !spared.includes(client) && !notice.settled.has(client) && admitted?.includes(client) !== false;
       });
       if (isStored && !wakesByCopy && due.length + notice.settled.size === 0) this.#skip(account, message, 'no-device');
       for (const { client } of due) notice.settled.add(client);
-      for (const service of due) this.#publisher.publish(account, service, notice);
+      for (const client of new Set(due.map((each) => each.client)))
+        this.#dispatcher.notify({ account, client }, [notice]);
     });
     return notice;
   }
@@ -141,7 +164,7 @@ export class Notifier implements Push {
     const notices = messages.map(({ xml }) => this.#noticeOf(jid, parse(xml), [resource]));
     // A call had its notification when it was written.
     const latest = notices.findLast((notice) => notice?.isCall === false);
-    if (latest !== undefined) this.#send(resource, latest);
+    if (latest !== undefined) this.#send(resource, [latest]);
   }
 
   revoke(account: BareJid, spared: Resource | undefined): void {
@@ -199,7 +222,11 @@ export class Notifier implements Push {
   }
 
   #attach(resource: Resource): PushSession {
-    const push = new PushSession(this.#kernel, resource, (notice, earlier) => this.#send(resource, notice, earlier));
+    const push = new PushSession(this.#kernel, resource, {
+      notify: (notices) => this.#send(resource, notices),
+      wake: () => this.#wake(resource),
+      cancel: () => this.#dispatcher.cancel({ account: resource.account.jid, client: deviceOf(resource) }),
+    });
     resource.push = push;
     if (resource.isDetached) push.advance({ type: 'session.detached' });
     return push;
@@ -216,30 +243,33 @@ export class Notifier implements Push {
     }
   }
 
-  #send(resource: Resource, notice: Notice, earlier?: readonly Notice[]): void {
-    const { jid, isLeaving } = resource.account;
-    if (isLeaving) return;
-    this.#withServices(jid, (services) => {
-      const own = services.filter(({ client }) => client === deviceOf(resource));
-      for (const service of own) this.#publisher.publish(jid, service, notice, earlier);
-    });
+  #send(resource: Resource, notices: readonly Notice[]): void {
+    const { jid: account, isLeaving } = resource.account;
+    if (!isLeaving) this.#dispatcher.notify({ account, client: deviceOf(resource) }, notices);
   }
 
-  /** The store is asked once, however much comes meanwhile. When it fails, nothing is done. */
-  #withServices(account: BareJid, use: (services: readonly Enabled[]) => void): void {
+  /** A device that is woken during a stop would find no server, so that is left to the next core. */
+  #wake(resource: Resource): void {
+    const { notes, shutdown } = this.#kernel;
+    if (notes === undefined || shutdown.matches('serving')) return this.#send(resource, [plainNotice('silent')]);
+    notes.owe({}, resource.account.jid, '', { type: 'push', client: deviceOf(resource), isSilent: true });
+  }
+
+  /** The store is asked once, however much comes meanwhile. */
+  #withServices(account: BareJid, use: Use): void {
     const known = this.services.cached(account);
     if (known !== undefined) return use(known);
     const waiting = this.#waiting.get(account);
     if (waiting !== undefined) return void waiting.push(use);
     const all = [use];
     this.#waiting.set(account, all);
-    const useAll = (services: readonly Enabled[]): void => {
+    const useAll = (services?: readonly Enabled[]): void => {
       this.#waiting.delete(account);
       // A session may have begun while the store was failing.
-      this.#update(account, services);
+      if (services !== undefined) this.#update(account, services);
       for (const each of all) each(services);
     };
-    this.#kernel.run(this.services.read(account), useAll, () => this.#waiting.delete(account));
+    this.#kernel.run(this.services.read(account), useAll, useAll);
   }
 }
 

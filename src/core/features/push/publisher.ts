@@ -1,14 +1,15 @@
-/** Sends notifications to push services, and forgets the services that want no more. Spec: XEP-0357 §7, §8. Not here:
- *  who is notified of what (notifier.ts). @module */
+/** Sends one notification to one push service, judges its answer, and forgets the services that want no more. Spec:
+ *  XEP-0357 §7, §8. Not here: who is notified of what (notifier.ts), bursts and retries (dispatcher.ts). @module */
 import { Element, parse } from 'ltx';
-import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { BareJid, StanzaErrorCondition } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { FollowUpEvent } from '../../kernel/observer.ts';
 import type { Notice } from '../../state/outbox.ts';
 import { Recent } from '../../recent.ts';
+import { request } from '../../routing/questions.ts';
 import { conditionOf } from '../../stanzas/error.ts';
 import { parseJid } from '../../stanzas/jid.ts';
-import { childElements, childIn, ownChildren } from '../../stanzas/stanza.ts';
+import { childIn, ownChildren } from '../../stanzas/stanza.ts';
 import type { Task } from '../../store/task.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { without } from '../../accounts/push-services.ts';
@@ -19,6 +20,18 @@ import { summaryOf } from './push-summary.ts';
 const MOST_REFUSING = 10_000;
 /** Refusals in a row after which a service is forgotten: app servers restart, and lose their data for a while. */
 const MOST_REFUSALS = 16;
+
+/** The conditions that say nothing about a registration, whatever their type. Monal's service reports an outage of
+ *  Apple's as `bad-request`, and a component that is not connected is `service-unavailable`. */
+const temporary: ReadonlySet<StanzaErrorCondition> = new Set([
+  'bad-request',
+  'internal-server-error',
+  'recipient-unavailable',
+  'remote-server-not-found',
+  'remote-server-timeout',
+  'resource-constraint',
+  'service-unavailable',
+]);
 
 export class Publisher {
   readonly #kernel: Kernel;
@@ -32,21 +45,24 @@ export class Publisher {
   }
 
   /** §7.
-   *  @param earlier messages before that of `notice`, for which this one notification stands too */
-  publish(account: BareJid, service: Enabled, notice: Notice, earlier: readonly Notice[] = []): void {
-    const to = parseJid(service.jid);
-    if (to === undefined) return;
+   *  @param notices all that this one notification stands for; it shows the last of them
+   *  @param done told whether another attempt may succeed where this one has not */
+  publish(account: BareJid, service: Enabled, notices: readonly Notice[], done: (isToRetry: boolean) => void): void {
+    const [to, shown] = [parseJid(service.jid), notices.at(-1)];
+    if (to === undefined || shown === undefined) return done(false);
     const payload = new Element('pubsub', { xmlns: NS.pubsub });
     const notification = payload.c('publish', { node: service.node }).c('item').c('notification', { xmlns: NS.push });
-    notification.cnode(summaryOf(notice));
+    notification.cnode(summaryOf(shown));
     if (service.options !== '') payload.c('publish-options').cnode(parse(service.options));
     const report = (event: FollowUpEvent): void => {
-      for (const { message } of [...earlier, notice]) this.#kernel.onFollowUp?.({ ...message, event });
+      for (const { message } of notices) if (message !== undefined) this.#kernel.onFollowUp?.({ ...message, event });
     };
     report({ code: 'push-sent', service: service.jid });
-    this.#kernel.request({ to, type: 'set', payload }, (_, error) => {
+    request(this.#kernel, { to, type: 'set', payload }, (_, error, isAnswered) => {
       if (error !== undefined) report({ code: 'push-refused', service: service.jid, condition: conditionOf(error) });
-      this.#judge(account, service, error);
+      const isTemporary = error ? error.attrs.type === 'wait' || temporary.has(conditionOf(error)) : !isAnswered;
+      if (!isTemporary) this.#count(account, service, error !== undefined);
+      done(isTemporary);
     });
   }
 
@@ -59,16 +75,13 @@ export class Publisher {
     if (isNone) this.#drop(account, { jid: message.attrs.from ?? '', node: pubsub.attrs.node });
   }
 
-  /** Counts a service's refusals, and drops it after too many. Temporary errors and unreachable servers don't count. */
-  #judge(account: BareJid, service: Enabled, error: Element | undefined): void {
+  /** Counts a service's refusals in a row, and drops it after too many. */
+  #count(account: BareJid, service: Enabled, isRefusal: boolean): void {
     const key = `${account} ${service.jid} ${service.node}`;
-    if (error === undefined) return void this.#refusals.take(key);
-    const isUnreachable = childElements(error).some(({ name }) => name.startsWith('remote-server-'));
-    if (error.attrs.type === 'wait' || isUnreachable) return;
-    const refusals = (this.#refusals.get(key) ?? 0) + 1;
-    if (refusals < MOST_REFUSALS) return this.#refusals.set(key, refusals);
-    this.#refusals.take(key);
-    this.#drop(account, service);
+    const refusals = (this.#refusals.take(key) ?? 0) + 1;
+    if (!isRefusal) return;
+    if (refusals < MOST_REFUSALS) this.#refusals.set(key, refusals);
+    else this.#drop(account, service);
   }
 
   #drop(account: BareJid, gone: Named): void {

@@ -1,6 +1,7 @@
 /** Runs the notification machine of one session. Spec: XEP-0357 §7, XEP-0198 §5. Not here: the states
  *  (machines/notification.ts), who has a push service (push.ts). @module */
 import { parse } from 'ltx';
+import type { Element } from 'ltx';
 import { stepNotification } from '../../../../machines/notification.ts';
 import type { NotificationEvent } from '../../../../machines/notification.ts';
 import { resumptionTimeout } from '../../../../machines/session.ts';
@@ -10,7 +11,7 @@ import type { Notice, Parcel, Receipt } from '../../state/outbox.ts';
 import type { Resource } from '../../state/resources.ts';
 import type { SessionPush } from '../../state/session-push.ts';
 import { discardWaiting } from '../../kernel/write.ts';
-import { isWorthwhile } from './push-summary.ts';
+import { isWorthwhile, noticeOfRequest } from './push-summary.ts';
 
 /** Characters that are queued for a session that has been detached for longer than one without push could be. */
 const MOST_QUEUED = 262_144;
@@ -29,24 +30,35 @@ const isOwed = ({ xml, receipt }: Parcel): boolean =>
 /** A device, by the name that it has given itself (XEP-0388 §2.3) or else by its resourcepart. */
 export const deviceOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
 
-/** Sends one notification for a message and for earlier ones. */
-type Send = (notice: Notice, earlier: readonly Notice[]) => void;
+/** What a session asks of its device's push services. */
+interface Services {
+  /** Sends one notification for all these notices. */
+  notify(notices: readonly Notice[]): void;
+  /** Has the device begin a new session. */
+  wake(): void;
+  /** The device is connected again. */
+  cancel(): void;
+}
+
+const NOTE = 'push';
 
 export class PushSession implements SessionPush {
   state = stepNotification.initial;
   readonly #kernel: Kernel;
   readonly #resource: Resource;
-  readonly #send: Send;
+  readonly #services: Services;
   /** When the queue of the detached session is reviewed next, in milliseconds since the epoch. */
   #reviewAt: number | undefined;
   /** The messages that are neither acknowledged nor notified, oldest first, and how many receipts each one has. */
   readonly #pending = new Map<Notice, number>();
 
-  /** @param send sends a notification to the device's push services */
-  constructor(kernel: Kernel, resource: Resource, send: Send) {
+  constructor(kernel: Kernel, resource: Resource, services: Services) {
     this.#kernel = kernel;
     this.#resource = resource;
-    this.#send = send;
+    this.#services = services;
+    // A device that sleeps doesn't notice a crash.
+    const note = { type: 'push', client: deviceOf(resource), isSilent: true, from: resource.jid } as const;
+    kernel.notes?.owe(resource, resource.account.jid, NOTE, note);
   }
 
   get endsAt(): number | undefined {
@@ -57,7 +69,11 @@ export class PushSession implements SessionPush {
     const [kernel, resource] = [this.#kernel, this.#resource];
     const { state, effects } = kernel.transit('notification', resource.jid, stepNotification, this.state, event);
     this.state = state;
-    if (state.value === 'ended') resource.push = undefined;
+    if (event.type === 'session.resumed') this.#services.cancel();
+    if (state.value === 'ended') {
+      resource.push = undefined;
+      kernel.notes?.release(resource, NOTE);
+    }
     const timer = `push ${resource.generation}`;
     // Timers come first: the other effects may end the session, and must then find its timer to cancel.
     for (const effect of effects) {
@@ -70,6 +86,7 @@ export class PushSession implements SessionPush {
     }
     for (const { type } of effects) {
       if (type === 'notify') this.#notify();
+      if (type === 'wake') this.#services.wake();
       if (type === 'reviewQueue') this.#review();
       if (type === 'discardQueue') discardWaiting(kernel, resource, isDiscardable);
     }
@@ -84,6 +101,10 @@ export class PushSession implements SessionPush {
     };
     tracked.message = receipt?.message;
     return tracked;
+  }
+
+  trackRequest(iq: Element, receipt: Receipt): Receipt {
+    return this.track(noticeOfRequest(iq), receipt);
   }
 
   /** Notes that a message is due to the session.
@@ -116,10 +137,9 @@ export class PushSession implements SessionPush {
 
   #notify(): void {
     const notices = [...this.#pending.keys()];
-    const latest = notices.at(-1);
     this.#pending.clear();
     for (const { settled } of notices) settled.add(deviceOf(this.#resource));
-    if (latest !== undefined) this.#send(latest, notices.slice(0, -1));
+    if (notices.length > 0) this.#services.notify(notices);
   }
 
   /** A message is queued in memory only, and hidden from the account's other clients. Push doesn't prolong that. */

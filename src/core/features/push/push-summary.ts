@@ -51,15 +51,31 @@ export function noticeOf(message: Element, account: string, isOpen: boolean): No
   return {
     message: messageNameOf(message, account),
     isCall: type !== 'groupchat' && children.some(isCall),
+    isSilent: false,
     sender: isOpen && from !== undefined ? detached(from) : undefined,
     text: text && detached(text),
     settled: new Set(),
   };
 }
 
-/** The form of a notification (XEP-0357 §7). It always has a text: without one, some telephones show nothing. */
+/** A notice that names no message. */
+export const plainNotice = (kind: 'silent' | 'message' | 'call'): Notice => ({
+  isCall: kind === 'call',
+  isSilent: kind === 'silent',
+  sender: undefined,
+  text: undefined,
+  settled: new Set(),
+});
+
+/** The notice for a request (RFC 6120 §8.2.3). Some clients begin a call with one (XEP-0166 §6.2). */
+export const noticeOfRequest = (iq: Element): Notice =>
+  plainNotice(iq.getChild('jingle', 'urn:xmpp:jingle:1')?.attrs['action'] === 'session-initiate' ? 'call' : 'silent');
+
+/** The form of a notification (XEP-0357 §7). Unless it is silent it has a text: without one, telephones wake the app
+ *  and show nothing. */
 export function summaryOf(notice: Notice): Element {
   const { sender, text = 'New message' } = notice;
+  if (notice.isSilent) return formElement('result', 'urn:xmpp:push:summary', []);
   return formElement('result', 'urn:xmpp:push:summary', [
     { var: 'message-count', type: 'text-single', values: ['1'] },
     ...(sender === undefined ? [] : [{ var: 'last-message-sender', type: 'jid-single', values: [sender] }]),

@@ -9,6 +9,7 @@ import type { Kernel } from '../../kernel/kernel.ts';
 import { failedXml, isTrue } from '../../stanzas/acknowledgements.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { Acknowledgements } from '../acknowledgements.ts';
+import type { Outages } from '../beliefs/outages.ts';
 import type { Pair } from '../dialback.ts';
 import type { AdoptedFate } from '../link/link.ts';
 import type { Resumable, Resumptions } from '../resumptions.ts';
@@ -16,6 +17,7 @@ import type { Resumable, Resumptions } from '../resumptions.ts';
 /** The outgoing links, which may use an incoming stream. */
 export interface Senders {
   readonly resumptions: Resumptions;
+  readonly outages: Outages;
   /** Stanzas from `pair.to` to `pair.from` may go over the stream as well (XEP-0288). */
   adopt(pair: Pair, stream: StreamId, counts: Acknowledgements | undefined): void;
   /** Tells the links on a stream that their stanzas are acknowledged from now on. */
@@ -45,6 +47,7 @@ export class InboundManagement {
 
   /** Offers the stream to the link of a domain pair, if the peer has asked for bidirectional use. */
   offer(pair: Pair): void {
+    this.#senders.outages.noteConnected(pair.from, 'peer');
     this.#offered = [...this.#offered, pair];
     if (this.counts !== undefined) this.#offerToLinks();
   }
@@ -100,14 +103,16 @@ export class InboundManagement {
     this.#senders.tell(this.#stream.id, 'link.idle');
   }
 
-  /** Handles a lost connection; the peer may resume the stream. */
-  leave(): void {
+  /** Handles a lost connection.
+   *  @returns whether the peer may resume the stream */
+  leave(): boolean {
     const { counts } = this;
     const mayReturn = counts !== undefined && this.#senders.resumptions.lose(counts);
     if (!mayReturn) counts?.release();
     this.counts = undefined;
     this.isBidirectional = false;
     this.#senders.tell(this.#stream.id, mayReturn ? 'stream.suspended' : 'stream.lost');
+    return mayReturn;
   }
 
   /** The stream is over: the other server learns what was handled, and what it has not acknowledged goes out once

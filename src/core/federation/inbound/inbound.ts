@@ -146,10 +146,11 @@ export class Inbound implements PeerStream, Resumable {
         this.#management.retire();
         return this.#later(() => this.#advance({ type: 'stream.ended' }));
       case 'stream.broken':
+        this.#noteBroken();
         this.#management.retire();
         return this.#later(() => this.#fail(input.condition, input.text));
       case 'stream.lost':
-        this.#management.leave();
+        if (!this.#management.leave()) this.#noteBroken();
         if (!this.#takesStanzas) this.#inbox.clear();
         return this.#later(() => this.#advance({ type: 'stream.lost' }));
       default:
@@ -161,6 +162,11 @@ export class Inbound implements PeerStream, Resumable {
   #noteClosed(): void {
     this.#management.counts?.settle();
     this.#host.duplicates.noteClosed(this.#name);
+  }
+
+  /** The peer may have lost stanzas on their way here, or have stopped. */
+  #noteBroken(): void {
+    for (const domain of this.isEstablished ? this.#stream.proofs.domains : []) this.#host.outages.noteLost(domain);
   }
 
   /** Does something once all that has come is done with. The end of a stream waits its turn, but the peer does not wait for ever: nothing more is sent to it meanwhile. */
@@ -203,6 +209,7 @@ export class Inbound implements PeerStream, Resumable {
     if (isVerdict(element)) return this.#receiveVerdict(element);
     if (this.#isOver) return; // Nothing can be said to it after the closing tag (RFC 6120 §4.4).
     if (isStreamError(element)) {
+      this.#noteBroken();
       this.#management.retire();
       return this.#advance({ type: 'stream.ended' }); // RFC 6120 §4.9.1.1
     }

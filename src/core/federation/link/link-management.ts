@@ -18,6 +18,8 @@ export class LinkManagement {
   #lost: Acknowledgements | undefined;
   /** The stream's acknowledgements; absent without stream management. */
   counts: Acknowledgements | undefined;
+  /** A lost stream was not resumed: the other server may have restarted. */
+  hasAbandoned = false;
   #isOffered = false;
   /** `<enable/>` or `<resume/>` is sent, and not answered yet. */
   #isAsking = false;
@@ -72,6 +74,7 @@ export class LinkManagement {
   /** The stream that was lost is not resumed: what was on its way goes back to the link.
    *  @param h what the other server has handled of it, if it says so */
   abandon(h?: number): void {
+    this.hasAbandoned ||= this.#lost !== undefined;
     this.#lost?.release(h);
     this.#lost = undefined;
   }

@@ -10,6 +10,8 @@ import { refuse } from '../outbound-stanza.ts';
 import type { OutboundStanza, Sender } from '../outbound-stanza.ts';
 import { sortLost } from './repetition.ts';
 
+const byNumber = (a: OutboundStanza, b: OutboundStanza): number => a.number - b.number;
+
 /** What waits for one link, and where it goes. */
 export class LinkQueue implements Sender {
   readonly #kernel: Kernel;
@@ -53,13 +55,18 @@ export class LinkQueue implements Sender {
 
   /** Puts what was taken back in front of what waits; what does not go out once more goes back to who has sent it. */
   restore(): void {
-    const { again, failed } = sortLost(this.#returned);
+    const { again, failed } = sortLost(this.#returned.sort(byNumber));
     this.#returned = [];
     this.#waiting = [...again, ...this.#waiting];
     for (const outbound of failed) {
       if (isRequest(outbound.stanza) && !this.#answers.giveUp(outbound.stanza)) continue;
       refuse(this.#kernel, outbound, 'remote-server-timeout', { code: 'link-lost', domain: outbound.to.domain });
     }
+  }
+
+  /** Puts goodbyes that were kept among what waits, each in its former place. They don't count against the limit. */
+  merge(goodbyes: readonly OutboundStanza[]): void {
+    if (goodbyes.length > 0) this.#waiting = [...goodbyes, ...this.#waiting].sort(byNumber);
   }
 
   /** Hands over all that waits. What is added meanwhile waits for the next time. */

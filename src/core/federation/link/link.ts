@@ -8,19 +8,22 @@ import type { LinkEvent } from '../../../../machines/link.ts';
 import { hasClosedLinks } from '../../../../machines/shutdown.ts';
 import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
 import type { Input, StreamId } from '../../input.ts';
+import { invariant } from '../../invariant.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { PeerStream } from '../../kernel/wiring.ts';
 import type { Place } from '../../kernel/observer.ts';
 import type { WaitingMessage } from '../../kernel/wait.ts';
-import type { Jid } from '../../stanzas/jid.ts';
 import { serialize } from '../../xml/writer.ts';
 import type { Acknowledgements } from '../acknowledgements.ts';
+import type { Goodbyes } from '../beliefs/goodbyes.ts';
+import type { Outages } from '../beliefs/outages.ts';
 import { isVerdict } from '../dialback.ts';
 import type { Pair } from '../dialback.ts';
+import { LinkPings } from './link-pings.ts';
 import { LinkQueue } from './link-queue.ts';
 import { LinkStream } from './link-stream.ts';
 import type { LinkStreamHost, LinkStreamOwner } from './link-stream.ts';
-import { handedOver, waitingAmong } from '../outbound-stanza.ts';
+import { waitingAmong } from '../outbound-stanza.ts';
 import type { OutboundStanza } from '../outbound-stanza.ts';
 import type { SendingLink } from '../resumptions.ts';
 import { Verifications } from '../verifications.ts';
@@ -28,6 +31,8 @@ import type { Verification } from '../verifications.ts';
 
 /** What a link needs of the others. */
 export interface LinkHost extends LinkStreamHost {
+  readonly goodbyes: Goodbyes;
+  readonly outages: Outages;
   /** A name for a new stream. */
   nextStream(): StreamId;
   /** The link has nothing to do and nothing to wait for any more. */
@@ -62,6 +67,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   #isAdopted = false;
   /** What is acknowledged of a stream that is lost, and that the next one is to resume. */
   #lost: Acknowledgements | undefined;
+  /** Where the stream has no stream management. */
+  #pings: LinkPings | undefined;
   #isUsed = false;
   /** What is ordered at the moment is being carried out: a stanza that comes in because of it, such as a room's answer to
    *  a bounce, waits until that is done. */
@@ -86,7 +93,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** The messages that the other server has not acknowledged, that wait for the link, or that came over it. */
   *waitingMessages(): Generator<WaitingMessage> {
     const domain = this.to;
-    const counts = this.#stream?.management.unacknowledged ?? this.#lost;
+    const counts = this.#stream?.management.unacknowledged ?? this.#lost ?? this.#pings?.counts;
     yield* waitingAmong(counts?.sentBy(this.#queue) ?? [], { code: 'server-acknowledgement', domain });
     yield* waitingAmong(this.#queue.stanzas, { code: 'link', domain, state: pathOf(this.#state.value) });
     yield* this.#stream?.inbox.waitingMessages() ?? [];
@@ -97,12 +104,21 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   }
 
   /** Sends a stanza, or keeps it until it can be sent; behind whatever was there before. */
-  carry(stanza: Element, to: Jid): void {
-    const outbound = { stanza, to, at: this.#kernel.at };
-    const counts = this.#stream?.management.counts;
+  carry(outbound: OutboundStanza): void {
+    const counts = this.#stream?.management.counts ?? this.#pings?.counts;
     if (this.isUp && !this.#isAdvancing && counts?.isFull === true) counts.giveUp();
     if (this.isUp && !this.#isAdvancing) return this.#send(outbound);
     if (this.#queue.add(outbound) && !this.#isAdvancing) this.#advance({ type: 'stanza.queued' });
+  }
+
+  /** Connects, for the goodbyes that are kept. */
+  open(): void {
+    this.#advance({ type: 'stanza.queued' });
+  }
+
+  /** Closes the stream in order. */
+  close(): void {
+    this.#advance({ type: 'link.idle' });
   }
 
   /** Has the other server say whether a key is its own (XEP-0220 §2.1.2). */
@@ -177,7 +193,12 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
 
   take(input: Extract<Input, { stream: StreamId }>): void {
     if (input.type === 'stream.element' && isVerdict(input.element)) this.receiveVerdict(input.element);
-    else this.#follow(this.#stream?.take(input));
+    else {
+      // A closing tag that comes first shows nothing: some servers read no further (RFC 6120 §4.4).
+      const isAnswer = input.type === 'stream.ended' && this.#stream?.isEnded === true && this.#stream.isHeard;
+      if (isAnswer) this.#pings?.counts.settle();
+      this.#follow(this.#stream?.take(input));
+    }
   }
 
   ask(): void {
@@ -201,8 +222,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     } finally {
       this.#isAdvancing = false;
     }
-    if (state.value === 'idle') this.#rest();
-    else if (this.isUp) this.#queue.empty((outbound) => this.#send(outbound));
+    const isBroken = cause.before === 'up' && (event.type === 'stream.failed' || event.type === 'stream.lost');
+    if (state.value === 'idle') this.#rest(isBroken);
+    else if (this.isUp) this.#flush();
+    else if (isBroken) this.#host.outages.noteLost(this.to);
     // A stanza that comes after the goodbye opens the link again, which must not hold up the stop.
     if (this.isUp && hasClosedLinks(this.#kernel.shutdown)) this.stop();
   }
@@ -215,6 +238,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
         return this.#begin();
       case 'bounceQueue':
         this.#stream?.management.abandon();
+        this.#host.outages.noteLost(this.to);
         this.#queue.restore();
         this.#queue.refuse(effect.params.condition, {
           code: 'link-failed', domain: this.to, state: pathOf(before), event,
@@ -256,19 +280,28 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     if (!this.#isAdopted) {
       this.#stream?.trust();
       this.#stream?.management.abandon();
+      if (this.#stream?.management.hasAbandoned === true) this.#host.outages.noteLost(this.to);
       this.#watch();
     }
     this.#queue.restore();
   }
 
+  #flush(): void {
+    this.#queue.merge(this.#host.goodbyes.take(this.name));
+    this.#queue.empty((outbound) => this.#send(outbound));
+    this.#host.outages.noteConnected(this.to, 'link');
+  }
+
   #send(outbound: OutboundStanza): void {
+    const stream = this.#stream;
+    invariant(stream !== undefined, 'a link that is up has a stream');
     const xml = serialize(outbound.stanza);
-    const counts = this.#stream?.management.counts;
+    const counts =
+      stream.management.counts ?? (this.#pings ??= new LinkPings(this.#kernel, this.#host.answers, this, stream));
     this.#isUsed = true;
     this.#host.answers.ask(outbound.stanza);
-    this.#stream?.say(xml);
-    if (counts === undefined) handedOver(this.#kernel, outbound, false);
-    else counts.track(outbound, this.#queue, xml.length);
+    stream.say(xml);
+    counts.track(outbound, this.#queue, xml.length);
   }
 
   /** Looks now and then whether the link is of use. */
@@ -280,12 +313,16 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     });
   }
 
-  /** There is no stream any more. What has come in meanwhile has a new one opened, and so has what was on its way. */
-  #rest(): void {
+  /** There is no stream any more. What has come in meanwhile has a new one opened, and so has what was on its way.
+   *  @param isBroken the stream was up, and nobody has closed it */
+  #rest(isBroken: boolean): void {
     const stream = this.#stream;
     this.#kernel.cancelTimer(`link ${this.name} use`);
     if (stream !== undefined && this.#kernel.peers.get(stream.id) === this) this.#kernel.peers.delete(stream.id);
     if (!this.#isAdopted) this.#lost = stream?.management.leave(stream.isBidirectional);
+    this.#pings?.release();
+    this.#pings = undefined;
+    if (isBroken && this.#lost === undefined) this.#host.outages.noteLost(this.to);
     this.#stream = undefined;
     this.#isAdopted = false;
     this.#verifications.repeat();

@@ -1,0 +1,138 @@
+/** Finds out for this core's clients what they have missed of other domains: it knows which accounts and rooms have to
+ *  do with which domain, and has each domain checked. Spec: THEOREMS T17. Not here: when (domain-check.ts), what other
+ *  domains have missed (goodbyes.ts). @module */
+import type { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { isForeign } from '../../kernel/destination.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Reconciliation } from '../../kernel/wiring.ts';
+import { roomsOf } from '../../rooms/service.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import type { Account } from '../../state/resources.ts';
+import { contactsOf, noteBelief } from './contacts.ts';
+import { DomainCheck } from './domain-check.ts';
+import type { Check, Scope } from './domain-check.ts';
+import { guestsOf, RoomChecks } from './rooms.ts';
+
+interface Watched {
+  readonly check: DomainCheck;
+  /** The accounts and rooms that may have beliefs about the domain. */
+  readonly owners: Set<BareJid>;
+}
+
+export class Reconciler implements Reconciliation {
+  readonly #kernel: Kernel;
+  readonly #rooms: RoomChecks;
+  readonly #watched = new Map<string, Watched>();
+  readonly #domainsOf = new Map<BareJid, Set<string>>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+    this.#rooms = new RoomChecks(kernel);
+  }
+
+  watch(owner: BareJid, other: Jid): void {
+    const { domain } = other;
+    if (this.#domainsOf.get(owner)?.has(domain) === true || !isForeign(this.#kernel, other)) return;
+    const watched = this.#watched.get(domain) ?? this.#begin(domain);
+    if (watched === undefined) return;
+    watched.owners.add(owner);
+    this.#domainsOf.set(owner, (this.#domainsOf.get(owner) ?? new Set<string>()).add(domain));
+  }
+
+  watchContacts({ jid, roster }: Account): void {
+    const own = `@${this.#kernel.config.domain}`;
+    for (const [contact, { subscription }] of roster?.records ?? []) {
+      const other = contact.endsWith(own) || subscription === 'none' ? undefined : parseJid(contact);
+      if (other !== undefined) this.watch(jid, other);
+    }
+  }
+
+  unwatch(owner: BareJid): void {
+    for (const domain of this.#domainsOf.get(owner) ?? []) {
+      const owners = this.#watched.get(domain)?.owners;
+      if (owners?.delete(owner) === true && owners.size === 0) this.#end(domain);
+    }
+    this.#domainsOf.delete(owner);
+  }
+
+  hear(presence: Element, from: Jid, to: Jid): void {
+    const account = to.resource === undefined ? this.#kernel.accounts.get(to.bare) : undefined;
+    if (account === undefined || !isForeign(this.#kernel, from)) return;
+    noteBelief(account, from, presence);
+    if (account.believed?.has(from.bare) === true) this.watch(account.jid, from);
+  }
+
+  takeIq(iq: Element, from: Jid, to: Jid): boolean {
+    return this.#rooms.take(iq, from, to);
+  }
+
+  noteLost(domain?: string): void {
+    for (const { check } of this.#within(domain)) check.noteLost();
+  }
+
+  noteBack(domain: string): void {
+    for (const { check } of this.#within(domain)) check.noteBack();
+  }
+
+  noteConnected(domain: string): void {
+    this.#watched.get(domain)?.check.noteConnected();
+  }
+
+  /** Has all that a former core has handed over checked: nobody listened in between. */
+  noteRestored(): void {
+    const kernel = this.#kernel;
+    const watchAll = (owner: BareJid, addresses: Iterable<string>): void => {
+      for (const other of [...addresses].flatMap((address) => parseJid(address) ?? [])) this.watch(owner, other);
+    };
+    for (const account of kernel.accounts.values()) {
+      if (account.resources.size > 0) this.watchContacts(account);
+      for (const { jid } of account.resources.values()) watchAll(account.jid, kernel.farewells.get(jid)?.keys() ?? []);
+    }
+    for (const [room, { sessions }] of roomsOf(kernel)?.loaded ?? []) watchAll(room, sessions.keys());
+    this.noteLost();
+  }
+
+  /** A domain and its subdomains mostly have one server, and the others may have had no connection that could break. */
+  #within(domain: string | undefined): readonly Watched[] {
+    const isWithin = (each: string): boolean => domain === undefined || each === domain || each.endsWith(`.${domain}`);
+    return [...this.#watched].flatMap(([each, watched]) => (isWithin(each) ? watched : []));
+  }
+
+  #begin(domain: string): Watched | undefined {
+    const jid = parseJid(domain);
+    if (jid === undefined) return undefined;
+    const owners = new Set<BareJid>();
+    const check = new DomainCheck(this.#kernel, jid, {
+      checksOf: (scope) => [...owners].flatMap((owner) => [...this.#checksOf(owner, domain, scope)]),
+      prune: () => this.#prune(domain, owners),
+    });
+    this.#watched.set(domain, { check, owners });
+    return { check, owners };
+  }
+
+  /** An account that becomes available again is watched again. */
+  #prune(domain: string, owners: Set<BareJid>): void {
+    for (const owner of owners) {
+      if (this.#checksOf(owner, domain, 'all').next().done !== true) continue;
+      owners.delete(owner);
+      this.#domainsOf.get(owner)?.delete(domain);
+    }
+    if (owners.size === 0) this.#end(domain);
+  }
+
+  #end(domain: string): void {
+    this.#watched.get(domain)?.check.end();
+    this.#watched.delete(domain);
+  }
+
+  *#checksOf(owner: BareJid, domain: string, scope: Scope): Generator<Check> {
+    const kernel = this.#kernel;
+    const [account, room] = [kernel.accounts.get(owner), roomsOf(kernel)?.loaded.get(owner)];
+    if (account !== undefined) yield* this.#rooms.visitsOf(account, domain);
+    if (scope === 'rooms') return;
+    if (account !== undefined) yield* contactsOf(kernel, account, domain, scope);
+    if (room !== undefined) yield* guestsOf(kernel, room, domain);
+  }
+}

@@ -1,0 +1,123 @@
+/** Checks of rooms: whether a session is still in a room of another domain, and whether a guest of a room here is still
+ *  there. Spec: XEP-0410 §3.2, XEP-0045 §11.1, §18.1.2, THEOREMS T17. Not here: when (domain-check.ts). @module */
+import { Element } from 'ltx';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { deliver } from '../../kernel/destination.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { endDirected } from '../../presence/directed.ts';
+import { endVisit } from '../../presence/farewells.ts';
+import { isAllowed } from '../../privacy/filter.ts';
+import type { Room } from '../../rooms/state/room.ts';
+import { conditionOf } from '../../stanzas/error.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import { childIn, resultOf } from '../../stanzas/stanza.ts';
+import type { Farewell } from '../../state/presence-records.ts';
+import type { Account, Resource } from '../../state/resources.ts';
+import { NS } from '../../xml/namespaces.ts';
+import type { Check } from './domain-check.ts';
+
+/** The `id` of a question begins with one of these, so that no answer reaches the client, however late it comes. */
+const PING = 'waystate-ping-';
+const LOOKUP = 'waystate-info-';
+
+/** The errors of a room that doesn't count the asker among its occupants (XEP-0410 §3.2). */
+const absent: ReadonlySet<string> = new Set(['not-acceptable', 'not-allowed', 'bad-request', 'gone']);
+
+/** Asks rooms of other domains, in the name of the sessions that are in them. */
+export class RoomChecks {
+  readonly #kernel: Kernel;
+  #lastQuestion = 0;
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  /** One check for each visit of an account's sessions to a room of a domain. */
+  *visitsOf({ resources }: Account, domain: string): Generator<Check> {
+    for (const resource of resources.values()) {
+      for (const room of this.#kernel.farewells.get(resource.jid)?.keys() ?? []) {
+        if (parseJid(room)?.domain !== domain || this.#visitOf(resource, room) === undefined) continue;
+        yield { ask: () => this.#ask(resource, room, PING), giveUp: () => this.#leave(resource, room) };
+      }
+    }
+  }
+
+  /** Takes an iq that another domain has sent to a session, if it belongs to a check.
+   *  @returns false for any other */
+  take(iq: Element, from: Jid, to: Jid): boolean {
+    const { type, id = '' } = iq.attrs;
+    const account = this.#kernel.accounts.get(to.bare);
+    if (type === 'get') return account !== undefined && this.#answerReflection(account, iq, from);
+    if (type === 'set' || !(id.startsWith(PING) || id.startsWith(LOOKUP))) return false;
+    const resource = account?.resources.get(to.resource ?? '');
+    const visit = resource && this.#visitOf(resource, from.bare);
+    if (resource === undefined || visit === undefined) return true;
+    const isCurrent = visit.checkId === id;
+    if (isCurrent) delete visit.checkId;
+    const error = type === 'error' ? iq.getChild('error') : undefined;
+    const condition = error === undefined ? '' : conditionOf(error);
+    if (condition !== 'item-not-found' && (id.startsWith(LOOKUP) || !absent.has(condition))) return true;
+    if (isCurrent) this.#conclude(resource, from.bare, condition, id.startsWith(PING));
+    // The client may have entered anew behind the question.
+    else if (visit.checkId === undefined) this.#ask(resource, from.bare, PING);
+    return true;
+  }
+
+  /** To a ping `item-not-found` may mean that the nick has changed, and to a lookup only that the room is gone. */
+  #conclude(resource: Resource, room: BareJid, condition: string, isOfPing: boolean): void {
+    if (condition === 'item-not-found' && isOfPing) this.#ask(resource, room, LOOKUP);
+    else if (condition === 'item-not-found' || condition === 'not-acceptable')
+      endVisit(this.#kernel, resource.jid, room);
+    else this.#leave(resource, room);
+  }
+
+  #visitOf(resource: Resource, room: BareJid): Farewell | undefined {
+    const farewell = this.#kernel.farewells.get(resource.jid)?.get(room);
+    const isLive = resource.account.resources.get(resource.resourcepart) === resource && !resource.isDraining;
+    return isLive && farewell !== undefined && farewell.state.context.visits > 0 ? farewell : undefined;
+  }
+
+  #ask(resource: Resource, room: BareJid, kind: typeof PING | typeof LOOKUP): void {
+    const kernel = this.#kernel;
+    const visit = this.#visitOf(resource, room);
+    const to = visit && parseJid(kind === PING ? `${room}/${visit.nick}` : room);
+    if (visit === undefined || to === undefined || !isAllowed(kernel, resource, 'other', to)) return;
+    const id = (visit.checkId = `${kind}${kernel.at.toString(36)}-${(this.#lastQuestion += 1)}`);
+    const iq = new Element('iq', { type: 'get', id, from: resource.jid, to: to.full ?? to.bare });
+    iq.cnode(kind === PING ? new Element('ping', { xmlns: NS.ping }) : new Element('query', { xmlns: NS.discoInfo }));
+    deliver(kernel, iq, to);
+  }
+
+  /** A room may pass the ping on to a session of the occupant (XEP-0410 §3.2), which need not be woken for it. */
+  #answerReflection({ resources }: Account, iq: Element, from: Jid): boolean {
+    if (childIn(iq, 'ping', NS.ping) === undefined) return false;
+    const visits = [...resources.values()].map((resource) => this.#visitOf(resource, from.bare));
+    if (!visits.some((visit) => visit?.checkId !== undefined && visit.nick === from.resource)) return false;
+    deliver(this.#kernel, resultOf(iq, null), from);
+    return true;
+  }
+
+  /** Where it is not certain that the room has ended the visit, the server ends it, so that its goodbye is true. */
+  #leave(resource: Resource, room: BareJid): void {
+    if (this.#visitOf(resource, room) === undefined) return;
+    const told = [...(resource.directed?.keys() ?? [])].filter((address) => address.startsWith(`${room}/`));
+    for (const address of told) endDirected(this.#kernel, resource, address);
+    endVisit(this.#kernel, resource.jid, room);
+  }
+}
+
+/** One check for each session of another domain in a room here: an empty message, which comes back if the session is
+ *  gone (RFC 6121 §8.5.3.2.1). A ping would wake a telephone, and its errors don't tell a client from its server. */
+export function* guestsOf(kernel: Kernel, room: Room, domain: string): Generator<Check> {
+  for (const address of room.sessions.keys()) {
+    const to = parseJid(address);
+    if (to?.domain !== domain) continue;
+    const ask = (): void => {
+      const message = new Element('message', { type: 'groupchat', from: room.jid.bare, to: address });
+      message.c('no-store', { xmlns: NS.hints });
+      if (room.sessions.has(address)) deliver(kernel, message, to);
+    };
+    yield { ask, giveUp: ask };
+  }
+}
