@@ -1,4 +1,5 @@
 /** Every model that `npm run properties` plays. @module */
+import { nobodyLeftBelieving } from './beliefs/told.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
 import { placesOfUsers } from './homes/places.ts';
 import { goodbyesAfterRestart, outboundAfterRestart } from './homes/recovered.ts';
@@ -116,6 +117,7 @@ export const models: readonly Model[] = [
   adoptedStreams,
   idleLinks,
   silentLinks,
+  nobodyLeftBelieving,
 
   // Homes
   restartChangesNothing,

@@ -174,7 +174,7 @@ class Run {
     for (const session of others) close(world, session, 'tag');
     for (const stream of world.streams) if (!others.some((each) => each.stream === stream)) stream.hangUp();
     await this.#rest('acts');
-    const hasAbsentService = this.#history.acts.some((act) => act.do === 'request' && act.what.startsWith('push'));
+    const hasAbsentService = this.#history.acts.some((act) => act.do === 'request' && act.what.includes('push'));
     const retryMs = hasAbsentService || !world.conditions.areLinksSound ? bounds.retryMs.value : 0;
     await this.#wait(retryMs + 2 * (world.config.s2s.idleMs + DEADLINES_MS), 'empty');
   }

@@ -19,6 +19,7 @@ const chat = { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat'
 const burst = { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then } as const;
 const crash = { do: 'restart', server: 0, signal: 'SIGKILL', then } as const;
 const login = (by: number): Act => ({ do: 'login', by, then });
+const join = (by: number, room: 0 | 1): Act => ({ do: 'join', by, room, nick: 'own', then });
 const cut = (by: number, how: 'reset' | 'silence' = 'reset'): Act => ({ do: 'cut', by, how, then });
 const close = (by: number): Act => ({ do: 'close', by, how: 'tag', then });
 const resumable = { management: 'resumption', presence: 0 } as const;

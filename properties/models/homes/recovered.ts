@@ -50,6 +50,8 @@ class History {
   /** The addresses that the nurse should take for available, and those that she does. */
   readonly #truth = new Set<string>();
   readonly #beliefs = new Set<string>();
+  /** The store has failed in the last recovery. */
+  #wasLate = false;
 
   constructor(run: ModelRun, world: World, restarts: Restarts) {
     [this.#run, this.#world, this.#restarts] = [run, world, restarts];
@@ -66,7 +68,9 @@ class History {
       return close(this.#world, device.session, 'tag');
     }
     const denies = random.chance(0.2);
-    const [shows, tells, enters] = [random.chance(0.7), !denies && random.chance(0.4), random.chance(0.4)];
+    const [shows, enters] = [random.chance(0.7), random.chance(0.4)];
+    // A subscriber's server takes a resource that answers no probe for gone, whatever it has said directly (T17).
+    const tells = !denies && random.chance(0.4) && (shows || this.#world.settings.contacts !== 'both');
     this.#run.say(`${device.jid} comes: ${JSON.stringify({ denies, shows, tells, enters })}`);
     if (tells || (shows && !denies && this.#world.settings.contacts === 'both')) this.#truth.add(device.jid);
     if (enters) this.#truth.add(occupant);
@@ -89,6 +93,7 @@ class History {
   async restart(random: Random): Promise<void> {
     const restart = restartOf(random);
     const { signal, fails, damage, downMs, isBusy } = restart;
+    this.#wasLate = fails !== undefined;
     const isSaved = signal === 'SIGTERM' && (damage ?? isBusy) === undefined;
     const isRestored = isSaved && (fails ?? downMs) === undefined;
     const devices = this.#world.devices.slice(0, 2);
@@ -127,7 +132,8 @@ class History {
       else this.#beliefs.delete(from);
       if (type === undefined) continue;
       this.#run.check(!before.has(from) && `the nurse reads that ${from} has left, whom she has not seen`);
-      this.#run.check(goodbyes.has(`${from} ${to}`) && `the nurse reads twice that ${from} has left`);
+      // Her own server may have found out before a late recovery says it (T17).
+      this.#run.check(goodbyes.has(`${from} ${to}`) && !this.#wasLate && `the nurse reads twice that ${from} has left`);
       goodbyes.add(`${from} ${to}`);
     }
     this.#run.expect('the nurse sees', [...this.#beliefs].sort(), [...this.#truth].sort());
@@ -161,8 +167,8 @@ export const goodbyesAfterRestart: Model = {
   name: 'a recovery says each goodbye that is owed, and no other',
   statement:
     'With `resumption.acrossRestarts`, whoever has seen a session or has been in a room that does not go on after a '
-    + 'restart is told so once, and its messages are delivered. That holds when the store fails during the recovery, '
-    + 'and a late goodbye never hits who is back by then.',
+    + 'restart is told so once, or by its own server too where the recovery is late, and its messages are delivered. '
+    + 'That holds when the store fails during the recovery, and a late goodbye never hits who is back by then.',
   spec: ['RFC 6121 §4.5.2', 'RFC 6121 §4.6.3', 'XEP-0045 §7.14'],
   histories: 26,
   async play(run) {

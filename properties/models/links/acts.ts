@@ -1,5 +1,6 @@
 /** The steps that several models of links take. Each does something, and tells the model. @module */
 import type { ConnectFailure } from '../../../src/core/input.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
 import type { Counts, LinkedStream } from './expected-link.ts';
 import { turnsOf } from './negotiation.ts';
@@ -14,6 +15,8 @@ export const TYBALT = `tybalt@${THEIRS}/desk`;
 /** How long the server waits for the other one's closing tag, and for its return to a stream that it has opened. */
 const CLOSE_MS = 2_000;
 const RETURN_MS = 10_000;
+/** A ping follows a stanza within so long. */
+const PING_MS = 210;
 
 export function submit({ run, sessions, link }: Scene, stanza: Stanza): void {
   run.say(`juliet/${stanza.from}: ${stanza.kind} ${stanza.id} to ${stanza.to}`);
@@ -125,6 +128,19 @@ export function acknowledges(scene: Scene, random: Random): void {
   const counts = link.stream?.counts as Counts;
   link.acknowledge(counts, random.between(0, link.outbox.unacknowledged.length));
   scene.say(managementXml('a', `h="${counts.acknowledged}"`));
+}
+
+/** Without stream management it answers the server's pings, until all that it has read is behind one. */
+export async function answersPings(scene: Scene, random: Random): Promise<void> {
+  const { link, world } = scene;
+  const { wire } = link.stream as LinkedStream;
+  const error = `<error type="cancel"><service-unavailable xmlns="${NS.stanzas}"/></error>`;
+  for (await world.loop.pass(PING_MS); wire.ping !== undefined; await world.loop.pass(PING_MS)) {
+    const [type, content] = random.chance(0.7) ? ['result', ''] : ['error', error];
+    scene.say(`<iq type="${type}" id="${wire.ping}" from="${THEIRS}" to="${OURS}">${content}</iq>`);
+    wire.ping = undefined;
+  }
+  link.outbox.acknowledge(Infinity);
 }
 
 /** The other server sends a stanza, which this one counts as handled once both have agreed to count. */

@@ -2,7 +2,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { JULIET, TYBALT, acknowledges, closes, closesSlowly, hurries } from './acts.ts';
+import { JULIET, TYBALT, acknowledges, answersPings, closes, closesSlowly, hurries } from './acts.ts';
 import { refuses, resets, sends, stalls, writes } from './acts.ts';
 import type { ExpectedLink, LinkedStream } from './expected-link.ts';
 import { keyChoicesOf } from './keys.ts';
@@ -36,7 +36,7 @@ function choicesOf(link: ExpectedLink): Choice[] {
     [state === 'idle' ? 1 : 5, sends('message', 'presence', 'request')],
     [state === 'idle' && 10, opensStream],
     [(isUp || isOpening) && 1, visits],
-    [isAdopted && stream.counts === undefined && 6, enables],
+    [isAdopted && stream.counts === undefined && 6, link.outbox.unacknowledged.length > 0 ? answersPings : enables],
     [isAdopted && 1, writes],
     [isUp && stream?.counts !== undefined && 1, acknowledges],
     [isUp && 4, resets],

@@ -1,8 +1,9 @@
 /** The model of one link: its state, and what the other server is to read after each event.
  *  Spec: docs/explanation/federation.md, RFC 6120 §4.4, §10.1, XEP-0198 §4, §5, XEP-0220 §2.1.2. Not here: the dialogue
  *  up to the proof (negotiation.ts), what becomes of each stanza (outbox.ts). @module */
-import { isMessage, wordsOf } from './outbox.ts';
+import { wordsOf } from './outbox.ts';
 import type { Outbox, Stanza } from './outbox.ts';
+import { THEIRS } from './wire.ts';
 import type { Wire } from './wire.ts';
 
 /** The counts of stream management, which outlive a stream that has an `id`. */
@@ -38,9 +39,6 @@ export class ExpectedLink {
   /** When it came up, or last sent a stanza. */
   usedAt = 0;
   hasStopped = false;
-  /** The model doesn't say what becomes of a message on a stream that breaks and has no acknowledgements. */
-  isPredictable = true;
-  #hasUncountedMessage = false;
   readonly clock: { readonly now: number };
 
   constructor(outbox: Outbox, clock: { readonly now: number }) {
@@ -58,7 +56,11 @@ export class ExpectedLink {
   }
 
   submit(stanza: Stanza): void {
-    if (this.state === 'up' && this.outbox.isOverLimit) this.abort('resource-constraint');
+    this.outbox.hasJoined ||= stanza.kind === 'join';
+    if (this.state === 'up' && this.outbox.isOverLimit) {
+      if (this.stream?.counts === undefined) this.close();
+      else this.abort('resource-constraint');
+    }
     if (this.state === 'up') return this.#write(stanza);
     this.outbox.add(stanza);
     if (this.state === 'idle') this.#enter('opening.connecting');
@@ -96,10 +98,9 @@ export class ExpectedLink {
     this.lost = undefined;
     this.state = 'up';
     this.usedAt = this.clock.now;
-    this.#hasUncountedMessage = false;
     this.askAboutKeys();
     if (!isResumed) this.outbox.lose();
-    for (const stanza of this.outbox.waiting.splice(0)) this.#write(stanza);
+    for (const stanza of this.outbox.flush()) this.#write(stanza);
     if (this.hasStopped) this.close();
   }
 
@@ -132,11 +133,12 @@ export class ExpectedLink {
     for (const { claimant } of this.keys.splice(0)) claimant.due.push(`result error ${condition}`);
   }
 
-  /** The other server has sent its closing tag. If it is not at fault, it reads everything. */
+  /** The other server has sent its closing tag. If it is not at fault, it reads everything; without stream management
+   *  that is certain only where this server has closed first. */
   hearClosingTag(): void {
+    const isRead = this.stream?.counts !== undefined || this.state === 'closing';
     if (this.state !== 'closing') this.close('stream.ended');
-    if (this.stream?.isHeard === true) this.outbox.acknowledge(Infinity);
-    if (this.stream?.isHeard === true) this.#hasUncountedMessage = false;
+    if (this.stream?.isHeard === true && isRead) this.outbox.acknowledge(Infinity);
     this.send('hang-up');
     this.#enter('leaving');
   }
@@ -154,7 +156,6 @@ export class ExpectedLink {
   /** There is no stream, and none to resume. Whatever is left to do opens another. */
   rest(): void {
     this.lost = undefined;
-    this.isPredictable &&= !this.#hasUncountedMessage;
     this.outbox.lose();
     this.#leave(this.outbox.waiting.length + this.keys.length > 0 ? 'opening.connecting' : 'idle');
   }
@@ -171,10 +172,9 @@ export class ExpectedLink {
   }
 
   #write(stanza: Stanza): void {
-    const isCounted = this.stream?.counts !== undefined;
     this.usedAt = this.clock.now;
-    this.#hasUncountedMessage ||= !isCounted && isMessage(stanza);
     this.send(wordsOf(stanza));
-    this.outbox.write(stanza, isCounted);
+    // Pings are not answered with pings.
+    if (this.stream?.counts !== undefined || stanza.to !== THEIRS) this.outbox.write(stanza);
   }
 }

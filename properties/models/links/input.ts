@@ -53,8 +53,8 @@ function choicesOf({ state, isOpening, stream, lost }: ExpectedLink, faults: Sto
 }
 
 /** The server's own answer goes the way of all stanzas. */
-function expectAnswer({ link }: Scene, id: string, error?: string): void {
-  link.submit({ kind: 'answer', id, from: '', to: THEIRS, ...(error && { error }) });
+function expectAnswer({ link }: Scene, id: string, to: string, error?: string): void {
+  link.submit({ kind: 'answer', id, from: '', to, ...(error && { error }) });
 }
 
 function sendsPresence(scene: Scene): void {
@@ -66,7 +66,7 @@ function sendsPresence(scene: Scene): void {
 function pings(scene: Scene, random: Random): void {
   const id = random.pick(['alive', 'other']);
   receive(scene, `<iq type="get" id="${id}-1" from="${THEIRS}" to="${OURS}">${ping}</iq>`);
-  expectAnswer(scene, id === 'alive' ? id : `${id}-1`);
+  expectAnswer(scene, id === 'alive' ? id : `${id}-1`, THEIRS);
 }
 
 function asksForCount(scene: Scene): void {
@@ -120,6 +120,6 @@ async function waitsForStore(scene: Scene, random: Random, faults: StoreFaults):
   scene.run.say(`the store goes on: ${outcome}`);
   faults.release(outcome);
   scene.queued.pop();
-  expectAnswer(scene, request, outcome === 'fail' ? 'internal-server-error' : 'service-unavailable');
+  expectAnswer(scene, request, TYBALT, outcome === 'fail' ? 'internal-server-error' : 'service-unavailable');
   scene.link.outbox.dueReads.push(`phone: message ${id}`);
 }

@@ -1,7 +1,17 @@
 /** What becomes of the stanzas that are on their way when the stream of a link ends, in whatever way. @module */
 import type { Random } from '../../world/random.ts';
 import type { Model } from '../model.ts';
-import { JULIET, acknowledges, answers, closes, closesSlowly, complains, hurries, receive } from './acts.ts';
+import {
+  JULIET,
+  acknowledges,
+  answers,
+  answersPings,
+  closes,
+  closesSlowly,
+  complains,
+  hurries,
+  receive,
+} from './acts.ts';
 import { refuses, resets, sends, submit, writes } from './acts.ts';
 import type { ExpectedLink } from './expected-link.ts';
 import { soundOffer } from './negotiation.ts';
@@ -22,9 +32,11 @@ export const lostStreams: Model = {
   number: 'T3',
   name: 'what a link has not had acknowledged is resumed, repeated once or returned',
   statement:
-    'A stanza for another server is kept until that server acknowledges it or closes in order. After a resumption the '
+    'A stanza for another server is kept until that server acknowledges it, answers a ping behind it, or closes in '
+    + 'order. After a resumption the '
     + 'rest is sent again. Otherwise a request bounces, replaced presence is left out, and all else is sent once more, '
-    + 'and bounces when it is lost again. A request gets one answer. A wrong count, an answer that was not asked for, '
+    + 'and bounces when it is lost again. A goodbye that bounces is kept for the next stream. '
+    + 'A request gets one answer. A wrong count, an answer that was not asked for, '
     + 'or too much that is unacknowledged ends the stream.',
   spec: ['XEP-0198 §4', 'XEP-0198 §5', 'RFC 6120 §8.2.3', 'RFC 6120 §10.1'],
   histories: 90,
@@ -45,6 +57,8 @@ function choicesOf({ state, isOpening, stream, lost, outbox }: ExpectedLink, sen
     [isOpening && 14, hurries],
     [state === 'closing' && 12, answers],
     [isCounted && 2, acknowledges],
+    // That takes time, in which the server would try again for its goodbyes and rooms.
+    [mayWrite && !isCounted && !outbox.hasJoined && outbox.kept.size === 0 && 3, answersPings],
     [mayWrite && 1.5, writes],
     [mayWrite && outbox.requests.length > 0 && 6, answersRequest],
     [mayWrite && outbox.answered.size > 0 && 2, asksAgain],

@@ -29,6 +29,8 @@ export interface Stanza {
   /** The condition, where an answer is an error. */
   readonly error?: string;
   readonly isRepeated?: boolean;
+  /** It is a goodbye that has bounced already. */
+  readonly isKept?: boolean;
 }
 
 const nameOf = ({ kind }: Stanza): string => kinds[kind][0];
@@ -47,6 +49,10 @@ export function xmlOf({ kind, id, to }: Stanza): string {
 export class Outbox {
   waiting: Stanza[] = [];
   unacknowledged: Stanza[] = [];
+  /** The goodbyes that could not be sent, by sender and recipient. */
+  readonly kept = new Map<string, Stanza>();
+  /** Whether a device has asked to enter a room there, which the server then checks from time to time. */
+  hasJoined = false;
   /** Each request that the other server has read, and the `id` of those that have had an answer since. */
   readonly requests: Stanza[] = [];
   readonly answered = new Set<string>();
@@ -68,8 +74,16 @@ export class Outbox {
     else this.#bounce(stanza, 'resource-constraint', { code: 'link-queue-full', limit: this.#limit });
   }
 
-  write(stanza: Stanza, isCounted: boolean): void {
-    if (isCounted) this.unacknowledged.push(stanza);
+  /** Takes all that is to be sent now that the link is up: the kept goodbyes are in their former places. */
+  flush(): Stanza[] {
+    const all = [...this.kept.values(), ...this.waiting.splice(0)];
+    if (this.kept.size > 0) all.sort((a, b) => Number(a.id.slice(1)) - Number(b.id.slice(1)));
+    this.kept.clear();
+    return all;
+  }
+
+  write(stanza: Stanza): void {
+    this.unacknowledged.push(stanza);
     if (stanza.kind !== 'request') return;
     this.requests.push(stanza);
     this.answered.delete(stanza.id);
@@ -90,7 +104,7 @@ export class Outbox {
   }
 
   /** Nobody will say whether the unacknowledged stanzas have arrived. Requests, and what is lost for the second time,
-   *  bounce. The rest is sent again before all else, but for presence that later presence replaces. */
+   *  bounce. The rest is sent again before all else, but for available presence that later presence replaces. */
   lose(): void {
     const again: Stanza[] = [];
     for (const stanza of this.unacknowledged.splice(0)) {
@@ -99,7 +113,7 @@ export class Outbox {
         this.#bounce(stanza, 'remote-server-timeout', { code: 'link-lost' });
     }
     const isReplaced = ({ kind, from, to }: Stanza, index: number): boolean =>
-      (kind === 'presence' || kind === 'unavailable presence')
+      kind === 'presence'
       && again.slice(index + 1).some((later) => isAvailability(later) && later.from === from && later.to === to);
     this.waiting.unshift(...again.filter((stanza, index) => !isReplaced(stanza, index)));
   }
@@ -110,7 +124,8 @@ export class Outbox {
 
   #bounce(stanza: Stanza, condition: string, reason: object): void {
     const { id, from } = stanza;
-    if (typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
+    if (stanza.kind === 'unavailable presence') this.kept.set(`${from} ${stanza.to}`, { ...stanza, isKept: true });
+    if (stanza.isKept || typeOf(stanza) === 'error' || typeOf(stanza) === 'result') return;
     this.dueReads.push(`${from}: ${nameOf(stanza)} ${id} error ${condition}`);
     if (isMessage(stanza))
       this.dueFates.push({ id, fate: 'bounced', condition, reason: { ...reason, domain: THEIRS } });

@@ -39,11 +39,12 @@ export async function play(run: ModelRun, script: Script): Promise<void> {
   const scene = new Scene(run, world, script);
   for (const random of run.steps(script.steps)) {
     const choices = script.choicesOf(scene.link).map(([weight, act]) => [Number(weight), act] as const);
-    if (!scene.link.isPredictable || choices.every(([weight]) => weight === 0)) return;
+    if (choices.every(([weight]) => weight === 0)) return;
     await random.weighted(choices)(scene, random);
     await scene.check();
   }
   if (scene.server.state !== 'running' || scene.server.core.census().peers > 0 || scene.link.state !== 'idle') return;
+  if (scene.link.outbox.hasJoined || scene.link.outbox.kept.size > 0) return;
   await run.rest();
   run.expect('timers without a link', scene.server.core.census().timers, 0);
 }
@@ -75,8 +76,7 @@ export class Scene {
     });
     this.server.core.observe({
       onFate: ({ id, to, fate, condition, reason }) => {
-        const isUnconfirmed = reason?.code === 'to-server' && !reason.isAcknowledged;
-        if (to.includes(THEIRS) && !isUnconfirmed) this.#fates.push({ id, fate, condition, reason });
+        if (to.includes(THEIRS)) this.#fates.push({ id, fate, condition, reason });
       },
     });
   }
@@ -124,7 +124,7 @@ export class Scene {
         run.expect(`rome${index + 1} reads`, withKeysSorted(read.splice(0)), withKeysSorted(due.splice(0)));
     }
     run.expect('the link is', this.#state, link.state);
-    if (link.hasStopped || !link.isPredictable) return;
+    if (link.hasStopped) return;
     const dueReads = link.outbox.dueReads.splice(0);
     for (const session of this.sessions) {
       const name = session.jid.replace(/.*\//, '');

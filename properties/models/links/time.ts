@@ -77,7 +77,7 @@ export const silentLinks: Model = {
   histories: 25,
   play: (run) =>
     play(run, {
-      config: { 'limits.silenceMs': SILENCE_MS, 'limits.answerMs': ANSWER_MS },
+      config: { 's2s.waitMs': 600_000, 'limits.silenceMs': SILENCE_MS, 'limits.answerMs': ANSWER_MS },
       steps: 8,
       offerOf: (random) => soundOffer(random, { sm: random.chance(0.3), mechanisms: ['EXTERNAL'] }),
       choicesOf: ({ state, isOpening }) => [

@@ -46,6 +46,8 @@ export class Wire {
   /** The `id` of the server's last header, by which it also lets a stream be resumed, and its dialback key. */
   id = '';
   key = '';
+  /** The `id` of the ping that stands for `<r/>` without stream management, until it is answered. */
+  ping: string | undefined;
   readonly #end: End;
   readonly #reader = new StreamReader({ maxStanzaBytes: 1 << 20, maxDepth: 256, maxAttributes: 256 });
 
@@ -87,7 +89,8 @@ export class Wire {
   }
 
   #hear(element: Element): void {
-    if (element.name !== 'r' || this.readsRequests) this.read.push(summaryOf(element));
+    if (element.attrs.id?.startsWith('ack-') === true) this.ping = element.attrs.id;
+    else if (element.name !== 'r' || this.readsRequests) this.read.push(summaryOf(element));
     if (element.name === 'success') this.#reader.restart();
     if (element.name === 'result') this.key ||= element.getText();
   }

@@ -3,6 +3,7 @@
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { contents } from '../../simulator/client/stanzas.ts';
 import type { Random } from '../../world/random.ts';
+import { bounds } from '../../simulator/bounds.ts';
 import type { Model } from '../model.ts';
 import type { ModelRun } from '../run.ts';
 import { CALL, JULIET, ROOM, SERVICE, Stage, resumingProfile } from './stage.ts';
@@ -124,6 +125,8 @@ export const worthwhile: Model = {
     if (situation === 'detached' || situation === 'frozen') await enterUnread(run, stage);
     if (situation === 'absent' || situation === 'detached') await stage.leave(phone, hasSession ? 'cut' : 'close');
     for (const random of run.steps(situation === 'unsent' || situation === 'frozen' ? 5 : 12)) {
+      // No step is part of a burst.
+      await run.rest(bounds.pushSpacingMs.value);
       const stream = situation === 'frozen' || situation === 'unsent' ? (await stage.online(phone)).stream : undefined;
       stream?.readAt(0);
       const sent = send(stage, random, situation);

@@ -2,7 +2,8 @@
  *  (registrations.ts). @module */
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import type { Model } from '../model.ts';
-import { JULIET, SERVICE, Stage, TEXT } from './stage.ts';
+import type { ModelRun } from '../run.ts';
+import { CALL, JULIET, SERVICE, Stage } from './stage.ts';
 
 const MOST_REFUSALS = 16;
 
@@ -12,6 +13,7 @@ const errors = {
   forbidden: { type: 'auth', isRefusal: true },
   'resource-constraint': { type: 'wait', isRefusal: false },
   'remote-server-not-found': { type: 'cancel', isRefusal: false },
+  'bad-request': { type: 'cancel', isRefusal: false },
 } as const;
 
 type Answer = keyof typeof errors | 'result';
@@ -19,13 +21,29 @@ type Answer = keyof typeof errors | 'result';
 const errorOf = (answer: Answer): string | undefined =>
   answer === 'result' ? undefined : `<error type="${errors[answer].type}"><${answer} xmlns="${NS.stanzas}"/></error>`;
 
+/** The service fails for the phone so many times in all, and then refuses it. */
+async function retries(run: ModelRun, stage: Stage, failures: number): Promise<void> {
+  const { phone, world } = stage;
+  for (let retry = 1; retry <= failures; retry += 1) {
+    if (retry === failures) stage.errorOf = () => errorOf('forbidden');
+    await world.loop.pass(1_000 * 2 ** retry - 700);
+    run.expect('before the pause is over, the service is told', stage.take(), []);
+    await world.loop.pass(800);
+    run.expect(
+      `retry ${retry} is for`,
+      stage.take().map(({ node }) => node),
+      [phone.name],
+    );
+  }
+}
+
 export const refusals: Model = {
   number: 'T16',
   name: 'a service is forgotten after 16 refusals in a row',
   statement:
     'A registration ends at its 16th refusal since it was made or last accepted a notification. Temporary errors and '
-    + 'failures of the connection do not count, and the other nodes of the service stay. Observers learn each '
-    + 'notification and each error.',
+    + 'failures of the connection do not count: the notification is tried again after 2 s, and then at doubling '
+    + 'pauses. The other nodes of the service stay. Observers learn each notification and each error.',
   spec: ['XEP-0357 §7.1'],
   histories: 12,
   async play(run) {
@@ -47,13 +65,14 @@ export const refusals: Model = {
         [3, 'forbidden'],
         [2, 'resource-constraint'],
         [2, 'remote-server-not-found'],
+        [2, 'bad-request'],
         [1, 'result'],
       ]);
       const isRefusal = answer !== 'result' && errors[answer].isRefusal;
       run.say(`${SERVICE} answers for the phone: ${answer}`);
       stage.errorOf = ({ node }) => (node === phone.name ? errorOf(answer) : undefined);
       for (let left = isRefusal ? random.between(5, 10) : 1; left > 0; left -= 1) {
-        const id = stage.write(JULIET, 'chat', TEXT);
+        const id = stage.write(JULIET, 'chat', CALL);
         await stage.world.loop.pass(50);
         const isKnown = count < MOST_REFUSALS;
         const nodes = isKnown ? [desk.name, phone.name] : [desk.name];
@@ -65,7 +84,8 @@ export const refusals: Model = {
           ...nodes.map(() => `push-sent ${SERVICE}`),
         ]);
         if (!isKnown) break;
-        count = answer === 'result' ? 0 : count + Number(isRefusal);
+        if (answer !== 'result' && !isRefusal) await retries(run, stage, random.between(1, 4));
+        count = answer === 'result' ? 0 : count + 1;
       }
     }
     await run.rest();

@@ -201,11 +201,11 @@ export const sleeping: Model = {
       const wakes = perform(stage, sleeper, each, line);
       // By then the desk has acknowledged.
       await world.loop.pass(3_000);
-      if (!sleeper.hasEnded) run.expect('the phone is woken', stage.take().length > 0, wakes);
       const unheard = sleeper.queued.filter((id) => !reached.has(id));
       run.expect('extensions have not heard of', unheard, []);
       checkExplanations(run, stage, sleeper, start);
       await world.loop.pass(STEP_SECONDS * 1_000 - 3_000);
+      if (!sleeper.hasEnded) run.expect('the phone is woken', stage.take().length > 0, wakes);
       sleeper.pass();
       const hasLeft = elementsOf(run, romeo.session, 'presence').some(({ attrs }) => attrs.type === 'unavailable');
       run.expect(`at ${sleeper.now} s the phone has left the room`, hasLeft, sleeper.hasEnded);

@@ -71,6 +71,8 @@ export class ForeignServer {
   readonly errors: string[] = [];
   /** What it was sent against the specifications. */
   readonly faults: string[] = [];
+  /** Takes each stanza in the place of the server's own answers. */
+  onStanza: ((stanza: Element, say: (xml: string) => void) => void) | undefined;
 
   constructor(domain: string, manner: Manner) {
     this.domain = domain;
@@ -151,7 +153,9 @@ class ForeignStream {
 
   #hear(element: Element): void {
     const { name, attrs } = element;
-    const { domain, manner, faults, errors } = this.#server;
+    const { domain, manner, faults, errors, onStanza } = this.#server;
+    if (onStanza !== undefined && /^(message|presence|iq)$/.test(name))
+      return onStanza(element, (xml) => this.#say(xml));
     const refuses = (what: string): boolean => manner.refuses?.some((each) => each === what) === true;
     const feature = { auth: 'sasl', result: 'dialback', bidi: 'bidi', enable: 'sm' }[name];
     if (feature !== undefined && this.#lacks(feature)) faults.push(`<${name}/>, which it has not offered`);

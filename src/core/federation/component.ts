@@ -24,6 +24,7 @@ import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 import type { Goodbyes } from './beliefs/goodbyes.ts';
 import type { Outages } from './beliefs/outages.ts';
+import { WrittenGoodbyes } from './beliefs/written-goodbyes.ts';
 import { Inbox, keepsItsOrder } from './inbox.ts';
 import { Lanes } from './lanes.ts';
 import { isGoodbye, noteOutbound } from './outbound-stanza.ts';
@@ -36,6 +37,7 @@ export class ComponentService implements Service {
   readonly #secret: string;
   readonly #kernel: Kernel;
   readonly #goodbyes: Goodbyes;
+  readonly #written = new WrittenGoodbyes();
   readonly #outages: Outages;
   /** The stream of the component that is connected. */
   stream: StreamId | undefined;
@@ -57,15 +59,18 @@ export class ComponentService implements Service {
   /** The component has connected. It is told the goodbyes that it has missed, and may have forgotten the rest. */
   attach(stream: StreamId): void {
     this.stream = stream;
-    for (const { stanza } of this.#goodbyes.take(this.domain)) {
-      this.#kernel.send({ id: stream }, serialize(stanza));
+    for (const { stanza, to } of this.#goodbyes.take(this.domain)) {
+      this.#write(stream, stanza, to);
       this.#kernel.notes?.release(stanza);
     }
     this.#outages.noteConnected(this.domain, 'component');
   }
 
-  detach(): void {
+  /** @param isClosed the component has closed its stream, and so reads all that it has been sent */
+  detach(isClosed: boolean): void {
     this.stream = undefined;
+    const written = this.#written.take(this.#kernel.at);
+    for (const { stanza, to } of isClosed ? [] : written) this.#keep(stanza, to);
     this.#outages.noteLost(this.domain);
   }
 
@@ -73,18 +78,26 @@ export class ComponentService implements Service {
     const { domain, stream } = this;
     const kernel = this.#kernel;
     if (stream === undefined) {
-      if (isGoodbye(stanza)) {
-        noteOutbound(kernel, stanza, from);
-        this.#goodbyes.keep(domain, { stanza, to, number: 0 });
-      }
+      if (isGoodbye(stanza)) this.#keep(stanza, to);
       // To a ping of this server, `service-unavailable` would say that the component is there (XEP-0199 §4.3).
       const isPing = from.bare === kernel.config.domain && stanza.getChild('ping', NS.ping) !== undefined;
       const condition = isPing ? 'remote-server-timeout' : 'service-unavailable';
       return reject(kernel, stanza, condition, { code: 'component-offline', domain });
     }
-    kernel.send({ id: stream }, serialize(stanza));
+    this.#write(stream, stanza, to);
     if (stanza.name !== 'message') return;
     settle(kernel, stanza, to, { fate: 'routed', reason: { code: 'to-service', domain } });
+  }
+
+  #write(stream: StreamId, stanza: Element, to: Jid): void {
+    this.#kernel.send({ id: stream }, serialize(stanza));
+    if (stanza.name === 'presence') this.#written.note({ stanza, to, at: this.#kernel.at, number: 0 });
+  }
+
+  #keep(stanza: Element, to: Jid): void {
+    const from = parseJid(stanza.attrs.from ?? '');
+    if (from !== undefined) noteOutbound(this.#kernel, stanza, from);
+    this.#goodbyes.keep(this.domain, { stanza, to, number: 0 });
   }
 }
 
@@ -202,7 +215,8 @@ export class ComponentStream implements PeerStream {
   #advance(event: ComponentEvent | TimerEvent): void {
     const { state, effects } = this.#kernel.transit('component', this.#stream, stepComponent, this.#state, event);
     this.#state = state;
-    if (state.value !== 'established' && this.#service?.stream === this.#stream) this.#service.detach();
+    if (state.value !== 'established' && this.#service?.stream === this.#stream)
+      this.#service.detach(event.type === 'stream.ended');
     if (state.value === 'closed') {
       this.#kernel.peers.delete(this.#stream);
       this.#inbox.clear();

@@ -93,8 +93,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** The messages that the other server has not acknowledged, that wait for the link, or that came over it. */
   *waitingMessages(): Generator<WaitingMessage> {
     const domain = this.to;
-    const counts = this.#stream?.management.unacknowledged ?? this.#lost ?? this.#pings?.counts;
-    yield* waitingAmong(counts?.sentBy(this.#queue) ?? [], { code: 'server-acknowledgement', domain });
+    for (const counts of [this.#pings?.counts, this.#stream?.management.unacknowledged ?? this.#lost])
+      yield* waitingAmong(counts?.sentBy(this.#queue) ?? [], { code: 'server-acknowledgement', domain });
     yield* waitingAmong(this.#queue.stanzas, { code: 'link', domain, state: pathOf(this.#state.value) });
     yield* this.#stream?.inbox.waitingMessages() ?? [];
   }
@@ -166,6 +166,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   }
 
   #use(stream: StreamId, counts: Acknowledgements | undefined): void {
+    this.#releasePings();
     this.#stream = new LinkStream(this.#kernel, this.#host, this, stream);
     this.#stream.management.counts = counts;
     this.#isAdopted = true;
@@ -304,6 +305,11 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     counts.track(outbound, this.#queue, xml.length);
   }
 
+  #releasePings(): void {
+    this.#pings?.release();
+    this.#pings = undefined;
+  }
+
   /** Looks now and then whether the link is of use. */
   #watch(): void {
     this.#isUsed = false;
@@ -320,8 +326,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     this.#kernel.cancelTimer(`link ${this.name} use`);
     if (stream !== undefined && this.#kernel.peers.get(stream.id) === this) this.#kernel.peers.delete(stream.id);
     if (!this.#isAdopted) this.#lost = stream?.management.leave(stream.isBidirectional);
-    this.#pings?.release();
-    this.#pings = undefined;
+    this.#releasePings();
     if (isBroken && this.#lost === undefined) this.#host.outages.noteLost(this.to);
     this.#stream = undefined;
     this.#isAdopted = false;

@@ -11,7 +11,7 @@ import type { OutboundStanza } from '../outbound-stanza.ts';
 /** Divides the unacknowledged stanzas of a lost stream.
  *  @returns `again`: to be sent once more; `failed`: what goes back to its sender, because it is lost for the second
  *  time or asks for an answer that nobody can say whether it will come. Presence that newer presence makes void is in
- *  neither. */
+ *  neither; a goodbye is never void, since the newer presence may fail. */
 export function sortLost(lost: readonly OutboundStanza[]): {
   readonly again: readonly OutboundStanza[];
   readonly failed: readonly OutboundStanza[];
@@ -21,10 +21,10 @@ export function sortLost(lost: readonly OutboundStanza[]): {
   const again = lost
     .filter((outbound) => !isFailed(outbound))
     .reverse()
-    .filter(({ stanza }) => {
+    .filter(({ stanza, keep }) => {
       if (!isAvailability(stanza)) return true;
       const pair = `${stanza.attrs.from} ${stanza.attrs.to}`;
-      const isVoid = newer.has(pair) && !isOfRoom(stanza);
+      const isVoid = newer.has(pair) && !isOfRoom(stanza) && keep === undefined;
       newer.add(pair);
       return !isVoid;
     });

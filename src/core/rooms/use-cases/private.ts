@@ -2,7 +2,7 @@
  *  who is behind a nick. Spec: XEP-0045 §7.5, §17.4, §6.6, XEP-0410 §3. Not here: requests to the room itself
  *  (requests.ts). @module */
 import { Element } from 'ltx';
-import type { FullJid, Role } from '../../../../machines/vocabulary.ts';
+import type { BareJid, FullJid, Role } from '../../../../machines/vocabulary.ts';
 import { NS } from '../../xml/namespaces.ts';
 import { childElements } from '../../stanzas/stanza.ts';
 import { answer, refuse, rules } from '../state/answer.ts';
@@ -43,8 +43,10 @@ export function returnPrivate(room: Room, { stanza, from, to }: Received): reado
   if (room.privates.take(`${addressOf(from)} ${stanza.attrs.id ?? ''}`) !== true) return undefined;
   const asked = occupantAt(room, from);
   const sender = occupantOf(room, to.resource);
-  if (asked === undefined || sender === undefined) return [];
-  return [{ stanza: disguised(stanza, occupantJid(room, asked.nick)), to: addressesOf([sender]) }];
+  if (sender === undefined) return [];
+  // The same failure may have put its recipient out just before.
+  const author = asked === undefined ? room.jid.bare : occupantJid(room, asked.nick);
+  return [{ stanza: disguised(stanza, author), to: addressesOf([sender]) }];
 }
 
 /** An iq for an occupant: a request is passed on, an answer goes back. */
@@ -80,7 +82,7 @@ function giveBack(room: Room, { stanza, from, to }: Received): readonly Sent[] {
 }
 
 /** The same stanza in the name of an occupant JID; an error does not say whose it is (XEP-0045 §17.4). */
-function disguised(stanza: Element, from: FullJid): Element {
+function disguised(stanza: Element, from: BareJid | FullJid): Element {
   const { to: _, ...attrs } = stanza.attrs;
   const copy = new Element(stanza.name, { ...attrs, from });
   copy.children = childElements(stanza).map((child) => {

@@ -1,0 +1,145 @@
+/** A domain of another make, with rooms, a contact and a guest: a gateway that connects as a component, or a server
+ *  that acknowledges nothing. It tells nobody what happens while it is cut off, and a crash makes it forget all. Spec:
+ *  XEP-0045 §7, XEP-0410 §3, RFC 6121 §4.3.2, XEP-0114. @module */
+import type { Element } from 'ltx';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
+import { ForeignServer } from '../../simulator/client/foreign-server.ts';
+import { shakeHands } from '../../simulator/client/scripted-peers.ts';
+import { Line } from '../../simulator/environment/line.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+
+export const JULIET = 'juliet@verona.test';
+/** A room of the server that is checked. */
+export const HALL = 'hall@rooms.verona.test';
+
+/** Where servers differ. */
+export interface Habits {
+  readonly isComponent: boolean;
+  /** It passes an occupant's ping to itself on to the occupant. */
+  readonly reflectsPings: boolean;
+  /** It answers a probe also for a contact who is not there. */
+  readonly answersForAbsent: boolean;
+}
+
+export class OtherDomain {
+  readonly domain: string;
+  readonly contact: string;
+  /** The truth: its rooms' occupants as `room session`, and the contact's available resources. */
+  readonly occupants = new Set<string>();
+  readonly resources = new Set<string>();
+  /** What it believes: Juliet's available resources, and that its guest is in the hall. */
+  readonly seen = new Set<string>();
+  isGuestInside = false;
+  /** The `id` of each message that it has read. */
+  readonly read = new Set<string>();
+  readonly #world: World;
+  readonly #habits: Habits;
+  #isReachable = true;
+  #lines: Line[] = [];
+  #say: ((xml: string) => void) | undefined;
+
+  constructor(world: World, habits: Habits, random: Random) {
+    this.#world = world;
+    this.#habits = habits;
+    this.domain = habits.isComponent ? 'gateway.verona.test' : 'far.rome.test';
+    this.contact = `romeo@${this.domain}`;
+    world.network.scripted.set(this.domain, async ({ stream: asked }) => {
+      await new Promise<void>((resolve) => world.loop.io(1, resolve));
+      const { server } = world.siteOf(JULIET) as Site;
+      if (!this.#isReachable || server.state === 'ended') return 'remote-server-timeout';
+      const line = new Line(world.loop, random, { latencyMs: world.settings.latencyMs, bufferBytes: 65_536 }, false);
+      const foreign = new ForeignServer(this.domain, { outcome: 'answered', lacks: ['sm'] });
+      foreign.onStanza = (stanza, say) => {
+        if (!stanza.attrs.from?.includes('rooms.')) this.#say = say;
+        this.#hear(stanza, say);
+      };
+      foreign.accept(line.acceptor);
+      this.#lines.push(line);
+      server.accept(line.initiator, { kind: 'server', transport: 'starttls', certified: [this.domain], asked });
+      return undefined;
+    });
+  }
+
+  get guest(): string {
+    return `guest@${this.domain}/lute`;
+  }
+
+  /** Can be reached again; a component connects. */
+  async connect(): Promise<void> {
+    this.#isReachable = true;
+    const stream =
+      this.#habits.isComponent && this.#world.connect(JULIET, { kind: 'component', transport: 'starttls' });
+    if (!stream) return;
+    this.#lines.push(stream.line);
+    await shakeHands(stream, this.domain);
+    const say = (this.#say = (xml) => stream.send(xml));
+    stream.listen((heard) => void (typeof heard !== 'string' && this.#hear(heard, say)));
+  }
+
+  /** Its connections end, or their lines go dead. What is written to a dead one never arrives. */
+  disconnect(how: 'reset' | 'silence'): void {
+    this.#isReachable = false;
+    this.#say = undefined;
+    for (const line of this.#lines) line[how]();
+    if (how === 'reset') this.#lines = [];
+  }
+
+  forget(): void {
+    for (const set of [this.occupants, this.resources, this.seen]) set.clear();
+    this.isGuestInside = false;
+  }
+
+  /** A resource of the contact comes or goes. */
+  toggle(resource: string, isSilent: boolean): void {
+    const from = `${this.contact}/${resource}`;
+    const hasGone = this.resources.delete(from);
+    if (!hasGone) this.resources.add(from);
+    if (!isSilent) this.#say?.(`<presence from="${from}" to="${JULIET}"${hasGone ? ' type="unavailable"' : ''}/>`);
+  }
+
+  enterHall(): void {
+    this.#say?.(`<presence from="${this.guest}" to="${HALL}/guest"><x xmlns="${NS.muc}"/></presence>`);
+  }
+
+  #hear(stanza: Element, say: (xml: string) => void): void {
+    const { from = '', to = '', type, id = '' } = stanza.attrs;
+    const reply = (content: string, as: string): void =>
+      say(`<${stanza.name} from="${to}" to="${from}" id="${id}" type="${as}">${content}</${stanza.name}>`);
+    const refuse = (condition: string): void =>
+      reply(`<error type="cancel"><${condition} xmlns="${NS.stanzas}"/></error>`, 'error');
+    if (type === 'error' || type === 'result') return;
+    if (stanza.name === 'presence') return this.#hearPresence(stanza, say);
+    if (stanza.name === 'message')
+      return to === this.guest && !this.isGuestInside ? refuse('service-unavailable') : void this.read.add(id);
+    const room = bareOf(to);
+    if (to === this.domain) reply('', 'result');
+    else if (![...this.occupants].some((each) => each.startsWith(`${room} `))) refuse('item-not-found');
+    else if (to !== room && !this.occupants.has(`${room} ${from}`)) refuse('not-acceptable');
+    else if (to === room || !this.#habits.reflectsPings) reply('', 'result');
+    else {
+      say(`<iq type="get" id="reflected" from="${to}" to="${from}"><ping xmlns="${NS.ping}"/></iq>`);
+      reply('', 'result');
+    }
+  }
+
+  #hearPresence(stanza: Element, say: (xml: string) => void): void {
+    const { from, to, type, codes = [] } = presenceOf(stanza);
+    if (to === this.guest) {
+      if (codes.includes('110')) this.isGuestInside = type === undefined;
+    } else if (type === 'probe') {
+      for (const resource of this.resources) say(`<presence from="${resource}" to="${from}"/>`);
+      if (this.resources.size === 0 && this.#habits.answersForAbsent)
+        say(`<presence from="${to}" to="${from}" type="unavailable"/>`);
+    } else if (to === this.contact) this.seen[type === undefined ? 'add' : 'delete'](from);
+    else {
+      const occupant = `${bareOf(to)} ${from}`;
+      if (type === undefined) this.occupants.add(occupant);
+      else if (!this.occupants.delete(occupant)) return;
+      const x = `<x xmlns="${NS.mucUser}"><status code="110"/></x>`;
+      say(`<presence from="${to}" to="${from}"${type === undefined ? '' : ` type="${type}"`}>${x}</presence>`);
+    }
+  }
+}

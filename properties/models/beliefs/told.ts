@@ -1,0 +1,211 @@
+/** T17 beside a domain that is no Waystate, and so makes up for nothing that it has lost. Not here: two Waystates,
+ *  which the general simulation judges (T6). @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
+import { bareOf, presenceOf } from '../../../src/judges/presence.ts';
+import { bounds } from '../../simulator/bounds.ts';
+import type { Device } from '../../simulator/client/device.ts';
+import type { Session } from '../../simulator/client/session.ts';
+import { firstConfigurations } from '../../simulator/client/stanzas.ts';
+import type { Site } from '../../simulator/environment/site.ts';
+import { plainProfile } from '../../simulator/generator/settings.ts';
+import type { World } from '../../simulator/world.ts';
+import type { Random } from '../../world/random.ts';
+import type { Model } from '../model.ts';
+import type { ModelRun } from '../run.ts';
+import { HALL, JULIET, OtherDomain } from './other-domain.ts';
+
+const MINUTE = 60_000;
+/** After so long without an answer a domain counts as gone, and the routine checks take this long at most. */
+const [GONE_MS, ROOMS_MS, CONTACTS_MS] = [17 * MINUTE, 16 * MINUTE, 61 * MINUTE];
+
+const profile = { ...plainProfile, management: 'resumption', presence: 0 } as const;
+
+/** Juliet's two devices, and what each of their sessions believes by the bytes that it has read. */
+class Scene {
+  readonly other: OtherDomain;
+  readonly #run: ModelRun;
+  readonly #world: World;
+  readonly #devices: readonly Device[];
+  readonly #beliefs = new Map<Session, Set<string>>();
+  /** The messages that the server has acknowledged, and that have not come back. */
+  readonly #sent = new Set<string>();
+
+  constructor(run: ModelRun, world: World, other: OtherDomain) {
+    this.#run = run;
+    this.#world = world;
+    this.other = other;
+    this.#devices = world.devices.filter(({ account }) => account === JULIET);
+  }
+
+  get #sessions(): Session[] {
+    return this.#devices.flatMap(({ session }) => session ?? []);
+  }
+
+  async logIn(): Promise<void> {
+    for (const device of this.#devices) if (device.session === undefined) device.logIn(true);
+    await this.#run.rest();
+  }
+
+  /** The other domain's guest enters a room here in which Juliet is. */
+  async invite(): Promise<void> {
+    // A session chooses a new room's configuration by the world's next number, and the first ones are the default.
+    while (this.#world.nextNumber() % firstConfigurations.length !== 0);
+    this.#sessions[0]?.send(`<presence to="${HALL}/juliet"><x xmlns="${NS.muc}"/></presence>`);
+    await this.#run.rest();
+    this.other.enterHall();
+    await this.#run.rest();
+  }
+
+  /** One thing that a client or the other domain does. */
+  async act(random: Random): Promise<void> {
+    const { other } = this;
+    const session = this.#sessions.length > 0 ? random.pick(this.#sessions) : undefined;
+    const occupant = `${random.pick(['club', 'inn'])}@${other.domain}/${session?.jid.split('/')[1]}`;
+    const what = random.pick(['enters', 'enters', 'leaves', 'writes', 'closes', 'sees a contact', 'sees a contact']);
+    this.#run.say(`${session?.name}: ${what} (${occupant})`);
+    if (what === 'enters') session?.send(`<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`);
+    else if (what === 'leaves') session?.send(`<presence to="${occupant}" type="unavailable"/>`);
+    else if (what === 'writes') this.write();
+    else if (what === 'closes') session?.stream.close();
+    else other.toggle(random.pick(['a', 'b']), false);
+    await this.#run.rest(what === 'closes' ? this.#world.config.drainTimeoutMs : 0);
+  }
+
+  /** A component acknowledges nothing and is not asked to, so only messages for a server are followed. */
+  write(): void {
+    const [session] = this.#sessions;
+    const id = `m${this.#world.nextNumber()}`;
+    session?.send(`<message to="${this.other.contact}" type="chat" id="${id}"><body>x</body></message>`);
+    if (session !== undefined && !this.other.domain.startsWith('gateway')) this.#sent.add(id);
+  }
+
+  /** What a session believes to be there in the other domain: the contact's resources, and its own visits. */
+  beliefsOf(session: Session): Set<string> {
+    const beliefs = this.#beliefs.get(session) ?? new Set<string>();
+    this.#beliefs.set(session, beliefs);
+    for (const heard of this.#run.take(session)) {
+      if (typeof heard === 'string') continue;
+      const { id = '', from = '', type } = heard.attrs;
+      if (heard.name === 'message' && type === 'error') this.#sent.delete(id);
+      this.#run.check(heard.name === 'iq' && from.includes(this.other.domain) && `${session.name} reads a check`);
+      if (heard.name !== 'presence' || type === 'error' || !from.includes(`@${this.other.domain}/`)) continue;
+      const belief = presenceOf(heard).codes?.includes('110') ? `${bareOf(from)} ${session.jid}` : from;
+      beliefs[type === undefined ? 'add' : 'delete'](belief);
+    }
+    return beliefs;
+  }
+
+  judge(): void {
+    const [run, { other }, sessions] = [this.#run, this, this.#sessions];
+    const visits = sessions.flatMap((session) => [...this.beliefsOf(session)].filter((each) => each.includes(' ')));
+    run.expect('the visits that clients believe in', visits.sort(), [...other.occupants].sort());
+    for (const session of sessions) {
+      const resources = [...this.beliefsOf(session)].filter((each) => !each.includes(' '));
+      run.expect(`the resources that ${session.name} sees`, resources.sort(), [...other.resources].sort());
+      const hall = session.view.rooms.get(HALL);
+      if (hall?.nick !== undefined) run.expect('the guest is seen', hall.occupants.has('guest'), other.isGuestInside);
+    }
+    const jids = sessions.map(({ jid }) => jid);
+    run.expect('the resources that the other domain sees', [...other.seen].sort(), jids.sort());
+    for (const session of this.#world.sessions) this.beliefsOf(session);
+    const lost = [...this.#sent].filter((id) => !other.read.has(id));
+    run.expect('messages that are neither delivered nor returned', lost, []);
+  }
+
+  /** A domain that stays away is believed in no more. */
+  judgeAbsence(): void {
+    for (const session of this.#sessions)
+      this.#run.expect(`${session.name} believes`, [...this.beliefsOf(session)], []);
+  }
+}
+
+/** Something fails, people go on meanwhile, and it heals. */
+async function fail(run: ModelRun, world: World, scene: Scene, random: Random): Promise<void> {
+  const { other } = scene;
+  const failure = random.pick([
+    'it crashes',
+    'it crashes',
+    'it is cut off',
+    'its line goes dead',
+    'SIGTERM',
+    'SIGKILL',
+  ]);
+  const awayMs = random.pick([0, 0, 40_000, 120_000, GONE_MS]);
+  run.say(`${failure}, for ${awayMs} ms`);
+  // A component's dead line is found only when something is written to it.
+  other.disconnect(failure === 'its line goes dead' ? 'silence' : 'reset');
+  if (failure === 'it crashes') other.forget();
+  else if (random.chance(0.5)) other.occupants.clear();
+  scene.write();
+  await run.rest();
+  for (let left = random.below(4); left > 0; left -= 1) await scene.act(random);
+  if (failure === 'SIGTERM' || failure === 'SIGKILL') (world.siteOf(JULIET) as Site).restart(failure, () => {});
+  await run.rest();
+  await scene.logIn();
+  await run.rest(awayMs + (awayMs === GONE_MS ? 3 * MINUTE : 0));
+  if (awayMs === GONE_MS) scene.judgeAbsence();
+  run.say('it is back');
+  other.disconnect('reset');
+  const connected = other.connect();
+  await run.rest(awayMs === GONE_MS ? ROOMS_MS : bounds.linkRecoveryMs.value);
+  await connected;
+}
+
+export const nobodyLeftBelieving: Model = {
+  number: 'T17',
+  name: 'nobody is left believing',
+  statement:
+    'Within `linkRecoveryMs` after a gateway or a server without acknowledgements is back from a crash or a broken '
+    + 'line, or this server from a stop or a crash, clients believe in exactly their visits to its rooms, its '
+    + 'contacts’ resources and its guests; it believes in exactly this server’s resources; and each message to that '
+    + 'server is delivered or returned. After an outage of 15 minutes clients believe in nothing of it, and its '
+    + 'return is found within 15 minutes. What it forgets in silence is found within 15 minutes for a room, and '
+    + 'within an hour for a contact or a guest.',
+  spec: ['XEP-0410 §3.2', 'XEP-0045 §11.1', 'RFC 6121 §4.3', 'XEP-0199 §4.3'],
+  histories: 40,
+  async play(run) {
+    const { random: chance } = run;
+    const habits = {
+      isComponent: chance.chance(0.4),
+      reflectsPings: chance.chance(0.5),
+      answersForAbsent: chance.chance(0.5),
+    };
+    const config = { 'resumption.acrossRestarts': chance.chance(0.5) };
+    const world = await run.start({ config, latencyMs: chance.pick([0, 2, 30]), profiles: [profile, profile] });
+    run.say(JSON.stringify(habits));
+    const other = new OtherDomain(world, habits, chance.fork());
+    const record = {
+      jid: other.contact as BareJid,
+      groups: [],
+      subscription: 'both',
+      approved: false,
+      listed: true,
+    } as const;
+    await (world.siteOf(JULIET) as Site).disk.direct.perform({
+      op: 'roster.write',
+      account: JULIET as BareJid,
+      record,
+    });
+    const scene = new Scene(run, world, other);
+    await Promise.all([other.connect(), run.rest()]);
+    await scene.logIn();
+    for (const random of run.steps(4)) {
+      scene.write();
+      await run.rest();
+      if (random.chance(0.4)) await scene.invite();
+      for (let left = random.between(1, 5); left > 0; left -= 1) await scene.act(random);
+      await scene.logIn();
+      if (random.chance(0.8)) await fail(run, world, scene, random);
+      else {
+        const isOfRooms = random.chance(0.5);
+        run.say(`it forgets ${isOfRooms ? 'its occupants' : 'its guest, and a contact changes,'} without a word`);
+        if (isOfRooms) other.occupants.clear();
+        else other.toggle('a', true);
+        other.isGuestInside &&= isOfRooms;
+        await run.rest(isOfRooms ? ROOMS_MS : CONTACTS_MS);
+      }
+      scene.judge();
+    }
+  },
+};
