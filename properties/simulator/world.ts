@@ -36,8 +36,9 @@ import type { Judge } from './judge.ts';
 
 export const DOMAINS = ['verona.test', 'mantua.test'] as const;
 
-/** In place of 72 hours, which would take long to simulate: the server looks at its connections every five seconds. */
-const PUSH_SECONDS = 900;
+/** How long a sleeping session lasts. The real 72 hours take long to simulate, since the server looks at its
+ *  connections every five seconds, so only one history in fifty has them. */
+const pushSecondsOf = ({ seed }: Settings): number => (seed % 50 === 7 ? 259_200 : 900);
 
 const subscriptionStates = Object.keys(stepSubscription.machine.states) as SubscriptionState[];
 
@@ -129,7 +130,8 @@ export class World implements DeviceHost {
     this.sites = domains.map((domain) => {
       const components = ['gateway', 'push'].map((name) => ({ domain: `${name}.${domain}`, secret: COMPONENT_SECRET }));
       const pushText = this.accounts.filter((account) => account.endsWith(domain) && settings.isPushDiscreet !== true);
-      const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': PUSH_SECONDS };
+      const pushSeconds = pushSecondsOf(settings);
+      const own = { domain, components, pushText, 'ports.component': 5347, 'resumption.pushSeconds': pushSeconds };
       const entropy = random.fork();
       const disk = new Disk(loop, random.fork(), settings, wrapStore);
       disk.onRefusal = (request) => this.failures.noteRefusal(domain, request, loop.now);

@@ -48,8 +48,8 @@ export interface Peer {
   addAccount(name: string, password: string): Promise<void>;
   /** What it has written since the start, restarts included. It stays after the end. */
   log(): string;
-  /** Ends it in order, and starts it again with the data that it had. */
-  restart(): Promise<void>;
+  /** Ends it, in order unless the signal is SIGKILL, and starts it again with the data that it had. */
+  restart(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>;
   /** Where its configuration and its data are. */
   readonly directory: string;
   /** Ends it in order, and keeps its directory. */
@@ -113,12 +113,12 @@ export async function startPeer(program: Program, options: PeerOptions): Promise
     }
   };
 
-  const end = async (): Promise<void> => {
+  const end = async (signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> => {
     const running = child;
     child = undefined;
     if (running === undefined || hasEnded(running)) return;
     const ended = once(running, 'close');
-    running.kill('SIGTERM');
+    running.kill(signal);
     const last = setTimeout(() => running.kill('SIGKILL'), patienceMs);
     await ended;
     clearTimeout(last);
@@ -140,8 +140,8 @@ export async function startPeer(program: Program, options: PeerOptions): Promise
     log: () => log,
     directory,
     halt: end,
-    async restart() {
-      await end();
+    async restart(signal) {
+      await end(signal);
       await start();
     },
     async stop() {

@@ -21,7 +21,7 @@ export interface Person {
   leave(): void;
 }
 
-const password = 'o happy dagger';
+export const password = 'o happy dagger';
 
 /** Makes the account, logs in with PLAIN, asks for the roster and sends initial presence (RFC 6121 §2.2, §4.2). */
 export async function settle(home: Home, name: string): Promise<Person> {

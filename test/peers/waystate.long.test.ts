@@ -200,7 +200,8 @@ describe.each(cases)('Waystate and $name, by $auth', ({ start, address, domain, 
       expect(link.connections).toBeGreaterThan(before);
     });
 
-    test('the other server is started again, and is found', async () => {
+    // By dialback, told.long.test.ts has a restart.
+    if (auth === 'external') test('the other server is started again, and is found', async () => {
       logs();
       await peer.restart();
       romeo = await come(peer, 'romeo');

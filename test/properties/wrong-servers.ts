@@ -64,7 +64,7 @@ const credulous: CheckOptions = {
   },
 };
 
-const deafTo = (timer: RegExp): CheckOptions => ({
+export const deafTo = (timer: RegExp): CheckOptions => ({
   wrapCore: (core) => ({
     ...core,
     step: (input, at) => (input.type === 'timer.fired' && timer.test(input.timer) ? [] : core.step(input, at)),

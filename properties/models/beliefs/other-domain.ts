@@ -63,6 +63,10 @@ export class OtherDomain {
     });
   }
 
+  get isComponent(): boolean {
+    return this.#habits.isComponent;
+  }
+
   get guest(): string {
     return `guest@${this.domain}/lute`;
   }

@@ -42,8 +42,8 @@ class Scene {
     return this.#devices.flatMap(({ session }) => session ?? []);
   }
 
-  async logIn(): Promise<void> {
-    for (const device of this.#devices) if (device.session === undefined) device.logIn(true);
+  async logIn(devices = 2): Promise<void> {
+    for (const device of this.#devices.slice(0, devices)) if (device.session === undefined) device.logIn(true);
     await this.#run.rest();
   }
 
@@ -77,7 +77,7 @@ class Scene {
     const [session] = this.#sessions;
     const id = `m${this.#world.nextNumber()}`;
     session?.send(`<message to="${this.other.contact}" type="chat" id="${id}"><body>x</body></message>`);
-    if (session !== undefined && !this.other.domain.startsWith('gateway')) this.#sent.add(id);
+    if (session !== undefined && !this.other.isComponent) this.#sent.add(id);
   }
 
   /** What a session believes to be there in the other domain: the contact's resources, and its own visits. */
@@ -133,8 +133,9 @@ async function fail(run: ModelRun, world: World, scene: Scene, random: Random): 
   ]);
   const awayMs = random.pick([0, 0, 40_000, 120_000, GONE_MS]);
   run.say(`${failure}, for ${awayMs} ms`);
-  // A component's dead line is found only when something is written to it.
-  other.disconnect(failure === 'its line goes dead' ? 'silence' : 'reset');
+  // What was written to a component's dead line is remembered in memory only.
+  const mayBeDead = failure === 'SIGTERM' || (failure === 'SIGKILL' && !other.isComponent);
+  other.disconnect(failure === 'its line goes dead' || (mayBeDead && random.chance(0.5)) ? 'silence' : 'reset');
   if (failure === 'it crashes') other.forget();
   else if (random.chance(0.5)) other.occupants.clear();
   scene.write();
@@ -142,7 +143,7 @@ async function fail(run: ModelRun, world: World, scene: Scene, random: Random): 
   for (let left = random.below(4); left > 0; left -= 1) await scene.act(random);
   if (failure === 'SIGTERM' || failure === 'SIGKILL') (world.siteOf(JULIET) as Site).restart(failure, () => {});
   await run.rest();
-  await scene.logIn();
+  await scene.logIn(failure === 'SIGKILL' ? random.between(1, 2) : 2);
   await run.rest(awayMs + (awayMs === GONE_MS ? 3 * MINUTE : 0));
   if (awayMs === GONE_MS) scene.judgeAbsence();
   run.say('it is back');

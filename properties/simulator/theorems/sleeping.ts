@@ -80,7 +80,7 @@ export const wokenAtEnd: Theorem = {
         for (const device of phase === 'healed' ? world.devices : []) {
           const { registration, account, sessions } = device;
           const session = sessions.at(-1);
-          const awakeAt = session && world.readUntil.get(session);
+          const awakeAt = session?.stream.deafSince;
           if (session?.counts?.id === undefined || awakeAt === undefined || !world.hasEnded(session)) continue;
           const { stream } = session;
           const isChanged =

@@ -1,6 +1,6 @@
 /** Recovery: before it serves anybody, a core reads the notes of the former one and restores the sessions and rooms
- *  that were handed over. For the others it stores the messages that may not have been received, and sends their
- *  goodbyes. Last, it sends the messages that may not have reached other servers. Spec: RFC 6121 §4.5.2, §4.6.3,
+ *  that were handed over. For the others it stores the messages that may not have been received. Last, it sends
+ *  what may not have reached other servers, and then the goodbyes. Spec: RFC 6121 §4.5.2, §4.6.3,
  *  XEP-0045 §7.14, THEOREMS T11, T15. Not here: who writes the notes (../kernel/notes.ts), when a recovery that has
  *  failed is tried again (restart.ts). @module */
 import { resumptionTimeout } from '../../../machines/session.ts';
@@ -52,8 +52,6 @@ export function* recover(kernel: Kernel, notes: Notes, progress: Progress = {}):
   } finally {
     for (const [account, lockout] of lockouts) endSaved(kernel, account, lockout);
   }
-  // The other server may dial back at once, so this comes last.
-  sendOutbound(kernel, notes, left);
   kernel.reconciler?.noteRestored();
   // The links have ended with the former home of this shard.
   if (kernel.reconciler !== undefined && notes.config.shard === FIRST_SHARD)
@@ -85,12 +83,9 @@ const isOutbound = (note: Note): boolean => !isHandoff(note) && contentOf(note).
 
 /** Settles the notes of accounts and rooms, each owner's by themselves. */
 function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: number): Task {
+  const prepared: { readonly owed: readonly Note[]; readonly finish: () => void }[] = [];
   function* settleOwner([owner, owed]: readonly [BareJid, readonly Note[]]): Task {
-    yield* settle(kernel, owner, owed.map(contentOf), until);
-    for (const note of owed) {
-      notes.settle(note);
-      left.delete(note);
-    }
+    prepared.push({ owed, finish: yield* settle(kernel, owner, owed.map(contentOf), until) });
   }
   const byOwner = new Map<BareJid, Note[]>();
   for (const note of [...left].filter((each) => !isHandoff(each) && !isOutbound(each))) {
@@ -98,7 +93,19 @@ function* settleAll(kernel: Kernel, notes: Notes, left: Set<Note>, until?: numbe
     if (owed === undefined) byOwner.set(note.owner, [note]);
     else owed.push(note);
   }
-  yield* kernel.all([...byOwner].map(settleOwner));
+  try {
+    yield* kernel.all([...byOwner].map(settleOwner));
+  } finally {
+    // Another server may dial back at once, so links come last. A room would refuse a message behind the goodbye.
+    sendOutbound(kernel, notes, left);
+    for (const { owed, finish } of prepared) {
+      finish();
+      for (const note of owed) {
+        notes.settle(note);
+        left.delete(note);
+      }
+    }
+  }
 }
 
 function sendOutbound(kernel: Kernel, notes: Notes, left: Set<Note>, isLate = false): void {
@@ -154,9 +161,30 @@ function debtorOf(
   }
 }
 
-/** @param until as for {@link recoverLate}, which alone gives it */
-function* settle(kernel: Kernel, owner: BareJid, contents: readonly RecoveryNote[], until: number | undefined): Task {
-  const isLate = until !== undefined;
+/** Does what one owner's notes need the store for.
+ *  @param until as for {@link recoverLate}, which alone gives it
+ *  @returns does the rest. An attempt that fails has thus said no goodbye which the next would repeat. */
+function* settle(
+  kernel: Kernel,
+  owner: BareJid,
+  contents: readonly RecoveryNote[],
+  until: number | undefined,
+): Task<() => void> {
+  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
+    yield* storeUnreceived(kernel, owner, content, until);
+  const seers = new Map<RecoveryNote, readonly Jid[]>();
+  for (const content of contents)
+    seers.set(content, content.type === 'shown' ? yield* subscribersSeeing(kernel, owner, content.list) : []);
+  return () => sayGoodbyes(kernel, owner, seers, until !== undefined);
+}
+
+/** @param seers the owner's notes, each with the subscribers who have seen its resource */
+function sayGoodbyes(
+  kernel: Kernel,
+  owner: BareJid,
+  seers: ReadonlyMap<RecoveryNote, readonly Jid[]>,
+  isLate: boolean,
+): void {
   const said = new Set<string>();
   const sayGone = (from: string, to: Jid | undefined): void => {
     if (to === undefined || said.has(`${to.full ?? to.bare}\n${from}`)) return;
@@ -164,15 +192,9 @@ function* settle(kernel: Kernel, owner: BareJid, contents: readonly RecoveryNote
     said.add(`${to.full ?? to.bare}\n${from}`);
     deliver(kernel, presence({ from, to: to.full ?? to.bare, type: 'unavailable' }), to);
   };
-  for (const content of contents.filter((each) => each.type === 'unreceived').sort((a, b) => a.since - b.since))
-    yield* storeUnreceived(kernel, owner, content, until);
-  // The store is asked first, so that an attempt that fails has said no goodbye which the next would repeat.
-  const seers = new Map<RecoveryNote, readonly Jid[]>();
-  for (const content of contents.filter((each) => each.type === 'shown'))
-    seers.set(content, yield* subscribersSeeing(kernel, owner, content.list));
-  for (const content of contents) {
+  for (const [content, subscribers] of seers) {
     const to = 'to' in content ? parseJid(content.to) : undefined;
-    if (content.type === 'shown') for (const subscriber of seers.get(content) ?? []) sayGone(content.from, subscriber);
+    if (content.type === 'shown') for (const subscriber of subscribers) sayGone(content.from, subscriber);
     else if (content.type === 'directed') sayGone(content.from, to);
     else if (content.type === 'push') kernel.push?.recovered(owner, content);
     else if (content.type === 'occupant' && to !== undefined && !(isLate && hasEnteredAgain(kernel, owner, content.to)))

@@ -17,11 +17,14 @@ let phone: Client;
 let romeo: Client;
 /** What the app server was told. */
 let told: Element[];
+/** The same for the notifications without a text. */
+let silent: Element[];
 /** What it answers with. */
 let error: string | undefined;
 
 beforeEach(async () => {
   told = [];
+  silent = [];
   error = undefined;
   const appServer = {
     name: 'app-server',
@@ -33,7 +36,7 @@ beforeEach(async () => {
           return host.submit(
             parse(`<message from="push.localhost" to="juliet@localhost">${stanza.children.join('')}</message>`),
           );
-        told.push(stanza);
+        (String(stanza).includes('last-message-body') ? told : silent).push(stanza);
         const answer = parse(
           `<iq type="${error === undefined ? 'result' : 'error'}" id="${stanza.attrs.id}" `
             + `from="push.localhost" to="${from.bare}">${error ?? ''}</iq>`,
@@ -123,11 +126,15 @@ test.each([
     20,
     '<error type="wait"><resource-constraint xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>',
   ],
+  ['an outage of Apple’s', 20, `<error type="cancel"><bad-request xmlns="${NS.stanzas}"/></error>`],
   ['refusals', 16, '<error type="cancel"><item-not-found xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></error>'],
 ])('a service that answers with %s is told of %i of 20 messages', async (_what, times, answer) => {
   await leave();
   error = answer;
-  for (let n = 0; n < 20; n += 1) await say('<body>x</body>');
+  for (let n = 0; n < 20; n += 1) {
+    world.now += 5_000;
+    await say('<body>x</body>');
+  }
   expect(told).toHaveLength(times);
 });
 
@@ -410,7 +417,8 @@ describe('a phone that sleeps in a room', () => {
     await pass('push');
     for (let n = 0; n < 100; n += 1) await chat('x'.repeat(50_000));
     await say('<body>for Juliet</body>');
-    expect(told).toHaveLength(101);
+    await pass('push juliet');
+    expect(told).toHaveLength(6);
     expect(await resume()).toEqual([
       expect.stringMatching(/^<presence[^>]* type="unavailable" to="romeo@/),
       expect.stringMatching(/^<failed[^>]* h="2"/),
@@ -419,6 +427,47 @@ describe('a phone that sleeps in a room', () => {
     phone.send('<presence/>');
     await world.settle();
     expect(sentToClients().join()).toContain('for Juliet');
+  });
+
+  test('is woken when its session ends, silently', async () => {
+    await pass('session');
+    expect([told.length, silent.length]).toEqual([0, 1]);
+  });
+
+  test('is not woken for the end of a session that it replaces itself', async () => {
+    await world.connect('juliet', 'phone');
+    expect(silent).toEqual([]);
+  });
+
+  test('is woken for a request, and rung for a call that begins with one (RFC 6120 §8.2.3)', async () => {
+    const desk = await world.connect('juliet', 'desk');
+    const request = (payload: string) => desk.send(`<iq type="set" id="q" to="${phone.jid}">${payload}</iq>`);
+    request('<query xmlns="urn:example"/>');
+    expect([told.length, silent.length]).toEqual([0, 1]);
+    request('<jingle xmlns="urn:xmpp:jingle:1" action="session-initiate"/>');
+    expect(String(told)).toContain('Incoming call');
+  });
+
+  test('gets five notifications for 300 lines, and one more for the last; a call does not wait', async () => {
+    for (let n = 0; n < 300; n += 1) await chat(`line ${n}`);
+    expect([told.length, timerOf('push juliet')?.[1]]).toEqual([5, 5_000]);
+    await say(CALL);
+    expect(told).toHaveLength(6);
+    await pass('push juliet');
+    expect([told.length, timerOf('push juliet')]).toEqual([7, undefined]);
+  });
+
+  test('is told again after an outage of its service, unless it has come by itself', async () => {
+    error = `<error type="cancel"><bad-request xmlns="${NS.stanzas}"/></error>`;
+    await chat('anybody?');
+    const pauses = [];
+    for (let n = 0; n < 3; n += 1) {
+      pauses.push(timerOf('push juliet')?.[1]);
+      await pass('push juliet');
+    }
+    expect([told.length, pauses]).toEqual([4, [2_000, 4_000, 8_000]]);
+    await resume();
+    expect(timerOf('push juliet')).toBeUndefined();
   });
 
   test('has the usual time once its push service is disabled', async () => {

@@ -311,7 +311,7 @@ describe('a server that acknowledges, and resumes nothing', () => {
     },
   );
 
-  test('a room is not told of a loss, or it would take its occupant for gone (XEP-0045 §18.1.2)', async () => {
+  test('a room is not told that a message is lost, or it would take its occupant for gone (XEP-0045 §18.1.2)', async () => {
     const fates: string[] = [];
     const garden = 'garden@rooms.verona.test';
     const enter = '<x xmlns="http://jabber.org/protocol/muc"/>';
@@ -332,6 +332,7 @@ describe('a server that acknowledges, and resumes nothing', () => {
     await world.settle();
     await heard(juliet);
     let link = accept(undefined, 'rooms.verona.test');
+    link.says(`<a xmlns="${sm}" h="${link.read.filter((text) => /^<(presence|message)/.test(text)).length}"/>`);
     juliet.send(message(garden, 'g', 'type="groupchat"'));
     for (const times of [1, 2]) {
       expect(link.read.filter((text) => text.includes('<body>g</body>'))).toHaveLength(1);
@@ -386,21 +387,32 @@ describe('a server that acknowledges, and resumes nothing', () => {
     expect(accept().read.at(-1)).toContain('id="a"');
   });
 
-  test('one that refuses to acknowledge, or closes in order without a word: what was sent counts as arrived (RFC 6120 §4.4)', async () => {
-    for (const answer of [
-      `<failed xmlns="${sm}"><service-unavailable xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`,
-      `<enabled xmlns="${sm}"/>`,
-    ]) {
-      juliet.send(message('romeo@mantua.test', 'a'));
-      await world.settle();
-      const link = accept(answer);
-      expect(link.read.at(-1)).toContain('id="a"');
-      link.says('</stream:stream>');
-      world.lose(link.stream);
-      await world.settle();
-      expect(asked).toEqual([]);
-    }
-    expect(await heard(juliet)).toEqual([]);
+  test('one that closes in order without a word: what was sent counts as arrived (RFC 6120 §4.4)', async () => {
+    juliet.send(message('romeo@mantua.test', 'a'));
+    await world.settle();
+    const link = accept(`<enabled xmlns="${sm}"/>`);
+    expect(link.read.at(-1)).toContain('id="a"');
+    link.says('</stream:stream>');
+    world.lose(link.stream);
+    await world.settle();
+    expect([asked, await heard(juliet)]).toEqual([[], []]);
+  });
+
+  test('one that refuses to acknowledge and ignores pings has read all if it answers the closing tag', async () => {
+    const fates: string[] = [];
+    world.core.observe({ onFate: ({ fate }) => void fates.push(fate) });
+    const fire = (kind: RegExp) => world.fire([...world.timers.keys()].find((name) => kind.test(name)) ?? '');
+    juliet.send(message('romeo@mantua.test', 'a'));
+    await world.settle();
+    const link = accept(`<failed xmlns="${sm}"/>`);
+    fire(/ask$/);
+    expect(link.read.at(-1)).toMatch(/^<iq type="get" from="verona.test" to="mantua.test".*<ping /);
+    expect(fates).toEqual([]);
+    fire(/^ping /);
+    link.says('</stream:stream>');
+    world.lose(link.stream);
+    await world.settle();
+    expect([asked, fates, await heard(juliet)]).toEqual([[], ['routed'], []]);
   });
 
   test('one that acknowledges nothing is given up when too much is on its way; the limit is of the configuration (XEP-0198 §4)', async () => {

@@ -89,10 +89,19 @@ describe('rooms: ghosts (XEP-0045 §11.1, §18.1.2)', () => {
   });
 
   test('a private message that can\'t be delivered is an error for its sender, and removes nobody', async () => {
+    for (const timer of [...here.timers.keys()].filter((name) => name.endsWith('ask'))) here.fire(timer);
+    await net.settle();
     lose();
     net.missing.add('mantua.test');
     juliet.send(`<message id="p" to="${room}/Romeo" type="chat"><body>!</body></message>`);
     expect(await heard()).toEqual(['message error Romeo remote-server-not-found']);
+  });
+
+  test('that error comes also where the same failure puts its recipient out', async () => {
+    lose();
+    net.missing.add('mantua.test');
+    juliet.send(`<message id="p" to="${room}/Romeo" type="chat"><body>!</body></message>`);
+    expect(await heard()).toEqual(['presence unavailable Romeo 333', 'message error remote-server-not-found']);
   });
 
   test('he who was taken for a ghost is told when he speaks, and may come back (XEP-0045 §7.2.18)', async () => {

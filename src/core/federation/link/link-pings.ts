@@ -17,6 +17,7 @@ const SLOWEST_RATE = 10;
 
 /** The link whose stanzas are counted. */
 export interface PingedLink extends Pair {
+  readonly isUp: boolean;
   /** Closes its stream in order. A server that answers the closing tag has read everything too. */
   close(): void;
 }
@@ -55,7 +56,7 @@ export class LinkPings implements CountedStream {
 
   /** Sends a ping in the place of `<r/>`, and nothing else of stream management. */
   say(xml: string): void {
-    if (xml !== requestXml) return;
+    if (xml !== requestXml || !this.#link.isUp) return;
     const { from, to } = this.#link;
     const [h, id] = [String(this.#sent), `ack-${this.#stream.id}-${this.#sent}`];
     const timeoutMs = this.#kernel.config.delays.linkTimeout + Math.floor(this.#length / SLOWEST_RATE);
