@@ -1,21 +1,28 @@
 /** Nobody is left believing, and no acknowledged message is lost, beside real servers that acknowledge nothing: when
- *  they crash, when Waystate restarts or crashes, and when the line between them is dead (THEOREMS T15, T17). @module */
+ *  they crash, when Waystate restarts or crashes, and when the line between them is dead (THEOREMS T15, T17).
+ *  @module */
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Element } from 'ltx';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFailed, test } from 'vitest';
 import { NS } from '../../src/core/xml/namespaces.ts';
 import { startRelay } from '../network/relay.ts';
+import type { Relay } from '../network/relay.ts';
 import { Connection } from '../world/connection.ts';
 import { createAuthority } from './authority.ts';
+import type { Authority } from './authority.ts';
 import { startEjabberd } from './ejabberd.ts';
 import { installedPeers } from './installed.ts';
 import { both, hosts, loopback } from './loopback.ts';
 import { serverPort } from './peer.ts';
+import type { Peer } from './peer.ts';
 import { messageOf, password, presenceOf, settle } from './person.ts';
+import type { Person } from './person.ts';
 import { startProsody } from './prosody.ts';
 import { startWaystate } from './waystate.ts';
+import type { Waystate } from './waystate.ts';
 
 const installed = installedPeers();
 const others = [
@@ -25,11 +32,11 @@ const others = [
 const JULIET = 'juliet@waystate.test';
 
 const enter = (occupant: string) => `<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`;
-const isOwn = (occupant: string, type?: string) => (stanza) =>
+const isOwn = (occupant: string, type?: string) => (stanza: Element) =>
   presenceOf(occupant, type)(stanza) && /code="110"/.test(stanza.toString());
 
 /** Waits for all of some stanzas, in any order. */
-async function seeAll(person, ...wanted) {
+async function seeAll(person: Person, ...wanted: ((stanza: Element) => boolean)[]) {
   for (let left = wanted; left.length > 0;) {
     const stanza = await person.see((each) => left.some((is) => is(each)));
     left = left.filter((is) => !is(stanza));
@@ -38,7 +45,8 @@ async function seeAll(person, ...wanted) {
 
 describe.each(others)('Waystate and $name, by dialback', ({ start, address, lacks }) => {
   describe.skipIf(lacks !== undefined)(lacks === undefined ? 'T17' : `not tested, for want of ${lacks}`, () => {
-    let [authority, peer, wire, waystate, folder, juliet, romeo] = [];
+    let authority: Authority, peer: Peer, wire: Relay, waystate: Waystate, folder: string;
+    let juliet: Person, romeo: Person;
     /** The line from Waystate to the peer swallows all. */
     let isDead = false;
     let number = 0;
@@ -54,11 +62,11 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
       for (const [from, to] of [
         [near, far],
         [far, near],
-      ])
+      ] as const)
         from.on('data', (bytes) => isDead || to.write(bytes)).on('close', () => to.destroy());
     }
 
-    async function befriend(from, to) {
+    async function befriend(from: Person, to: Person) {
       from.send(`<presence to="${to.bareJid}" type="subscribe"/>`);
       await to.see(presenceOf(from.bareJid, 'subscribe'));
       to.send(`<presence to="${from.bareJid}" type="subscribed"/>`);
@@ -131,11 +139,11 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
       const connection = await Connection.open(`${waystate.c2s.host}:${waystate.c2s.port}`, 'plain', waystate.domain);
       await connection.authenticate('juliet', password);
       connection.send(`<resume xmlns="${NS.streamManagement}" previd="${id}" h="0"/>`);
-      const see = async (isWanted) => {
+      const see: Person['see'] = async (isWanted) => {
         for (let stanza = await connection.element(); ; stanza = await connection.element())
           if (isWanted(stanza)) return stanza;
       };
-      juliet = { see, leave: () => connection.drop() };
+      juliet = { ...juliet, see, leave: () => connection.drop() };
       await juliet.see(({ name }) => name === 'resumed');
       await seeAll(juliet, isOwn(`${room}/juliet`, 'unavailable'), presenceOf(romeo.jid, 'unavailable'));
     });
@@ -159,13 +167,14 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
       await seeAll(romeo, isOwn(`${room}/romeo`, 'unavailable'), presenceOf(juliet.jid, 'unavailable'));
     });
 
-    test('it crashes and forgets: the client is told that it is out of the room, and that its contact is gone', async () => {
+    test('it crashes and forgets: the client learns that it is out of the room, and its contact gone', async () => {
       await begin(false);
       const occupant = `inn@${peer.rooms}/juliet`;
       juliet.send(enter(occupant));
       await juliet.see(isOwn(occupant));
       await peer.restart('SIGKILL');
-      const isPutOut = (stanza) => isOwn(occupant, 'unavailable')(stanza) && /code="333"/.test(stanza.toString());
+      const isPutOut = (stanza: Element) =>
+        isOwn(occupant, 'unavailable')(stanza) && /code="333"/.test(stanza.toString());
       await seeAll(juliet, isPutOut, presenceOf(romeo.jid, 'unavailable'));
       juliet.send(enter(occupant));
       expect((await juliet.see(isOwn(occupant))).attrs['to']).toBe(juliet.jid);

@@ -54,7 +54,7 @@ export class Stage {
       if (request.getChild('ping') !== undefined) return undefined;
       const published = publishedIn(request, world.loop.now);
       run.say(`    ${published.service} ← ${published.node}: ${published.summary['last-message-body']}`);
-      // The simulation judges the silent ones, which follow the end of a session (../../simulator/theorems/sleeping.ts).
+      // The simulation judges silent ones, which follow the end of a session (../../simulator/theorems/sleeping.ts).
       if ('last-message-body' in published.summary) this.#published.push(published);
       return this.errorOf(published);
     };

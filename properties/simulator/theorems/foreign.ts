@@ -49,8 +49,6 @@ export const foreignServers: Theorem = {
           for (const fault of server.faults.splice(0)) ledger.check(`${server.domain} is sent ${fault}`);
           if (judged.has(server)) continue;
           judged.add(server);
-          // Without acknowledgements nobody knows what a link has lost.
-          if (server.manner.outcome === 'lost' && world.config.streamManagement === false) continue;
           if (isUndisturbed(asker)) ledger.check(faultOf(server, answers.get(server.domain) ?? []));
         }
       },

@@ -59,12 +59,10 @@ function refusalBeforeRestart(world: World, message: Message, until: number): Fa
 }
 
 function excuseOnTheWay(world: World, message: Message): Excuse | undefined {
-  const { failures, config } = world;
+  const { failures } = world;
   const { from, to, content, sentAt, acceptedAt = sentAt } = message;
   const until = failures.settledAfter([siteOf(from.jid), to], acceptedAt);
   if (siteOf(from.jid) !== siteOf(to)) {
-    const cut = failures.find(['link', 'limits', ...RESTARTS], partiesOf(message), sentAt, until);
-    if (cut && config.streamManagement === false) return citing('link-down', cut);
     const restart = failures.find(RESTARTS, [from.jid], sentAt, until);
     if (restart && !contents[content].isArchived) return citing('in-memory', restart);
   }

@@ -56,8 +56,8 @@ export function isGoodbye(stanza: Element): boolean {
   return codes === undefined || (codes.includes('110') && !codes.includes('303'));
 }
 
-/** Notes a message or a goodbye for the next core. The note is its sender's, so that the store removes it only after it has kept an
- *  error for that sender. */
+/** Notes a message or a goodbye for the next core. The note is its sender's, so that the store removes it only
+ *  after it has kept an error for that sender. */
 export function noteOutbound(kernel: Kernel, stanza: Element, from: Jid): void {
   if (isDurable(kernel, stanza, from) || isGoodbye(stanza))
     kernel.notes?.owe(stanza, from.bare, '', { type: 'outbound', xml: serialize(stanza), at: kernel.at });

@@ -36,7 +36,7 @@ export type FateReason =
   | { readonly code: 'to-room' }
   /** Routed: it was written to a component, or handed to a service of an extension. */
   | { readonly code: 'to-service'; readonly domain: string }
-  /** Routed: it was written to another server, which has acknowledged it unless it acknowledges nothing. */
+  /** Routed: another server has acknowledged it. `isAcknowledged` is false only in traces of 0.3.0 and before. */
   | { readonly code: 'to-server'; readonly domain: string; readonly isAcknowledged: boolean }
   | { readonly code: 'malformed-address' }
   /** It was sent to the server's own domain, which reads no messages. */

@@ -34,16 +34,16 @@ async function gatewayAt(address: string) {
 test('a user of another home is told that a gateway has forgotten him (XEP-0410 §3.2)', async () => {
   const ports = { c2s: 0, c2sTls: false, http: false, https: false, component: 0 };
   const { east, west } = await pair({ components: [{ domain, secret }], ports });
-  const first = await gatewayAt(east.server.addresses.component);
-  const client = await Connection.open(west.server.addresses.c2s, 'plain');
+  const first = await gatewayAt(east.server.addresses.component!);
+  const client = await Connection.open(west.server.addresses.c2s!, 'plain');
   onTestFinished(() => client.drop());
   await client.register(romeo, 'secret');
-  const session = await Connection.open(west.server.addresses.c2s, 'plain');
+  const session = await Connection.open(west.server.addresses.c2s!, 'plain');
   onTestFinished(() => session.drop());
   await session.logIn(romeo, 'secret');
   expect((await session.ask(`<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`)).attrs.from).toBe(occupant);
   first.destroy();
-  await gatewayAt(east.server.addresses.component);
+  await gatewayAt(east.server.addresses.component!);
   const goodbye = await session.element();
   expect(goodbye.attrs).toMatchObject({ from: occupant, type: 'unavailable' });
   expect(goodbye.toString()).toMatch(/code="110".*code="333"/);

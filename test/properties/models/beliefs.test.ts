@@ -5,7 +5,7 @@ import { checkModel } from '../../../properties/models/check.ts';
 import { deafTo, without, wrongStore } from '../wrong-servers.ts';
 
 const withoutNotes = (pattern: RegExp) =>
-  wrongStore('note.write', (request, perform) => (pattern.test(request.text) ? null : perform(request)));
+  wrongStore('note.write', (request, perform) => (pattern.test(request['text']) ? null : perform(request)));
 
 test('holds', async () => {
   for (const seed of [1, 2, 3, 149]) expect(await checkModel(nobodyLeftBelieving, seed)).toBeUndefined();
@@ -22,7 +22,7 @@ test.each([
   ['keeps no message across a restart', withoutNotes(/"outbound".*<message/), /neither delivered nor returned/],
 ])('refutes a server that %s', async (_about, wrong, fault) => {
   let failure;
-  for (let seed = 1; seed <= 100 && !fault.test(failure?.fault); seed += 1)
+  for (let seed = 1; seed <= 100 && !fault.test(failure?.fault ?? ''); seed += 1)
     failure = await checkModel(nobodyLeftBelieving, seed, wrong);
   expect(failure?.fault).toMatch(fault);
 });
