@@ -107,7 +107,7 @@ const wrong: readonly (readonly [about: string, mutant: string, statement: strin
   ['never asks for the last few', 'acknowledged: due after ackDelay: drop the timer', 'a moment', 3],
   ['tells the client that comes back too little', 'acknowledged: waiting on stanza.handled: drop noteHandled', 'what the core reads', 4],
   ['wakes nobody when a connection drops', 'notification: pending on session.detached: drop notify', 'T16 notified', 3],
-  ['lets a session end in silence', 'notification: idle on session.terminated: drop wake', 'T16 woken', 1],
+  ['lets a session end in silence', 'notification: idle on session.terminated: drop wake', 'T16 woken', 2],
   ['waits for a frozen app for ever', 'notification: pending after pushDelay: drop the timer', 'T16 soon', 2],
   ['keeps a message from other clients for days', 'notification: detached.asleep on message.sent: remove the target', 'T16 reviewed', 4],
   ['would resume with stanzas missing', 'notification: detached on queue.overflowed: drop noteOverflow', 'T16 overflow', 3],

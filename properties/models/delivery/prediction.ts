@@ -59,7 +59,8 @@ export class Prediction {
     const author = this.#accountOf(from);
     if (author === undefined || author.jid === bareOf(to)) return;
     if (isArchived) this.archive(author, message, to);
-    if (isArchived) author.unreturned.add(`${bareOf(to)} ${id}`);
+    const isForFarRoom = message.type === 'groupchat' && siteOf(from) !== siteOf(to) && mayStay(message);
+    if (isArchived || isForFarRoom) author.unreturned.add(`${bareOf(to)} ${id}`);
     const others = author.clients.filter((client) => client.jid !== from && !denies(client, 'messages', to));
     const copies = this.#copy(author, message, 'sent', others);
     if (siteOf(from) === siteOf(to)) this.facts.add(`copies of ${nameOf(message)}`, ...copies.map(({ jid }) => jid));

@@ -33,7 +33,7 @@ export class Account {
   hasStored = false;
   /** The messages of which its clients have had copies, by direction, other side and `id`. */
   readonly copied = new Set<string>();
-  /** Its own messages in its archive that no error has returned, by other side and `id`. */
+  /** Its own messages, archived or for a far room, that no error has returned, by other side and `id`. */
   readonly unreturned = new Set<string>();
 
   constructor(jid: string, foe: string) {
