@@ -60,7 +60,8 @@ export class Prediction {
     if (author === undefined || author.jid === bareOf(to)) return;
     if (isArchived) this.archive(author, message, to);
     const isForFarRoom = message.type === 'groupchat' && siteOf(from) !== siteOf(to) && mayStay(message);
-    if (isArchived || isForFarRoom) author.unreturned.add(`${bareOf(to)} ${id}`);
+    if (isForFarRoom) author.unreturned.add(`${bareOf(to)} ${id} ${from}`);
+    if (isArchived) author.unreturned.add(`${bareOf(to)} ${id}`);
     const others = author.clients.filter((client) => client.jid !== from && !denies(client, 'messages', to));
     const copies = this.#copy(author, message, 'sent', others);
     if (siteOf(from) === siteOf(to)) this.facts.add(`copies of ${nameOf(message)}`, ...copies.map(({ jid }) => jid));
@@ -136,7 +137,8 @@ export class Prediction {
   }
 
   archive(account: Account, message: Message, peer = message.from): void {
-    if (message.type === 'error') account.unreturned.delete(`${bareOf(peer)} ${message.id}`);
+    for (const session of message.type === 'error' ? ['', ` ${message.to}`] : [])
+      account.unreturned.delete(`${bareOf(peer)} ${message.id}${session}`);
     this.#entries.add(`${account.jid} ${nameOf(message)}`, peer);
     this.facts.add(subjectOf(`${account.jid} archives`, message), `${nameOf(message)} with ${peer}`);
   }
@@ -148,7 +150,8 @@ export class Prediction {
   /** An error that returns an archived message is kept for the user when its client is not there (decision 0033). */
   #isKeptError(account: Account, { type, id, from, to, returns }: Message): boolean {
     if (type !== 'error' || !this.#premises.hasArchive || account.clients.some(({ jid }) => jid === to)) return false;
-    if (siteOf(from) !== siteOf(to)) return account.unreturned.has(`${bareOf(from)} ${id}`);
+    if (siteOf(from) !== siteOf(to))
+      return ['', ` ${to}`].some((session) => account.unreturned.has(`${bareOf(from)} ${id}${session}`));
     return returns !== undefined && returns.type !== 'headline' && mayStay(returns);
   }
 

@@ -33,7 +33,8 @@ export class Account {
   hasStored = false;
   /** The messages of which its clients have had copies, by direction, other side and `id`. */
   readonly copied = new Set<string>();
-  /** Its own messages, archived or for a far room, that no error has returned, by other side and `id`. */
+  /** Its own messages that no error has returned: archived ones by other side and `id`, and those for a room of
+   *  another server also by sender. */
   readonly unreturned = new Set<string>();
 
   constructor(jid: string, foe: string) {
