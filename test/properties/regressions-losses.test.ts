@@ -371,3 +371,24 @@ test('a refused message is acknowledged only when the archive has its error', as
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a write that is under way when a stop saves the sessions is taken back, and may be read all the same', async () => {
+  const fault = await faultOf(
+    { seed: 1724158465, config: { 'resumption.acrossRestarts': true }, isPushDiscreet: true },
+    {
+      [JULIET]: { management: 'resumption' },
+      [JULIET_DESK]: { management: 'resumption' },
+      [ROMEO]: { management: 'resumption', presence: 0 },
+      [ROMEO_DESK]: { push: true },
+    },
+    [
+      { do: 'read', by: ROMEO, speed: 'stopped', then: 'rest' },
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'read', by: ROMEO_DESK, speed: 'crawling', then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'slow', then: 'rest' },
+      { do: 'burst', by: NURSE, to: ROMEO, isFull: false, count: 8, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 41, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

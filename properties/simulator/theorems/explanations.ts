@@ -164,7 +164,7 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
   }
   // A client that acknowledges may read a message and go before it has said so.
   const certain = live
-    .filter((each) => each.session.counts === undefined && !brokenWriteOf(each))
+    .filter((each) => each.session.counts === undefined && !brokenWriteOf(world, each))
     .map(({ session }) => session.jid);
   const fromStore = sessionsOf('sent-from-store');
   const reader = certain.find((jid) => fate.fate !== 'stored' || !fromStore.includes(jid));

@@ -24,11 +24,12 @@ export function resendingOf(world: World, parties: readonly string[], since: num
   );
 }
 
-/** The connection that has ended in the middle of the write with which a client has read a message. The server can't
- *  tell how much of that write has left, and takes all of it back. */
-export function brokenWriteOf({ session, at, offset }: Reading): Failure | undefined {
-  const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow } = session.stream;
-  const isBroken = !hasClosingTag && releasedAt !== undefined && (wasDeaf || wasSlow);
+/** The connection that has ended in the middle of the write with which a client has read a message, or that was in
+ *  this write when a stop saved the sessions. The server can't tell how much of it has left, and takes all back. */
+export function brokenWriteOf({ config }: World, { session, at, offset }: Reading): Failure | undefined {
+  const { hasClosingTag, releasedAt, bytesRead, wasDeaf, wasSlow, error } = session.stream;
+  const isSaved = config.resumption?.acrossRestarts === true && error === 'system-shutdown';
+  const isBroken = (!hasClosingTag || isSaved) && releasedAt !== undefined && (wasDeaf || wasSlow);
   if (!isBroken || session.counts !== undefined || bytesRead - offset > batchLength) return undefined;
   return { kind: 'connection', at: session.name, from: Math.min(at, releasedAt), until: releasedAt };
 }
@@ -75,7 +76,7 @@ function excuseOfRepetition(world: World, message: Message, first: Reading, agai
   if (resent !== undefined || target !== 'account') return citing('repeated', resent);
   const until = failures.settledAfter([to], first.at);
   const forgotten =
-    brokenWriteOf(first)
+    brokenWriteOf(world, first)
     ?? failures.find(['store'], [to], sentAt, until)
     ?? failures.find(['crash'], [to], sentAt, failures.settledAfter([siteOf(to)], first.at));
   return citing('repeated', forgotten);
@@ -102,7 +103,7 @@ function judgeErrors(world: World, ledger: Obligations, message: Message, live: 
   const reading = live.find(({ session }) => session.counts === undefined);
   ledger.check(
     reading && `${describe(message)} is bounced, and read by ${reading.session.name}`,
-    () => excuse() ?? citing('repeated', reading && brokenWriteOf(reading)),
+    () => excuse() ?? citing('repeated', reading && brokenWriteOf(world, reading)),
   );
 }
 
