@@ -214,3 +214,17 @@ test("an error for one client does not wait for another's full socket", async ()
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('nothing is set aside for an account that has just been removed', async () => {
+  const fault = await faultOf(
+    { seed: 895583586, config: { openRegistration: true } },
+    { [JULIET]: { management: 'resumption' } },
+    [
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'doze', by: JULIET, room: 1, how: 'frozen', then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: false, type: 'chat', content: 'text', then: 'rest' },
+      { do: 'remove', by: JULIET, who: 'user', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -37,8 +37,11 @@ export class Summaries {
       hasResumed && stanza.name === 'presence' && all.findLast((each) => keyOf(each) === keyOf(stanza)) !== stanza;
     if (all.some(isQuestion)) this.#asked.add(session);
     return all
-      .filter((stanza) => !isOutdated(stanza) && !isQuestion(stanza) && !this.#isStrayAnswer(session, stanza))
-      .filter((stanza) => !this.#isStrayReminder(session, stanza) && !this.#isIdleGoodbye(session, stanza))
+      .filter((stanza) => {
+        if (stanza.attrs.type === 'unavailable' && stanza.attrs.from === session.jid) this.#forgetBroadcasts(session);
+        if (isOutdated(stanza) || isQuestion(stanza) || this.#isStrayAnswer(session, stanza)) return false;
+        return !this.#isStrayReminder(session, stanza) && !this.#isIdleGoodbye(session, stanza);
+      })
       .sort((a, b) => keyOf(a).localeCompare(keyOf(b)))
       .map((stanza) =>
         shortName(isPlainGoodbye(stanza) ? `${stanza.attrs.from} has gone` : textOf(stanza))
@@ -73,9 +76,17 @@ export class Summaries {
     this.#seen.set(session, seen);
     if (type === undefined) seen.set(from, seen.get(from) === true || (id === 'directed' && to === session.jid));
     if (type !== 'unavailable') return false;
-    const wasSeen = seen.delete(from);
-    for (const [other, isNamed] of from === session.jid ? seen : []) if (!isNamed) seen.delete(other);
-    return !wasSeen && id === undefined;
+    return !seen.delete(from) && id === undefined;
+  }
+
+  /** A session that has been unavailable knows nothing of those who have told only its bare JID of themselves. */
+  #forgetBroadcasts(session: Session): void {
+    const seen = this.#seen.get(session);
+    for (const [other, isNamed] of seen ?? []) {
+      if (isNamed || other === session.jid) continue;
+      seen?.delete(other);
+      this.#told.delete(`${session.name} ${other}`);
+    }
   }
 }
 

@@ -108,7 +108,8 @@ export function setAside(kernel: Kernel, { account, archived, receivers, xml: se
   const { jid, inbox } = account;
   const message = parse(sent);
   const xml = archived === undefined ? stamped(kernel, message, accepted) : '';
-  if (kernel.accounts.get(jid) !== account || inbox.asideLength + xml.length > COPYING_LENGTH) return;
+  const isGone = kernel.accounts.get(jid) !== account || account.isLeaving;
+  if (isGone || inbox.asideLength + xml.length > COPYING_LENGTH) return;
   const sessions = [...account.resources.values()];
   // Whom a privacy list has kept it from is not to have it later.
   const denied = sessions.filter((session) => account.privacy !== undefined && !admits(kernel, session, message));
