@@ -1,13 +1,15 @@
 /** Checks delivery and presence on a server of any protocol, over random histories. Not here: servers that speak XMPP
  *  (../server/check.ts). @module */
 import type { Awaitable } from '../server/tested-server.ts';
-import type { ChatClock, TestedChat } from './adapter.ts';
+import type { ChatHost, TestedChat } from './adapter.ts';
 import { createClock } from './clock.ts';
 import { failureOf } from './failure.ts';
 import type { ChatFailure } from './failure.ts';
 import { historiesOf, shrink } from './history.ts';
 import type { History } from './history.ts';
+import { Host } from './host.ts';
 import { play } from './play.ts';
+import { Stage } from './stage.ts';
 import { statements } from './theorems.ts';
 import type { ChatTheoremName } from './theorems.ts';
 import type { World } from './world.ts';
@@ -23,6 +25,8 @@ export interface ChatCheckOptions {
   /** The longest time in milliseconds for which the server keeps the session of a client that is gone: the time to
    *  notice a dead socket, plus the resumption window. A larger value does no harm. Default: 120,000. */
   readonly timeoutMs?: number;
+  /** How many messages the program sends to the room at once. Default: 1,200. */
+  readonly burst?: number;
 }
 
 /** What `checkChat` has found. */
@@ -37,9 +41,9 @@ export interface ChatVerdict {
 
 const names = Object.keys(statements) as ChatTheoremName[];
 
-/** Checks a server of any protocol, with its clients, for both guarantees, loss, duplicates, order and stale presence.
- *  Three users send, change status, join a room, lose the network, resume, reload and log out in random order. Each
- *  failure is shrunk to a short story.
+/** Checks a server of any protocol, with its clients, for both guarantees, loss, duplicates, order, stale presence,
+ *  access and true answers. Three users send, change status, join a room, lose the network, resume, reload and
+ *  log out in random order. Each failure is shrunk to a short story.
  *  @param makeServer gives a fresh server for each history, which may use the simulated clock
  *  @throws (rejects) RangeError for an invalid option, and with what `makeServer` or `stop` throws. Any other error of
  *  the adapter is a failure of the theorem `no errors`.
@@ -60,16 +64,17 @@ const names = Object.keys(statements) as ChatTheoremName[];
  *  }, { runs: 20 });
  *  failures.map(({ theorem }) => theorem).includes('no loss'); // true */
 export async function checkChat(
-  makeServer: (clock: ChatClock) => Awaitable<TestedChat>,
-  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000 }: ChatCheckOptions = {},
+  makeServer: (clock: ChatHost) => Awaitable<TestedChat>,
+  { runs = 200, seed = 1, acts = 40, timeoutMs = 120_000, burst = 1_200 }: ChatCheckOptions = {},
 ): Promise<ChatVerdict> {
-  for (const [name, value] of Object.entries({ runs, acts, timeoutMs })) {
+  for (const [name, value] of Object.entries({ runs, acts, timeoutMs, burst })) {
     if (!Number.isSafeInteger(value) || value < 1) throw new RangeError(`${name} must be a whole number, at least 1`);
   }
   if (!Number.isSafeInteger(seed)) throw new RangeError('seed must be a whole number');
   const run = async (history: History): Promise<World> => {
     const clock = createClock();
-    return play(await makeServer(clock), clock, history, timeoutMs);
+    const host = new Host(clock);
+    return play(new Stage(await makeServer(host.view), clock, host, timeoutMs), history, burst);
   };
 
   const premises = Object.fromEntries(names.map((name) => [name, 0])) as Record<ChatTheoremName, number>;

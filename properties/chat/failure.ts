@@ -15,6 +15,9 @@ export interface ChatFailure {
   readonly trace: string;
 }
 
+/** Of what the clients show in one step, a story has the last lines. */
+const MOST_LINES = 12;
+
 export function failureOf(theorem: ChatTheoremName, fault: Fault, played: readonly Step[]): ChatFailure {
   const isOfPresence = theorem === 'no stale presence' || theorem === 'hidden stays hidden';
   const steps = played.slice(0, fault.steps).map(({ at, label, shown }) => ({
@@ -24,7 +27,8 @@ export function failureOf(theorem: ChatTheoremName, fault: Fault, played: readon
   }));
   const story = steps.flatMap(({ label, shown }, index) => [
     `${String(index + 1).padStart(3)}  ${label}`,
-    ...shown.map(({ to, what }) => `       ${to} shows: ${what}`),
+    ...(shown.length > MOST_LINES ? [`       (${shown.length - MOST_LINES} lines are left out)`] : []),
+    ...shown.slice(-MOST_LINES).map(({ to, what }) => `       ${to} shows: ${what}`),
   ]);
   const trace = encodeTrace({
     header: {

@@ -8,8 +8,17 @@ export const room = 'lobby';
 
 export type Deed =
   | { readonly do: 'connect' | 'join' | 'leave' | 'sendToRoom' | 'cut' | 'resume' | 'reload' | 'close' | 'restart' }
-  /** `cuts`: this client loses the network just as the message is shown, before any acknowledgement can travel. */
-  | { readonly do: 'send'; readonly to: string; readonly cuts?: 'sender' | 'reader' }
+  | { readonly do: 'sendToServer' | 'snapshot' | 'burst' }
+  /** `cuts`: this client loses the network just as the message is shown, before any acknowledgement can travel. With
+   *  `downlink` there are two messages: the reader's acknowledgement of the first travels, and the second doesn't. */
+  | { readonly do: 'send'; readonly to: string; readonly cuts?: 'sender' | 'reader' | 'downlink' }
+  /** The program writes to a user, or to the room. */
+  | { readonly do: 'announce'; readonly to: string }
+  /** A page starts from what the last has saved; `isCopied`: so does the user's other tab. */
+  | { readonly do: 'restore'; readonly isCopied: boolean }
+  | { readonly do: 'crash'; readonly hasSnapshot: boolean }
+  /** The program removes the user from the room or the server, `during` a slow request of hers. */
+  | { readonly do: 'kick' | 'ban'; readonly during?: 'join' | 'connect' | 'send' }
   | { readonly do: 'setStatus'; readonly status: ChatStatus }
   /** `share` is the part of `timeoutMs` that passes. */
   | { readonly do: 'wait'; readonly share: number };
@@ -21,6 +30,8 @@ export interface Act {
   readonly deed: Deed;
   /** The next act follows while a message or a cut is still on its way. */
   readonly isOverlapped: boolean;
+  /** How the store and the callbacks behave for a message. */
+  readonly trouble?: 'slow' | 'failing' | undefined;
 }
 
 export type History = readonly Act[];
@@ -32,6 +43,8 @@ const someUser = weighted([3, 'juliet'], [3, 'romeo'], [1, 'nurse']);
 const someTab = weighted([3, 0], [1, 1]);
 const hide: Deed = { do: 'setStatus', status: 'hidden' };
 const wait = (share: number): Deed => ({ do: 'wait', share });
+
+const someTrouble = weighted<Act['trouble']>([4, undefined], [2, 'slow'], [1, 'failing']);
 
 const anyAct: fc.Arbitrary<Act> = fc.record({
   user: someUser,
@@ -53,18 +66,24 @@ const anyAct: fc.Arbitrary<Act> = fc.record({
     [1, { do: 'restart' }],
   ),
   isOverlapped: fc.boolean(),
+  trouble: someTrouble,
 });
+
+/** One of some deeds, by one client. */
+const by = (user: string, tab: number, ...deeds: Deed[]): fc.Arbitrary<Act> =>
+  fc.record({
+    user: fc.constant(user),
+    tab: fc.constant(tab),
+    deed: fc.constantFrom(...deeds),
+    isOverlapped: fc.boolean(),
+    trouble: someTrouble,
+  });
+const crashes = [true, false].map((hasSnapshot): Deed => ({ do: 'crash', hasSnapshot }));
+const restores = [true, false].map((isCopied): Deed => ({ do: 'restore', isCopied }));
 
 /** One client loses the network, things happen that concern it, and it comes back or doesn't. Most faults need such a
  *  sequence, and independent acts seldom form one. */
 const outage: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, tab]) => {
-  const by = (actor: string, number: number, ...deeds: Deed[]): fc.Arbitrary<Act> =>
-    fc.record({
-      user: fc.constant(actor),
-      tab: fc.constant(number),
-      deed: fc.constantFrom(...deeds),
-      isOverlapped: fc.boolean(),
-    });
   const other = user === 'juliet' ? 'romeo' : 'juliet';
   const toUser = by(other, 0, { do: 'send', to: user });
   const fromUser = by(user, tab, { do: 'send', to: other });
@@ -79,6 +98,7 @@ const outage: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, ta
   const cut = fc.oneof(
     { weight: 3, arbitrary: by(user, tab, { do: 'cut' }) },
     { weight: 1, arbitrary: by(other, 0, { do: 'send', to: user, cuts: 'reader' }) },
+    { weight: 1, arbitrary: by(other, 0, { do: 'send', to: user, cuts: 'downlink' }) },
     { weight: 1, arbitrary: by(user, tab, { do: 'send', to: other, cuts: 'sender' }) },
   );
   const meanwhile = fc.oneof(toUser, toUser, fromUser, otherTab, by(other, 0, { do: 'sendToRoom' }), anyAct);
@@ -93,9 +113,33 @@ const outage: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, ta
     .map((parts) => parts.flat());
 });
 
+/** Two users are in the room, and something happens that needs one of the adapter's optional methods. */
+const incident: fc.Arbitrary<Act[]> = fc.tuple(someUser, someTab).chain(([user, tab]) => {
+  const other = user === 'juliet' ? 'romeo' : 'juliet';
+  const own = (...deeds: Deed[]): fc.Arbitrary<Act> => by(user, tab, ...deeds);
+  const toUser = by(other, 0, { do: 'send', to: user }, { do: 'announce', to: user });
+  const toRoom = by(other, 0, { do: 'sendToRoom' }, { do: 'announce', to: room });
+  const fromUser = own({ do: 'send', to: other }, { do: 'sendToRoom' });
+  const fromOtherTab = by(user, 1 - tab, { do: 'send', to: other });
+  const [join, snapshot, cut] = [own({ do: 'join' }), own({ do: 'snapshot' }), own({ do: 'cut' })];
+  const some = (...acts: fc.Arbitrary<Act>[]): fc.Arbitrary<Act[]> => fc.array(fc.oneof(...acts), { maxLength: 3 });
+  const bans = (['connect', 'send'] as const).map((during): Deed => ({ do: 'ban', during }));
+  const kinds = weighted<readonly fc.Arbitrary<Act | Act[]>[]>(
+    [4, [join, snapshot, some(toUser, toRoom, fromUser, cut, anyAct), own(...crashes), own({ do: 'resume' }), toRoom]],
+    [2, [join, cut, own({ do: 'sendToRoom' }), own(wait(1), ...crashes), own({ do: 'resume' })]],
+    [4, [some(join, cut, toUser, fromUser), own(...restores), fromUser, fromOtherTab, toUser, fromUser]],
+    [3, [join, snapshot, some(cut, fromUser), own({ do: 'kick' }), some(own(...crashes), anyAct), toRoom]],
+    [2, [own({ do: 'kick', during: 'join' }), toRoom]],
+    [3, [some(join, snapshot), own({ do: 'ban' }, ...bans), some(own(...crashes)), toUser, toRoom]],
+    [2, [own({ do: 'sendToServer' }), fromOtherTab, toUser]],
+    [1, [join, own(wait(1)), own({ do: 'burst' })]],
+  );
+  return kinds.chain((acts) => fc.tuple(by(other, 0, { do: 'join' }), ...acts)).map((parts) => parts.flat());
+});
+
 /** The histories of a seed, each of at most `most` acts. */
 export function historiesOf(seed: number, runs: number, most: number): readonly History[] {
-  const parts = fc.oneof(outage, fc.array(anyAct, { minLength: 1, maxLength: 6 }));
+  const parts = fc.oneof(outage, fc.array(anyAct, { minLength: 1, maxLength: 6 }), incident);
   const histories = fc.array(parts, { minLength: 1, maxLength: Math.ceil(most / 4), size: 'max' });
   return fc.sample(histories, { seed, numRuns: runs, unbiased: true }).map((each) => each.flat().slice(0, most));
 }
@@ -128,6 +172,10 @@ const simplifications: readonly ((act: Act) => Partial<Act> | false)[] = [
   ({ deed }) => deed.do !== 'connect' && { deed: { do: 'connect' } },
   ({ deed }) => deed.do === 'reload' && { deed: { do: 'cut' } },
   ({ deed }) => deed.do === 'send' && deed.cuts !== undefined && { deed: { do: 'send', to: deed.to } },
+  ({ deed }) => deed.do === 'send' && deed.cuts === 'downlink' && { deed: { ...deed, cuts: 'reader' } },
+  ({ deed }) => 'during' in deed && { deed: { do: deed.do } },
+  ({ deed }) => deed.do === 'restore' && deed.isCopied && { deed: { ...deed, isCopied: false } },
+  ({ trouble }) => trouble !== undefined && { trouble: undefined },
   ({ tab }) => tab > 0 && { tab: 0 },
   ({ isOverlapped }) => isOverlapped && { isOverlapped: false },
 ];

@@ -1,5 +1,7 @@
 /** The judges of one history, and the screens through which the clients report to them. @module */
+import { AccessJudge } from './access.ts';
 import type { ChatScreen } from './adapter.ts';
+import { AnswerJudge } from './answers.ts';
 import { GoodbyeJudge } from './goodbye.ts';
 import { room, users } from './history.ts';
 import { MessageJudge } from './messages.ts';
@@ -11,6 +13,8 @@ export class Judges {
   readonly messages: MessageJudge;
   readonly presence: PresenceJudge;
   readonly goodbye: GoodbyeJudge;
+  readonly access: AccessJudge;
+  readonly answers: AnswerJudge;
   /** Whether the clients can set a status; presence is judged only then. */
   hasStatuses = false;
   /** What clients show while the server is being stopped is not judged. */
@@ -23,6 +27,32 @@ export class Judges {
     this.messages = new MessageJudge(world);
     this.presence = new PresenceJudge(world);
     this.goodbye = new GoodbyeJudge(world);
+    this.access = new AccessJudge(world);
+    this.answers = new AnswerJudge(world);
+  }
+
+  /** Notes a new message, and returns its text.
+   *  @param isFailing the store or a callback may fail for it */
+  sent(sender: Client, to: string, isFailing: boolean): string {
+    const text = this.messages.sent(sender, to);
+    this.access.sent(sender, to, text);
+    this.answers.sent(sender, to, text, isFailing);
+    return text;
+  }
+
+  /** No client of a user can count on being in the room. */
+  leave(user: string): void {
+    for (const client of this.world.clients.filter((each) => each.user === user)) {
+      this.messages.left(client);
+      this.answers.excuseRoom(client);
+    }
+  }
+
+  /** @param program the sender of the program's messages, which nobody sends again */
+  crashed(program: Client): void {
+    this.messages.crashed(program);
+    this.access.crashed();
+    this.answers.crashed();
   }
 
   /** A client stops being connected. */
@@ -30,6 +60,7 @@ export class Judges {
     client.state = state;
     client.since = this.world.now;
     this.messages.disconnected(client);
+    this.answers.disconnected(client);
   }
 
   /** Nothing is on its way. */
@@ -59,9 +90,15 @@ export class Judges {
       message: (text) =>
         show(text, () => {
           this.messages.shown(client, text);
+          this.access.shown(client, text);
+          this.answers.shown(client, text);
           this.onMessage?.(client, text);
         }),
-      refused: (text) => show(`${text} was not delivered`, () => this.messages.refused(client, text)),
+      refused: (text) =>
+        show(`${text} was not delivered`, () => {
+          this.messages.refused(client, text);
+          this.answers.refused(client, text);
+        }),
       presence,
       people,
       left: (name) => show(`left the ${name}`, () => name === room && left()),

@@ -6,7 +6,8 @@ import type { Client, World } from './world.ts';
 
 interface Message {
   readonly text: string;
-  readonly sender: Client;
+  /** The client that has sent it, or the one that has taken it over. */
+  sender: Client;
   /** A user, or the room. */
   readonly to: string;
   /** For a room: the members that have still to show it. */
@@ -16,6 +17,10 @@ interface Message {
   /** It becomes due when its sender is connected and nothing is on its way: the server must have it then. */
   state: 'sent' | 'due' | 'void';
   isShown: boolean;
+  /** Its promise has resolved, so it is due whatever becomes of its sender. */
+  isConfirmed: boolean;
+  /** The users with a client that has shown it. */
+  readonly readers: Set<string>;
 }
 
 export class MessageJudge {
@@ -35,12 +40,26 @@ export class MessageJudge {
     return new Set(this.#waiting().map(({ to }) => to));
   }
 
+  get nextText(): string {
+    return `m${this.#messages.size + 1}`;
+  }
+
   /** Notes a new message, and returns its text. */
   sent(sender: Client, to: string): string {
-    const text = `m${this.#messages.size + 1}`;
+    const text = this.nextText;
     const members = new Set(to === room ? [...this.members].filter(({ user }) => user !== sender.user) : []);
     const holders = new Set(this.#world.lingering);
-    this.#messages.set(text, { text, sender, to, members, holders, state: 'sent', isShown: false });
+    this.#messages.set(text, {
+      text,
+      sender,
+      to,
+      members,
+      holders,
+      state: 'sent',
+      isShown: false,
+      isConfirmed: false,
+      readers: new Set(),
+    });
     this.#ledger.accepted(text);
     if (to === room) this.#ledger.excuse(text);
     this.#order.sent(`${sender.name} ${to}`, text);
@@ -53,6 +72,7 @@ export class MessageJudge {
     // A copy for the sender's clients is no delivery.
     if (message.to !== room && message.to !== client.user) return;
     message.isShown = true;
+    message.readers.add(client.user);
     message.members.delete(client);
     const twice = this.#ledger.read(client.name, text);
     this.#world.judge('no duplicates', twice);
@@ -69,6 +89,28 @@ export class MessageJudge {
     if (message?.sender !== client) return;
     this.#ledger.excuse(text);
     message.members.clear();
+  }
+
+  confirmed(text: string): void {
+    const message = this.#messages.get(text);
+    if (message === undefined) return;
+    message.isConfirmed = true;
+    if (message.state === 'void') message.state = 'sent';
+  }
+
+  /** A client starts from what another has saved, and sends what that one has not. */
+  continued(earlier: Client, client: Client): void {
+    for (const message of this.#messages.values())
+      if (message.sender === earlier && message.state === 'sent' && message.to !== room) message.sender = client;
+  }
+
+  /** A crash loses what the program has just sent, and a user's further copies of what one of her clients has. */
+  crashed(program: Client): void {
+    for (const message of this.#messages.values()) {
+      const { sender, state, isConfirmed, members, readers } = message;
+      if (sender === program && state === 'sent' && !isConfirmed) message.state = 'void';
+      for (const member of members) if (readers.has(member.user)) members.delete(member);
+    }
   }
 
   /** A client was cut, or has begun to close. */
@@ -89,6 +131,7 @@ export class MessageJudge {
         message.state = 'due';
         if (message.to !== room) this.#judgeDelivery(message);
       }
+      if (message.state === 'sent' && message.isConfirmed) message.state = 'due';
       // Its sender may come back in a new session, which is in no room.
       if (message.state === 'sent' && message.to === room) message.state = 'void';
       if (message.state === 'due') this.#judgeMembers(message);
@@ -97,11 +140,12 @@ export class MessageJudge {
 
   /** Each recipient is connected, and the server has given up all other clients. */
   ended(): void {
-    const waiting = this.#waiting();
+    const waiting = new Set(this.#waiting());
     for (const message of this.#messages.values()) {
-      const { text, to, sender, state } = message;
-      const fault = `no client of ${to} shows ${text}, and ${sender.name} is not told`;
-      if (state === 'due') this.#world.judge('no loss', waiting.includes(message) && fault);
+      const { text, to, sender, state, isConfirmed } = message;
+      const lost = waiting.has(message) && `no client of ${to} shows ${text}`;
+      if (state === 'due') this.#world.judge('no loss', lost && `${lost}, and ${sender.name} is not told`);
+      if (isConfirmed) this.#world.judge('answers are true', lost && `${lost}, which was confirmed to ${sender.name}`);
     }
   }
 
@@ -110,6 +154,8 @@ export class MessageJudge {
   }
 
   #judgeDelivery({ text, to, isShown }: Message): void {
+    // The judge of answers decides about a refusal.
+    if (!isShown && !this.#ledger.open.includes(text)) return;
     const { connected, lingering } = this.#world;
     const client = connected.find(({ user }) => user === to);
     // Presence may choose a client that is cut; the message then waits for it.

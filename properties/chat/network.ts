@@ -7,16 +7,29 @@ export class Network {
   readonly #clock: ChatClock;
   /** Shared by the sockets that die with the next cut, or have died with the last. */
   #path = { isUp: true };
+  /** The direction of a socket in which something is arriving at this moment. */
+  #arriving: { isUp: boolean } | undefined;
 
   constructor(clock: ChatClock) {
     this.#clock = clock;
   }
 
   readonly carry: ChatNetwork = (arrive) => {
-    const path = this.#path;
+    const [path, direction] = [this.#path, { isUp: true }];
     this.isUsed = true;
-    return (...args) => void this.#clock.setTimeout(() => path.isUp && arrive(...args));
+    return (...args) =>
+      void this.#clock.setTimeout(() => {
+        if (!path.isUp || !direction.isUp) return;
+        this.#arriving = direction;
+        arrive(...args);
+        this.#arriving = undefined;
+      });
   };
+
+  /** Nothing follows what is arriving, while the other direction still works. */
+  cutBehind(): void {
+    if (this.#arriving !== undefined) this.#arriving.isUp = false;
+  }
 
   cut(): void {
     this.#path.isUp = false;

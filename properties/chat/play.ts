@@ -1,228 +1,236 @@
-/** Plays one history on a server, and tells the judges what is done and what the clients show. @module */
-import type { ChatClient, ChatClock, ChatScreen, TestedChat } from './adapter.ts';
+/** Plays one history on a server, and tells the judges what is done. Not here: the steps that acts are made of
+ *  (stage.ts), the acts of the server's side (server-acts.ts). @module */
 import { room } from './history.ts';
 import type { Act, Deed, History } from './history.ts';
-import { Judges } from './judges.ts';
-import { Network } from './network.ts';
-import { World } from './world.ts';
-import type { Client } from './world.ts';
+import { SLOW_MS } from './host.ts';
+import { ServerActs } from './server-acts.ts';
+import type { Stage, Tab } from './stage.ts';
+import type { World } from './world.ts';
 
-/** A client, and the adapter's object for it. */
-interface Tab {
-  readonly client: Client;
-  readonly screen: ChatScreen;
-  readonly network: Network;
-  readonly driver: ChatClient;
-}
-
-/** Plays a history to its end, and stops the server. An error of the adapter is a fault of `no errors`. */
-export async function play(server: TestedChat, clock: ChatClock, history: History, timeoutMs: number): Promise<World> {
-  const player = new Player(server, clock, new World(timeoutMs));
+/** Plays a history to its end, and stops the server. An error of the adapter is a fault of `no errors`.
+ *  @param burst how many messages a burst has */
+export async function play(stage: Stage, history: History, burst: number): Promise<World> {
+  const player = new Player(stage, burst);
   try {
     for (const act of history) await player.perform(act);
     await player.end();
-    player.world.judge('no errors', undefined);
+    stage.world.judge('no errors', undefined);
   } catch (error) {
-    player.world.judge('no errors', String(error));
+    stage.world.judge('no errors', String(error));
   }
-  player.judges.isOver = true;
-  await server.stop?.();
-  return player.world;
+  stage.judges.isOver = true;
+  stage.host.heal();
+  await stage.server.stop?.();
+  return stage.world;
 }
 
 class Player {
-  readonly world: World;
-  readonly #server: TestedChat;
-  readonly #clock: ChatClock;
-  readonly judges: Judges;
-  /** The clients that can still act, by user and number of the tab. */
-  readonly #tabs = new Map<string, Tab>();
+  readonly #stage: Stage;
+  readonly #server: ServerActs;
+  readonly #burst: number;
 
-  constructor(server: TestedChat, clock: ChatClock, world: World) {
-    this.#clock = clock;
-    this.#server = server;
-    this.world = world;
-    this.judges = new Judges(world);
+  constructor(stage: Stage, burst: number) {
+    this.#stage = stage;
+    this.#server = new ServerActs(stage);
+    this.#burst = burst;
   }
 
   async perform(act: Act): Promise<void> {
+    const stage = this.#stage;
     const { user, deed } = act;
-    if (deed.do === 'wait') return this.#wait(Math.ceil(deed.share * this.world.timeoutMs));
-    if (deed.do === 'restart') return this.#restart();
+    if (deed.do === 'wait') return stage.wait(Math.ceil(deed.share * stage.world.timeoutMs));
+    if (deed.do === 'restart' || deed.do === 'snapshot') return this.#server[deed.do]();
+    if (deed.do === 'crash') return this.#server.crash(deed.hasSnapshot);
+    if (deed.do === 'burst') return this.#server.burst(this.#burst);
+    if (deed.do === 'announce') return this.#troubled(act, (each) => this.#server.announce(deed.to, each));
+    if (deed.do === 'kick' || deed.do === 'ban') return this.#remove(act, deed);
     if (deed.do === 'send' && deed.to === user) return;
-    const key = `${user} ${act.tab}`;
-    const known = this.#tabs.get(key);
-    const isAlive = known?.client.state === 'connected' || known?.client.state === 'cut';
-    if (!isAlive && (deed.do === 'resume' || deed.do === 'leave')) return;
-    const tab = isAlive ? known : await this.#connect(user, key);
+    const known = this.#aliveTab(act);
+    if (known === undefined && (deed.do === 'resume' || deed.do === 'leave')) return;
+    const tab = known ?? (await stage.connect(user, keyOf(act)));
+    if (stage.waiting.has(tab.client)) await stage.heal();
+    if (deed.do === 'restore') return this.#restore(tab, act, deed.isCopied);
     if (deed.do !== 'reload') return this.#act(tab, act);
-    if (tab.client.state === 'connected') await this.#step(`${tab.client.name} is cut`, () => this.#cut(tab), true);
-    await this.#connect(user, key);
+    if (tab.client.state === 'connected') await stage.step(`${tab.client.name} is cut`, () => stage.cut(tab), true);
+    await stage.connect(user, keyOf(act));
   }
 
   /** Gives the server every chance to deliver what it still has, and then logs everybody out. */
   async end(): Promise<void> {
-    await this.#settle(0);
-    if (this.world.lingering.length > 0) await this.#wait(this.world.timeoutMs);
-    for (const user of this.judges.messages.waitingFor) await this.#connect(user, `${user} last`);
-    if (this.judges.messages.waitingFor.size > 0) await this.#wait(this.world.timeoutMs);
-    this.judges.messages.ended();
-    for (const tab of this.#tabs.values()) if (tab.client.state === 'connected') await this.#close(tab);
-    if (this.world.clients.some(({ state }) => state === 'closing')) await this.#wait(this.world.timeoutMs);
+    const stage = this.#stage;
+    const { world, judges } = stage;
+    await stage.settle(0);
+    if (stage.waiting.size > 0) await stage.heal();
+    if (world.lingering.length > 0) await stage.wait(world.timeoutMs);
+    for (const user of judges.messages.waitingFor) await stage.connect(user, `${user} last`);
+    if (judges.messages.waitingFor.size > 0) await stage.wait(world.timeoutMs);
+    judges.messages.ended();
+    for (const tab of stage.tabs.values()) if (tab.client.state === 'connected') await this.#close(tab);
+    if (world.clients.some(({ state }) => state === 'closing')) await stage.wait(world.timeoutMs);
   }
 
-  async #act(tab: Tab, { deed, isOverlapped }: Act): Promise<void> {
+  #aliveTab(act: Act): Tab | undefined {
+    const tab = this.#stage.tabs.get(keyOf(act));
+    return tab?.client.state === 'connected' || tab?.client.state === 'cut' ? tab : undefined;
+  }
+
+  async #act(tab: Tab, act: Act): Promise<void> {
+    const stage = this.#stage;
+    const { judges } = stage;
+    const { deed, isOverlapped } = act;
     const { client, driver } = tab;
     const { name, state } = client;
-    if (deed.do === 'send') return this.#send(tab, deed, isOverlapped);
-    if (deed.do === 'resume' && state === 'cut') return this.#step(`${name} resumes`, () => this.#resume(tab));
+    const isMember = judges.messages.members.has(client);
+    if (deed.do === 'send' && deed.cuts !== undefined) return this.#sendAndCut(tab, deed.to, deed.cuts);
+    if (deed.do === 'send') return this.#troubled(act, (each) => this.#send(tab, deed.to, each));
+    if (deed.do === 'resume' && state === 'cut') return stage.step(`${name} resumes`, () => stage.resume(tab));
+    const canSend = state === 'connected' || stage.server.resendsToRooms === true;
+    if (deed.do === 'sendToRoom' && driver.sendToRoom !== undefined && isMember && canSend)
+      return this.#troubled(act, (each) => this.#send(tab, room, each));
     if (state !== 'connected') return;
-    if (deed.do === 'cut') return this.#step(`${name} is cut`, () => this.#cut(tab), isOverlapped);
+    if (deed.do === 'cut') return stage.step(`${name} is cut`, () => stage.cut(tab), isOverlapped);
     if (deed.do === 'close') return this.#close(tab);
+    if (deed.do === 'join') return this.#join(tab, false);
     if (deed.do === 'setStatus' && driver.setStatus !== undefined) {
       client.status = deed.status;
-      this.judges.presence.set(client);
-      return this.#step(
-        `${name} sets its status to ${deed.status}`,
-        this.#request(() => driver.setStatus?.(deed.status)),
-      );
-    }
-    const isMember = this.judges.messages.members.has(client);
-    if (deed.do === 'join' && driver.join !== undefined && !isMember) {
-      this.judges.messages.members.add(client);
-      this.judges.goodbye.joined(client);
-      return this.#step(
-        `${name} joins the ${room}`,
-        this.#request(() => driver.join?.(room)),
-      );
+      judges.presence.set(client);
+      const request = stage.request(() => driver.setStatus?.(deed.status));
+      return stage.step(`${name} sets its status to ${deed.status}`, request);
     }
     if (deed.do === 'leave' && driver.leave !== undefined && isMember) {
       // A server may keep the members of a room by user, so that all clients of this user leave.
-      for (const each of this.world.clients) if (each.user === client.user) this.judges.messages.left(each);
-      return this.#step(
+      judges.leave(client.user);
+      await stage.step(
         `${name} leaves the ${room}`,
-        this.#request(() => driver.leave?.(room)),
+        stage.request(() => driver.leave?.(room)),
       );
+      judges.access.left(client);
     }
-    if (deed.do === 'sendToRoom' && driver.sendToRoom !== undefined && isMember) {
-      const text = this.judges.messages.sent(client, room);
-      const send = this.#request(
-        () => driver.sendToRoom?.(room, text),
-        () => tab.screen.refused(text),
+    if (deed.do === 'sendToServer' && driver.sendToServer !== undefined) {
+      await stage.settle(0);
+      stage.waiting.add(client);
+      const request = stage.request(
+        () => driver.sendToServer?.('work'),
+        () => true,
       );
-      return this.#step(`${name} sends ${text} to the ${room}`, send, isOverlapped);
+      return stage.step(`${name} asks the server for something that takes long`, request);
     }
   }
 
-  async #send(sender: Tab, { to, cuts }: Deed & { do: 'send' }, isOverlapped: boolean): Promise<void> {
-    const text = this.judges.messages.sent(sender.client, to);
-    const label = `${sender.client.name} sends ${text} to ${to}`;
-    const send = this.#request(
-      () => sender.driver.send(to, text),
-      () => sender.screen.refused(text),
+  async #join({ client, driver }: Tab, isOverlapped: boolean): Promise<void> {
+    const { judges, host } = this.#stage;
+    if (driver.join === undefined || judges.messages.members.has(client)) return;
+    host.kicked.delete(client.user);
+    judges.messages.members.add(client);
+    judges.access.joined(client);
+    // A join that the program overtakes may be refused, and then has no goodbye.
+    if (!isOverlapped) judges.goodbye.joined(client);
+    const request = this.#stage.request(
+      () => driver.join?.(room),
+      () => isOverlapped,
     );
-    if (cuts === undefined) return this.#step(label, send, isOverlapped);
+    await this.#stage.step(`${client.name} joins the ${room}`, request, isOverlapped);
+  }
+
+  #send({ client, driver, screen }: Tab, to: string, isOverlapped: boolean): Promise<void> {
+    const stage = this.#stage;
+    const text = stage.judges.sent(client, to, stage.host.mode === 'failing');
+    const send = stage.send(screen, text, () =>
+      to === room ? driver.sendToRoom?.(room, text) : driver.send(to, text),
+    );
+    return stage.step(`${client.name} sends ${text} to ${to === room ? 'the ' : ''}${to}`, send, isOverlapped);
+  }
+
+  /** Sends while the store and the callbacks are slow, or fail, if the act says so. */
+  async #troubled({ trouble, isOverlapped }: Act, send: (isOverlapped: boolean) => Promise<void>): Promise<void> {
+    const stage = this.#stage;
+    if (trouble === undefined || !stage.host.isUsed) return send(isOverlapped);
+    if (trouble === 'failing') await stage.settle(0);
+    stage.host.mode = trouble;
+    stage.begin(`the store and the callbacks ${trouble === 'slow' ? 'are slow' : 'fail now and then'}`);
+    await send(isOverlapped || trouble === 'failing');
+    if (trouble === 'slow') return;
+    await stage.pass(0);
+    stage.host.mode = 'normal';
+    const ms = Math.ceil(stage.world.timeoutMs / 10);
+    stage.begin(`they work again, and ${ms / 1000} s pass`);
+    await stage.pass(ms);
+    await stage.settle(0);
+  }
+
+  async #sendAndCut(sender: Tab, to: string, cuts: NonNullable<(Deed & { do: 'send' })['cuts']>): Promise<void> {
+    const stage = this.#stage;
+    if (stage.host.mode !== 'normal') await stage.settle(0);
     let cutting: Promise<unknown> | undefined;
-    this.judges.onMessage = (reader, shown) => {
-      if (shown !== text || reader.user !== to || cutting !== undefined) return;
-      const tab = cuts === 'sender' ? sender : [...this.#tabs.values()].find(({ client }) => client === reader);
-      // Not at once, so that the adapter is never called from inside its own call.
-      cutting = Promise.resolve().then(() => {
-        if (tab?.client.state !== 'connected') return;
-        this.#begin(`${tab.client.name} is cut at that moment`);
-        return this.#cut(tab);
-      });
-      // An error is thrown below, when the server has settled.
-      cutting.catch(() => {});
+    let victim: Tab | undefined;
+    const cut = (): unknown => {
+      if (victim?.client.state !== 'connected') return;
+      stage.begin(`${victim.client.name} is cut ${cuts === 'downlink' ? 'after its answer' : 'at that moment'}`);
+      return stage.cut(victim);
     };
-    this.#begin(label);
-    send();
-    await this.#server.advance(0);
-    this.judges.onMessage = undefined;
-    await cutting;
-    await this.#settle(0);
+    const first = stage.judges.messages.nextText;
+    stage.judges.onMessage = (reader, shown) => {
+      if (shown !== first || reader.user !== to || victim !== undefined) return;
+      victim = cuts === 'sender' ? sender : [...stage.tabs.values()].find(({ client }) => client === reader);
+      if (cuts === 'downlink') return victim?.network.cutBehind();
+      // Not at once, so that the adapter is never called from inside its own call. An error is thrown below.
+      (cutting = Promise.resolve().then(cut)).catch(() => {});
+    };
+    await this.#send(sender, to, true);
+    if (cuts === 'downlink') await this.#send(sender, to, true);
+    await stage.pass(0);
+    stage.judges.onMessage = undefined;
+    await (cuts === 'downlink' ? cut() : cutting);
+    await stage.settle(0);
   }
 
-  async #connect(user: string, key: string): Promise<Tab> {
-    const earlier = new Set(this.world.clients.filter((each) => each.user === user).map(({ name }) => name));
-    const name = `${user}/${earlier.size + 1}`;
-    const client: Client = { name, user, state: 'connected', status: 'online', since: -Infinity };
-    this.#begin(`${name} connects`);
-    this.world.clients.push(client);
-    this.judges.presence.connecting(client);
-    const screen = this.judges.screenOf(client);
-    const network = new Network(this.#clock);
-    const tab = { client, screen, network, driver: await this.#server.connect(user, screen, network.carry) };
-    this.judges.hasStatuses = tab.driver.setStatus !== undefined;
-    this.#tabs.set(key, tab);
-    await this.#settle(0);
-    return tab;
+  /** The page is left. What it has saved goes to the next page of its tab, and perhaps to a copy of the tab. */
+  async #restore(tab: Tab, act: Act, isCopied: boolean): Promise<void> {
+    const stage = this.#stage;
+    const { client, driver } = tab;
+    if (driver.save === undefined) return;
+    stage.begin(`${client.name} saves its state and stops`);
+    stage.judges.answers.excuse(client);
+    const earlier = { client, saved: await driver.save() };
+    if (client.state === 'connected') await stage.cut(tab);
+    await stage.connect(client.user, keyOf(act), earlier);
+    if (!isCopied) return;
+    const other = { ...act, tab: 1 - act.tab };
+    const replaced = this.#aliveTab(other);
+    if (replaced?.client.state === 'connected') await this.#close(replaced);
+    await stage.connect(client.user, keyOf(other), earlier);
   }
 
-  #cut({ client, network, driver }: Tab): unknown {
-    if (driver.cut === undefined && !network.isUsed) throw new TypeError('the adapter must define cut, or use carry');
-    this.judges.disconnect(client, 'cut');
-    network.cut();
-    return driver.cut?.();
+  /** The program removes a user, perhaps while the server is busy with something that she has asked for. */
+  async #remove(act: Act, deed: Deed & { do: 'kick' | 'ban' }): Promise<void> {
+    const stage = this.#stage;
+    if (stage.server[deed.do] === undefined) return;
+    await stage.heal();
+    if (deed.during !== undefined) {
+      const known = this.#aliveTab(act);
+      const tab = deed.during === 'connect' ? undefined : (known ?? (await stage.connect(act.user, keyOf(act))));
+      stage.host.mode = 'slow';
+      if (deed.during === 'connect' && known === undefined) await stage.open(act.user, keyOf(act));
+      if (tab === undefined) await stage.pass(SLOW_MS / 2);
+      else if (deed.during === 'join' && tab.client.state === 'connected') await this.#join(tab, true);
+      else
+        for (let left = 3; left > 0; left -= 1) await this.#send(tab, act.user === 'nurse' ? 'romeo' : 'nurse', true);
+    }
+    await this.#server[deed.do](act.user);
   }
 
-  #resume({ client, network, driver }: Tab): unknown {
-    network.restore();
-    client.state = 'connected';
-    this.judges.presence.connecting(client);
-    return driver.resume();
-  }
-
-  #close({ client, driver }: Tab): Promise<void> {
-    this.judges.disconnect(client, 'closing');
-    this.judges.goodbye.closing(client);
-    this.judges.messages.left(client);
-    return this.#step(
+  async #close({ client, driver }: Tab): Promise<void> {
+    const stage = this.#stage;
+    if (stage.waiting.has(client)) await stage.heal();
+    stage.judges.disconnect(client, 'closing');
+    stage.judges.goodbye.closing(client);
+    stage.judges.messages.left(client);
+    stage.judges.answers.excuse(client);
+    return stage.step(
       `${client.name} logs out`,
-      this.#request(() => driver.close()),
+      stage.request(() => driver.close()),
     );
-  }
-
-  async #restart(): Promise<void> {
-    if (this.#server.restart === undefined) return;
-    const tabs = [...this.#tabs.values()].filter(({ client }) => client.state === 'connected');
-    await this.#step('the server restarts, and the connected clients resume', async () => {
-      for (const tab of tabs) await this.#cut(tab);
-      // The new server may begin each resumption window anew.
-      for (const client of this.world.lingering) client.since = this.world.now;
-      // A client that is still logging out has lost its socket, and can't be told anything.
-      for (const client of this.world.clients) if (client.state === 'closing') this.judges.goodbye.left(client);
-      await this.#server.restart?.();
-      for (const tab of tabs) await this.#resume(tab);
-    });
-  }
-
-  async #wait(ms: number): Promise<void> {
-    // What is on its way arrives first, so that it is judged by who was connected before the time passed.
-    await this.#settle(0);
-    this.#begin(`${ms / 1000} s pass`);
-    await this.#settle(ms);
-  }
-
-  async #step(label: string, action: () => unknown, isOverlapped = false): Promise<void> {
-    this.#begin(isOverlapped ? `${label}, and at once` : label);
-    await action();
-    if (!isOverlapped) await this.#settle(0);
-  }
-
-  /** A request is not awaited, because its answer may need time to pass, or a network that is cut. */
-  #request(call: () => unknown, onRejected?: () => void): () => void {
-    const fail = (error: unknown): void => this.world.fail('no errors', !this.judges.isOver && String(error));
-    return () => void Promise.resolve(call()).catch(onRejected ?? fail);
-  }
-
-  #begin(label: string): void {
-    this.world.steps.push({ at: this.world.now, label, shown: [] });
-  }
-
-  async #settle(ms: number): Promise<void> {
-    await this.#server.advance(ms);
-    this.world.now += ms;
-    this.judges.settled();
   }
 }
+
+const keyOf = ({ user, tab }: Act): string => `${user} ${tab}`;

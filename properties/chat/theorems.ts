@@ -1,4 +1,4 @@
-/** What `checkChat` judges. Not here: how (messages.ts, presence.ts, goodbye.ts). @module */
+/** What `checkChat` judges. Not here: how (the files that judges.ts joins). @module */
 
 /** The name of a theorem of `checkChat`. */
 export type ChatTheoremName =
@@ -9,6 +9,10 @@ export type ChatTheoremName =
   | 'order'
   | 'no stale presence'
   | 'hidden stays hidden'
+  | 'only addressees'
+  | 'requests succeed'
+  | 'answers are true'
+  | 'no reading after removal'
   | 'no errors';
 
 /** The statement of each theorem, by name. */
@@ -21,5 +25,9 @@ export const statements: Readonly<Record<ChatTheoremName, string>> = {
   order: 'A client shows the messages of one sender in the order in which they were sent.',
   'no stale presence': 'Each connected client shows the current status of every other user.',
   'hidden stays hidden': 'No client shows a hidden user as present, not even for a moment.',
+  'only addressees': 'A message is shown only to its recipient, the members of its room, and its sender.',
+  'requests succeed': 'A message between connected users, or of a member to its room, is not refused.',
+  'answers are true': 'A message whose promise resolves arrives, and one that is refused does not.',
+  'no reading after removal': 'Nobody gets a later message after the program has ended their session or their visit.',
   'no errors': 'Neither the server nor a client throws an error.',
 };

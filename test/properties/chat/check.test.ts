@@ -14,7 +14,9 @@ describe('checkChat: a right server with a resumption window of 30 s', () => {
   test.each([{}, { timeoutMs: 40_000, seed: 2 }])('holds every theorem, and each is tested (%o)', async (options) => {
     const { failures, premises, report } = await checkChat(referenceChat, options);
     expect(failures, report).toEqual([]);
-    expect(Object.entries(premises).filter(([, count]) => count < 20)).toEqual([]);
+    // Its sends return no promise, and it has no program. hub.test.ts judges these two.
+    const untested = Object.keys(premises).filter((name) => premises[name as ChatTheoremName] < 20);
+    expect(untested).toEqual(['answers are true', 'no reading after removal']);
   });
 
   test('is not judged by what its adapter leaves out', async () => {
@@ -33,6 +35,8 @@ describe('checkChat: a right server with a resumption window of 30 s', () => {
       'not seen  goodbye before close',
       'not seen  no stale presence',
       'not seen  hidden stays hidden',
+      'not seen  answers are true',
+      'not seen  no reading after removal',
     ]);
   });
 });
@@ -62,8 +66,9 @@ describe('checkChat: wrong servers', () => {
     expect(labelsOf(failure!.story).length, report).toBeLessThanOrEqual(8);
   });
 
-  test('each theorem has one', () => {
-    expect(new Set(wrong.map(([, theorem]) => theorem))).toEqual(new Set(Object.keys(statements)));
+  test('each theorem has one, here or in hub.test.ts', () => {
+    const ofHubs = ['only addressees', 'requests succeed', 'answers are true', 'no reading after removal'];
+    expect(new Set([...wrong.map(([, theorem]) => theorem), ...ofHubs])).toEqual(new Set(Object.keys(statements)));
   });
 
   test('a failure is a trace with the steps of its story, and the same for the same seed', async () => {
@@ -89,7 +94,7 @@ describe('checkChat: its use', () => {
     const client = { send: reject, join: reject, close: () => new Promise(() => {}), cut() {}, resume() {} };
     const { failures } = await checkChat(({ advance }) => ({ advance, connect: () => client }), { runs: 10 });
     const theorems = failures.map(({ theorem }) => theorem);
-    expect(theorems).toEqual(['delivery whatever the status', 'goodbye before close', 'no errors']);
+    expect(theorems).toEqual(['goodbye before close', 'requests succeed', 'no errors']);
   });
 
   test('an adapter whose clients can not be cut is an error, and no success', async () => {

@@ -23,8 +23,9 @@ async function socketIoChat(): Promise<TestedChat> {
   const address = `ws://127.0.0.1:${(http.address() as AddressInfo).port}`;
   const clients: Socket[] = [];
   const connected = (client: Socket) => new Promise<void>((resolve) => client.connect().once('connect', resolve));
+  // A client may be cut while it waits.
   const barrier = () =>
-    Promise.all(clients.filter((each) => each.connected).map((each) => each.emitWithAck('barrier')));
+    Promise.allSettled(clients.filter((each) => each.connected).map((each) => each.emitWithAck('barrier')));
 
   return {
     async connect(user, screen) {
@@ -52,8 +53,11 @@ async function socketIoChat(): Promise<TestedChat> {
 }
 
 test('a plain Socket.IO chat loses messages, even with connection state recovery', async () => {
-  const { failures, premises, report } = await checkChat(socketIoChat, { runs: 5, acts: 10, timeoutMs: 1 });
+  const { failures, premises, report } = await checkChat(socketIoChat, { runs: 12, acts: 10, timeoutMs: 1 });
   expect(failures.find(({ theorem }) => theorem === 'no loss')?.fault, report).toMatch(/^no client of \w+ shows m1/);
-  expect(failures.map(({ theorem }) => theorem)).not.toContain('no errors');
+  expect(
+    failures.map(({ theorem }) => theorem),
+    report,
+  ).not.toContain('no errors');
   expect(premises['no duplicates']).toBeGreaterThan(0);
 });

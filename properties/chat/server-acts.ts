@@ -1,0 +1,129 @@
+/** The acts of a history that come from the server's side: its restarts and crashes, and the calls of its program.
+ *  Each is skipped if the adapter has no method for it. Not here: what users do (play.ts). @module */
+import { room } from './history.ts';
+import type { Stage, Tab } from './stage.ts';
+import type { Client } from './world.ts';
+
+/** The sender of the program's messages. */
+const program: Client = { name: 'the program', user: '', state: 'connected', status: 'online', since: -Infinity };
+
+export class ServerActs {
+  readonly #stage: Stage;
+  /** What the server has saved while it ran, and the clients that it may have had then. */
+  #snapshot: { readonly saved: unknown; readonly clients: readonly Client[] } | undefined;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  async restart(): Promise<void> {
+    const { server, host, waiting } = this.#stage;
+    if (server.restart === undefined) return;
+    await this.#replace('the server restarts', async () => {
+      // The simulated clock stands still during a stop.
+      host.heal();
+      waiting.clear();
+      await server.restart?.();
+    });
+  }
+
+  async snapshot(): Promise<void> {
+    const { server, world } = this.#stage;
+    if (server.snapshot === undefined) return;
+    this.#stage.begin('the server takes a snapshot');
+    const clients = [...world.connected, ...world.lingering].map((client) => ({ ...client }));
+    this.#snapshot = { saved: await server.snapshot(), clients };
+  }
+
+  async crash(hasSnapshot: boolean): Promise<void> {
+    const { server, host, world, judges, waiting } = this.#stage;
+    if (server.crash === undefined) return;
+    const snapshot = hasSnapshot ? this.#snapshot : undefined;
+    await this.#replace(`the server crashes, starts from ${snapshot ? 'that' : 'no'} snapshot`, async () => {
+      host.kill();
+      waiting.clear();
+      judges.crashed(program);
+      for (const client of snapshot?.clients ?? []) world.clients.push({ ...client, state: 'cut', since: world.now });
+      await server.crash?.(snapshot?.saved);
+    });
+  }
+
+  /** The program writes to a user, or to the room. */
+  async announce(to: string, isOverlapped: boolean): Promise<void> {
+    const stage = this.#stage;
+    const { server } = stage;
+    if ((to === room ? server.sendToRoom : server.send) === undefined) return;
+    const text = stage.judges.sent(program, to, stage.host.mode === 'failing');
+    const call = (): unknown => (to === room ? server.sendToRoom?.(room, text) : server.send?.(to, text));
+    await stage.step(`the program sends ${text} to ${to}`, this.#send(text, call), isOverlapped);
+  }
+
+  /** Many messages at once, to members who all read. One who is cut may be given up at a limit. */
+  async burst(size: number): Promise<void> {
+    const stage = this.#stage;
+    const { server, judges, world } = stage;
+    if (server.sendToRoom === undefined) return;
+    await stage.settle(0);
+    const members = [...judges.messages.members];
+    if (world.lingering.length > 0 || members.length === 0) return;
+    await stage.step(`the program sends ${size} messages to the ${room}`, () => {
+      for (let number = 0; number < size; number += 1) {
+        const text = judges.sent(program, room, false);
+        this.#send(text, () => server.sendToRoom?.(room, text))();
+      }
+    });
+    const dropped = members.find((member) => member.state === 'connected' && !judges.messages.members.has(member));
+    world.fail('no loss', dropped && `${dropped.name} reads all that it gets, and is put out of the ${room}`);
+  }
+
+  /** The program takes a user out of the room, which she may not join again until an act lets her. */
+  async kick(user: string): Promise<void> {
+    const { server, host, judges } = this.#stage;
+    if (server.kick === undefined) return;
+    host.kicked.add(user);
+    judges.leave(user);
+    await this.#stage.step(
+      `the program takes ${user} out of the ${room}`,
+      this.#stage.request(() => server.kick?.(user, room)),
+    );
+    judges.access.kicked(user);
+  }
+
+  /** The program ends all sessions of a user, who may not log in again until an act starts a client of hers. */
+  async ban(user: string): Promise<void> {
+    const { server, host, judges, tabs, world } = this.#stage;
+    if (server.ban === undefined) return;
+    host.banned.add(user);
+    judges.leave(user);
+    for (const [key, { client }] of tabs) if (client.user === user) tabs.delete(key);
+    for (const client of world.clients.filter((each) => each.user === user)) {
+      judges.answers.excuse(client);
+      judges.goodbye.left(client);
+      if (client.state === 'connected') judges.disconnect(client, 'cut');
+    }
+    await this.#stage.step(
+      `the program ends the sessions of ${user}`,
+      this.#stage.request(() => server.ban?.(user)),
+    );
+    judges.access.banned(user);
+  }
+
+  #send(text: string, call: () => unknown): () => void {
+    return this.#stage.send(this.#stage.judges.screenOf(program), text, call);
+  }
+
+  async #replace(what: string, replace: () => Promise<void>): Promise<void> {
+    const stage = this.#stage;
+    const { world, judges } = stage;
+    const tabs: Tab[] = [...stage.tabs.values()].filter(({ client }) => client.state === 'connected');
+    await stage.step(`${what}, and the connected clients resume`, async () => {
+      for (const tab of tabs) await stage.cut(tab);
+      // The new server may begin each resumption window anew.
+      for (const client of world.lingering) client.since = world.now;
+      // A client that is still logging out has lost its socket, and can't be told anything.
+      for (const client of world.clients) if (client.state === 'closing') judges.goodbye.left(client);
+      await replace();
+      for (const tab of tabs) await stage.resume(tab);
+    });
+  }
+}
