@@ -6,12 +6,13 @@ export { createServer } from './embedded/create-server.ts';
 export type { EmbeddedServerOptions } from './embedded/options.ts';
 export type { EmbeddedServer } from './embedded/server.ts';
 export type { ServerAccounts } from './embedded/accounts.ts';
+export type { HistoryMessage, HistoryOptions, HistoryPage, ServerArchive } from './embedded/archive.ts';
 export { BackendError } from './embedded/backend-error.ts';
 export type { Contact, ServerContacts } from './embedded/contacts.ts';
 export type { ServerEvents } from './embedded/events.ts';
 export type { Message, MessageContent, MessageFilter, OutgoingMessage, SentMessage } from './embedded/messages.ts';
 export type { RoomSettings } from './embedded/room-settings.ts';
-export type { RoomDescription, ServerRooms } from './embedded/rooms.ts';
+export type { RoomDescription, RoomSummary, ServerRooms } from './embedded/rooms.ts';
 
 // The configuration.
 export { loadConfig, parseConfig } from './cli/config/config.ts';

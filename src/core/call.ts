@@ -20,6 +20,10 @@ export type Call =
     }
   /** The value has an account's sessions, and its roster items if asked for; it is null without such an account. */
   | { readonly type: 'account.describe'; readonly address: BareJid; readonly withContacts: boolean }
+  /** Runs the `<query/>` in `xml` on the archive of an account or a room. The value has `messages` and `more`. */
+  | { readonly type: 'archive.read'; readonly address: BareJid; readonly xml: string }
+  /** The value lists all rooms. `address` is the server's domain. */
+  | { readonly type: 'rooms.list'; readonly address: string }
   /** The value lists the accounts that have a session. `address` is the domain. */
   | { readonly type: 'accounts.online'; readonly address: string };
 

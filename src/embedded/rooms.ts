@@ -3,6 +3,7 @@
 import { Element, parse } from 'ltx';
 import type { Affiliation, BareJid } from '../../machines/vocabulary.ts';
 import type { Config } from '../cli/config/config.ts';
+import type { RoomListing } from '../core/store/store.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { serialize } from '../core/xml/writer.ts';
 import { localOf, userOf } from './addresses.ts';
@@ -20,11 +21,23 @@ export interface RoomDescription {
   readonly members: Readonly<Record<string, Exclude<Affiliation, 'none'>>>;
 }
 
+/** A room in a list.
+ *  @public */
+export interface RoomSummary {
+  readonly jid: string;
+  /** Empty if it has none. */
+  readonly name: string;
+  /** Whether users find it in the service's list. */
+  readonly public: boolean;
+}
+
 /** The rooms of a server, whoever has created them. A room is given as `lobby` or `lobby@rooms.capulet.lit`. A change
  *  is stored when its promise resolves. A refusal rejects with a {@link BackendError}: `item-not-found` when there is
  *  no such room, `not-acceptable` for a setting that it doesn't take, `resource-constraint` beyond a limit.
  *  @public */
 export interface ServerRooms {
+  /** All rooms by address, temporary and hidden ones included. */
+  list(): Promise<RoomSummary[]>;
   /** Creates a persistent room. It needs no owner, and whoever joins first doesn't become one.
    *  @returns false, with nothing changed, when the room exists */
   create(room: string, settings?: Omit<RoomSettings, 'persistent'>): Promise<boolean>;
@@ -63,6 +76,11 @@ export function serverRooms({ domain, rooms }: Config, calls: Calls): ServerRoom
     }
   }
   return {
+    async list() {
+      const listings = await calls.make<readonly RoomListing[]>({ type: 'rooms.list', address: domain });
+      const all = listings.map(({ room, name, isPublic }) => ({ jid: room, name, public: isPublic }));
+      return all.sort((one, other) => (one.jid < other.jid ? -1 : 1));
+    },
     async create(room, settings = {}) {
       if ((settings as RoomSettings).persistent === false) throw new TypeError('an empty room must be persistent');
       const form = formOf({ ...settings, persistent: true });

@@ -5,6 +5,7 @@ import type { Reloaded } from '../cli/serve/reload.ts';
 import type { Observer } from '../core/kernel/observer.ts';
 import type { ListenerKind } from '../runtime/listeners/listener.ts';
 import type { ServerAccounts } from './accounts.ts';
+import type { ServerArchive } from './archive.ts';
 import type { ServerContacts } from './contacts.ts';
 import type { ServerEvents } from './events.ts';
 import type { OutgoingMessage, SentMessage } from './messages.ts';
@@ -21,6 +22,7 @@ export interface EmbeddedServer {
   readonly accounts: ServerAccounts;
   readonly contacts: ServerContacts;
   readonly rooms: ServerRooms;
+  readonly archive: ServerArchive;
   /** Sends a message, and waits for its fate. A bounce is a fate, and no rejection. Messages from one sender to one
    *  recipient keep the order of the calls, also if you don't wait.
    *  @throws (rejects) TypeError for a malformed argument; BackendError when the server has been stopped */

@@ -16,6 +16,7 @@ import { textOfMetrics } from '../runtime/driver/metrics.ts';
 import type { Log } from '../runtime/log.ts';
 import { stanzaOf } from '../runtime/stanza-of.ts';
 import { serverAccounts } from './accounts.ts';
+import { serverArchive } from './archive.ts';
 import { Calls } from './calls.ts';
 import { serverContacts } from './contacts.ts';
 import { listen } from './events.ts';
@@ -86,6 +87,7 @@ function serverOf(started: Started): EmbeddedServer {
     accounts: serverAccounts(domain, parts, calls, log),
     contacts: serverContacts(domain, calls),
     rooms: serverRooms(config, calls),
+    archive: serverArchive(config, calls),
     sendMessage: (message) => sendMessage(domain, calls, message),
     send: (stanza) => parts.runtime.send(unlessJoin(stanzaOf(stanza), config)),
     on: (event, listener) => listen({ observe, log }, event, listener),

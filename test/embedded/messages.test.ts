@@ -42,6 +42,19 @@ describe('sendMessage', () => {
     expect(await second).toMatchObject({ fate: 'delivered', reason: { code: 'acknowledged' } });
   });
 
+  test('a message that is sent during a reload is delivered as soon as the new page has it', async () => {
+    const { server, online, connect } = await embedded();
+    const old = await online('juliet');
+    await old.ask('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
+    old.drop();
+    const sent = server.sendMessage({ to: 'juliet', body: 'meanwhile', timeoutMs: 60_000 });
+    const page = await connect();
+    await page.logIn('juliet', 'secret', 'next');
+    page.send('<presence/>');
+    await until(page, 'meanwhile');
+    expect(await sent).toMatchObject({ fate: 'delivered', routes: ['juliet@localhost/next'] });
+  });
+
   test('keeps the order of calls, and speaks in the name of an account', async () => {
     const { server, online } = await embedded();
     const juliet = await online('juliet');

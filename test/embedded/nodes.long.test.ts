@@ -39,9 +39,12 @@ withNodes('createServer', ({ database, nats }) => {
         await server.rooms.post(room, { body: `in ${room}` });
         juliet.send(joining(room, 'j'));
         await until(juliet, `in ${room}`);
+        expect(await server.rooms.list()).toMatchObject([{ jid: `${room}@rooms.localhost` }]);
+        expect((await server.archive.ofRoom(room)).messages).toMatchObject([{ body: `in ${room}` }]);
         expect(await server.rooms.destroy(room)).toBe(true);
       }
     }
+    for (const name of names) expect((await a.server.archive.ofAccount(name)).messages[0]?.body).toBe('Lady!');
     await a.server.contacts.add(...names);
     await until(romeo, `from="${names[0]}@localhost/here"`);
     await eventually(() => b.server.contacts.list(names[0])).toMatchObject([{ subscription: 'both' }]);

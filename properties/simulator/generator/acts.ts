@@ -123,7 +123,18 @@ const parameters = {
   announce: { to: device },
   call: {
     about: device,
-    what: oneOf('message', 'message', 'message', 'sessions', 'online', 'roster', 'subscribe', 'subscribed'),
+    what: oneOf(
+      'message',
+      'message',
+      'message',
+      'sessions',
+      'online',
+      'roster',
+      'subscribe',
+      'subscribed',
+      'history',
+      'rooms',
+    ),
   },
   peer: { to: device, stage: keysOf(stages), ending: keysOf(endings) },
   /** Two requests to a server of another make, to which there has been no link. */

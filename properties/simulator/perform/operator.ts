@@ -72,6 +72,10 @@ function callOf(world: World, act: ActOf<'call'>, id: string): Call {
       return { type: 'account.describe', address, withContacts: true };
     case 'online':
       return { type: 'accounts.online', address: domain };
+    case 'history':
+      return { type: 'archive.read', address, xml: `<query xmlns="${NS.archive}"/>` };
+    case 'rooms':
+      return { type: 'rooms.list', address: domain };
     case 'roster': {
       const query = `<query xmlns="${NS.roster}"><item jid="${contact}" name="${id}"/></query>`;
       return { type: 'roster.set', address, xml: `<iq type="set">${query}</iq>` };

@@ -7,17 +7,22 @@ import type { Call, CallResult } from '../call.ts';
 import { online, profileOf } from '../features/administration/overview.ts';
 import { setItem } from '../features/roster.ts';
 import { invariant } from '../invariant.ts';
+import { isOfDomain } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { answerTo } from '../kernel/question.ts';
 import { sendSubscription } from '../presence/subscriptions.ts';
+import { roomsOf } from '../rooms/service.ts';
+import { noRooms, surveyOthers } from '../rooms/survey.ts';
 import { FIRST_SHARD, PRE_AUTH } from '../shards.ts';
 import { StanzaError, beyond } from '../stanzas/error.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import { childElements, presence } from '../stanzas/stanza.ts';
 import type { Account } from '../state/resources.ts';
+import type { RoomListing } from '../store/store.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
+import { readArchive } from './archive.ts';
 import { sendAndAwaitFate } from './fates.ts';
 
 type CallOf<T extends Call['type']> = Extract<Call, { type: T }>;
@@ -66,6 +71,10 @@ function valueOf(kernel: Kernel, call: Call): Task<unknown> {
       return withAccount(kernel, call.address, (account) => subscribe(kernel, account, call));
     case 'account.describe':
       return profileOf(kernel, call.address, call.withContacts);
+    case 'archive.read':
+      return archiveOf(kernel, call);
+    case 'rooms.list':
+      return listRooms(kernel);
     case 'accounts.online':
       return online(kernel);
   }
@@ -86,6 +95,25 @@ function payloadOf(xml: string): ReturnType<typeof parse> {
 function* askRoom(kernel: Kernel, call: CallOf<'room.request'>): Task<string | null | StanzaError> {
   const answer = yield* answerTo(kernel, { to: addressOf(call), type: 'set', payload: payloadOf(call.xml) });
   return answer === null || answer instanceof StanzaError ? answer : serialize(answer);
+}
+
+function* archiveOf(kernel: Kernel, call: CallOf<'archive.read'>): Task<unknown> {
+  const read = (): Task<unknown> => readArchive(kernel, call.address, call.xml);
+  if (isOfDomain(kernel, addressOf(call))) return yield* withAccount(kernel, call.address, read);
+  if ((yield* roomsAt(kernel)).some(({ room }) => room === call.address)) return yield* read();
+  return new StanzaError('item-not-found', `There is no room ${call.address}.`);
+}
+
+function* listRooms(kernel: Kernel): Task<readonly RoomListing[]> {
+  const { home } = kernel;
+  const others = home === undefined ? noRooms : yield* surveyOthers(home, undefined, true);
+  return [...(yield* roomsAt(kernel)), ...others.listings];
+}
+
+/** The rooms of this home, also those that are not public. */
+function* roomsAt(kernel: Kernel): Task<readonly RoomListing[]> {
+  const rooms = roomsOf(kernel);
+  return rooms === undefined ? [] : (yield* rooms.survey(undefined, true)).listings;
 }
 
 function* withAccount(kernel: Kernel, jid: BareJid, work: (account: Account) => Task<unknown>): Task<unknown> {

@@ -88,7 +88,7 @@ export const handlers: {
     if (isConnected) reconciler?.noteConnected(domain);
   },
   'room.returned': (kernel, { key }) => takeRoomMessage(kernel, key),
-  'rooms.survey': ({ rooms }, { creator }) => rooms?.survey(creator) ?? noRooms,
+  'rooms.survey': ({ rooms }, { creator, isWhole }) => rooms?.survey(creator, isWhole) ?? noRooms,
   'account.exists': (kernel, { to }) => exists(kernel, to),
   *'account.remove'(kernel, { account, doubtedSince }) {
     // The former home may have died between the store's removal and telling the other homes.

@@ -16,7 +16,7 @@ export interface RoomsAtHome {
   /** Passes a stanza to its room at once.
    *  @returns a task that ends when the room has processed the stanza and archived all messages up to it */
   accept(stanza: Element, from: Jid, to: Jid): Task | undefined;
-  survey(creator: BareJid | undefined): Task<Survey>;
+  survey(creator: BareJid | undefined, isWhole?: boolean): Task<Survey>;
 }
 
 interface KernelParts {

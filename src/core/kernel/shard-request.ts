@@ -33,7 +33,7 @@ export interface Survey {
   readonly rooms: number;
   /** The number of rooms of the creator whom the request names. */
   readonly created: number;
-  /** The public rooms, where the request names no creator. */
+  /** The public rooms, where the request names no creator; all rooms with `isWhole`. */
   readonly listings: readonly RoomListing[];
 }
 
@@ -162,7 +162,7 @@ export interface ShardRequests extends AccountRequests, FeatureRequests {
   'domain.back': { request: { readonly domain: string; readonly isConnected: boolean }; reply: null };
   /** Whether an error returns what a user has said in a room of another server (room-messages.ts). */
   'room.returned': { request: { readonly key: string }; reply: boolean };
-  'rooms.survey': { request: { readonly creator: BareJid | undefined }; reply: Survey };
+  'rooms.survey': { request: { readonly creator: BareJid | undefined; readonly isWhole?: boolean }; reply: Survey };
   /** Whether an account exists. Answered after the earlier stanzas for that account. */
   'account.exists': { request: { readonly to: BareJid }; reply: boolean };
   'account.remove': { request: { readonly account: BareJid }; reply: boolean };

@@ -113,8 +113,9 @@ class Rooms implements Service, RoomsAtHome {
     return isDone ? undefined : this.#kernel.until((resume) => (isDone ? resume() : void (done = resume)));
   }
 
-  *survey(creator: BareJid | undefined): Task<Survey> {
+  *survey(creator: BareJid | undefined, isWhole = false): Task<Survey> {
     yield* this.readList();
+    if (isWhole) return { ...noRooms, listings: this.#directory.listings(true) };
     if (creator === undefined) return { ...noRooms, listings: this.#directory.listings().filter(({ isPublic }) => isPublic) };
     const creators = [...this.#directory.listings(true).map((listing) => listing.creator), ...this.#founders.values()];
     return { rooms: creators.length, created: creators.filter((each) => each === creator).length, listings: [] };

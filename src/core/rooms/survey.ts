@@ -7,9 +7,10 @@ import type { Task } from '../store/task.ts';
 
 export const noRooms: Survey = { rooms: 0, created: 0, listings: [] };
 
-/** @param creator who is about to make a room; without one the public rooms are listed */
-export function* surveyOthers(home: Home, creator: BareJid | undefined): Task<Survey> {
-  const surveys = yield* home.askOthers({ type: 'rooms.survey', creator });
+/** @param creator who is about to make a room; without one the public rooms are listed
+ *  @param isWhole all rooms are listed */
+export function* surveyOthers(home: Home, creator: BareJid | undefined, isWhole = false): Task<Survey> {
+  const surveys = yield* home.askOthers({ type: 'rooms.survey', creator, ...(isWhole && { isWhole }) });
   return surveys.reduce(
     (sum, each) => ({
       rooms: sum.rooms + each.rooms,
