@@ -9,7 +9,7 @@ export { createConnection } from './connection.ts';
 export type { Connection, ConnectionCalls, ConnectionOptions } from './connection.ts';
 export { createHub } from './embedding/hub.ts';
 export { HubError } from './embedding/hub-api.ts';
-export type { Hub, HubOptions, HubSnapshot } from './embedding/hub-api.ts';
+export type { Hub, HubOptions, HubServerEvent, HubSnapshot } from './embedding/hub-api.ts';
 export type { HubClock } from './embedding/platform.ts';
 export type {
   HubAddress, HubChange, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket,

@@ -1,14 +1,14 @@
 /** The chat of hub-ws.ts with Socket.IO as its transport. Run `node hub-socket-io.ts 8080`. @module */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { Server } from 'socket.io';
+import { sqliteHubStore } from 'waystate/hub-sqlite';
 import { createHub } from 'waystate/machines';
 import type { HubSnapshot } from 'waystate/machines';
 import { listen, site, userOf } from './hub-site.ts';
-import { sqliteStore } from './hub-sqlite.ts';
 
 const hub = createHub<string, 'online' | 'away'>({
   defaultStatus: 'online',
-  store: sqliteStore('chat.db'),
+  store: sqliteHubStore('chat.db'),
   restore: existsSync('hub.json') ? (JSON.parse(readFileSync('hub.json', 'utf8')) as HubSnapshot) : undefined,
   heartbeat: Number(process.env['HEARTBEAT_MS'] ?? 10_000),
 });

@@ -1,15 +1,15 @@
 /** A chat over WebSocket that loses nothing to a dead socket, a reload or a restart: `node hub-ws.ts 8080`. @module */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { sqliteHubStore } from 'waystate/hub-sqlite';
 import { createHub } from 'waystate/machines';
 import type { HubSnapshot } from 'waystate/machines';
 import { WebSocketServer } from 'ws';
 import { attach } from './hub-attach.ts';
 import { listen, site, userOf } from './hub-site.ts';
-import { sqliteStore } from './hub-sqlite.ts';
 
 const hub = createHub<string, 'online' | 'away'>({
   defaultStatus: 'online',
-  store: sqliteStore('chat.db'),
+  store: sqliteHubStore('chat.db'),
   restore: existsSync('hub.json') ? (JSON.parse(readFileSync('hub.json', 'utf8')) as HubSnapshot) : undefined,
   heartbeat: Number(process.env['HEARTBEAT_MS'] ?? 10_000),
 });

@@ -4,7 +4,6 @@
 import type { HubClock } from './platform.ts';
 import type {
   ClientFrame,
-  Command,
   HubAddress,
   HubChange,
   HubErrorCode,
@@ -18,28 +17,52 @@ import type {
 } from './protocol.ts';
 
 /** What a client tells its program. `connected` with `resumed: false` begins a new connection: the user may have left
- *  her rooms meanwhile. `closed` is the last event. */
+ *  her rooms meanwhile. `disconnected` with a `refusal` says why the client is not let in; it then waits for
+ *  `reconnect`. `closed` is the last event. */
 export type HubEvent<Message, Status> =
   | HubMessage<Message>
   | HubChange<Status>
   | ({ readonly type: 'connected'; readonly resumed: boolean } & HubSender)
-  | { readonly type: 'disconnected' | 'closed' };
+  | { readonly type: 'disconnected' | 'closed'; readonly refusal?: string };
+
+/** The error with which a request rejects. */
+export interface HubClientError extends Error {
+  /** `timeout` and `aborted` come only with the options of a send. */
+  readonly code: HubErrorCode | 'timeout' | 'aborted';
+  /** The request was written, and the client has stopped waiting for its answer: the hub may have carried it out. */
+  readonly uncertain: boolean;
+  /** The `data` of the `HubError` that the server's program has thrown. */
+  readonly data?: unknown;
+}
+
+/** How a message is sent. One that times out or is aborted is not sent again. */
+export interface HubSendOptions {
+  /** Milliseconds after which the promise rejects with `timeout`. Default: none. */
+  readonly timeout?: number | undefined;
+  /** Makes the promise reject with `aborted`. */
+  readonly signal?: AbortSignal | undefined;
+  /** Writes it once if the client is connected, and resolves at once. Only those who have a socket get it. */
+  readonly volatile?: boolean | undefined;
+}
 
 /** How a client behaves. */
 export interface HubClientOptions<Message, Status> {
-  /** The URL of a WebSocket, or a function that opens a socket of any other kind and reports to the link. */
-  readonly connect: string | ((link: HubLink & { readonly opened: () => void }) => HubSocket);
+  /** The URL of a WebSocket, or a function that is called for each attempt and may be asynchronous. It returns a URL,
+   *  or opens a socket of any other kind that reports to the link. If it throws, the client tries again; an error with
+   *  the `code` `forbidden` is a refusal. */
+  readonly connect:
+    string | ((link: HubLink & { readonly opened: () => void }) => HubSocket | string | Promise<HubSocket | string>);
   /** Gets each event. A message counts as received when this returns. It may call the client. */
   readonly onEvent?: ((event: HubEvent<Message, Status>) => void) | undefined;
   /** Gets the errors of `onEvent`, `connect` and sockets. Default: `console.error`. */
   readonly onError?: ((error: unknown) => void) | undefined;
-  /** Pass `sessionStorage`, and a page that is reloaded continues its connection. For one client on a page. The
-   *  requests of a page that never connected end with it, because their user is unknown. */
+  /** Pass `sessionStorage`, and the next page of the tab continues this one's connection. For one client on a page.
+   *  The requests of a page that never connected end with it, because their user is unknown. */
   readonly storage?:
     | { getItem(key: string): string | null; setItem(key: string, text: string): void; removeItem(key: string): void }
     | undefined;
-  /** What `stop` of an earlier client returned. Use it once. If that client has requests and never connected, use it
-   *  only for the same user. */
+  /** What `stop` of an earlier client returned. If that client has requests and never connected, use it only for
+   *  the same user. */
   readonly restore?: string | undefined;
   /** Milliseconds until the next attempt to connect; `Infinity`: only on `reconnect`. Default: doubles from 100 to
    *  5,000, less up to half at random. */
@@ -49,21 +72,24 @@ export interface HubClientOptions<Message, Status> {
 }
 
 /** The client of a hub. Requests are carried out once and in order, whatever happens to sockets. Each promise resolves
- *  when the hub has done so, or rejects with an error that has a `code` ({@link HubErrorCode}). */
-export interface HubClient<Message, Status> {
+ *  when the hub has done so, or rejects with a {@link HubClientError}. */
+export interface HubClient<Message, Status, Reply = void> {
   /** The status of each user who shows one. */
   readonly presence: ReadonlyMap<string, Status>;
-  /** The rooms of this user, each with its visible members. */
+  /** The rooms of this user, each with its members who are connected and not hidden. */
   readonly rooms: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Sends a message, which must be JSON, to the server's `onMessage`. Resolves with its reply, if any. */
+  send(to: 'server', message: Message, options?: HubSendOptions): Promise<Reply>;
   /** Sends a message, which must be JSON. Resolves when the hub has stored it. */
-  send(to: HubAddress | 'server', message: Message): Promise<void>;
+  send(to: HubAddress | 'server', message: Message, options?: HubSendOptions): Promise<void>;
   /** Sets the user's status, for all her clients. `null` hides her; messages still arrive. */
   setStatus(status: Status | null): Promise<void>;
   /** Joins a room, for all clients of the user. */
   join(room: string): Promise<void>;
   /** Leaves a room, for all clients of the user. */
   leave(room: string): Promise<void>;
-  /** Ends the connection once the earlier requests are answered. Resolves after the event `closed`. */
+  /** Ends the connection once the earlier requests are answered. Resolves after the event `closed`. A client that
+   *  is not connected at that moment takes no more messages. */
   close(): Promise<void>;
   /** Drops the socket, if there is one, and connects now. */
   reconnect(): void;
@@ -74,16 +100,45 @@ export interface HubClient<Message, Status> {
 
 /** What outlives a page. */
 interface Saved {
+  /** Each page has an id of its own, since two may start from copies of one text. */
   client: string;
+  /** The clients that may have the connection: the last that was welcome, and those that have asked for it since. */
+  earlier: string[];
   attempt: number;
   user: string | null;
   connection: string | null;
   received: number;
   seq: number;
-  /** The frames of the unanswered requests, by their numbers. */
-  outbox: [seq: number, text: string][];
+  /** The frames of the unanswered requests, by their numbers, each with the client that has made it. */
+  outbox: [seq: number, text: string, client?: string][];
   /** The ids of the latest messages. */
   seen: string[];
+  /** The rooms that the user is in, or has asked for. */
+  joined?: string[];
+}
+
+/** A request without an answer. */
+interface Pending {
+  readonly text: string;
+  readonly client: string;
+  isWritten?: boolean;
+  /** Settles its promise, if this page has made it. */
+  readonly end?: (error: HubClientError['code'] | undefined, value: unknown, isUncertain: boolean) => void;
+}
+
+/** One socket. */
+interface Attempt {
+  socket?: HubSocket;
+  isOpen?: boolean;
+  /** The hub's terms, once the client is welcome. */
+  terms?: Welcome;
+  /** The numbers of the requests that were written to it, and have no answer. */
+  readonly inFlight: Set<number>;
+  /** The characters that were read from it, and how many of them the hub knows of. */
+  read: number;
+  reported: number;
+  /** It has carried an answer or a ping. */
+  isUseful?: boolean;
 }
 
 const STORAGE_KEY = 'waystate-client';
@@ -91,9 +146,31 @@ const MAX_OUTBOX = 1_000;
 const CONNECT_TIMEOUT_MS = 20_000;
 /** The longest delay that the platform's timers take. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
+/** The hub is told after so many characters that the client still reads. */
+const REPORT_LENGTH = 16_000;
+/** A request of this length is given up when so many sockets in a row have closed on it: the transport has a limit. */
+const [SUSPECT_LENGTH, MOST_LOSSES] = [1_000, 8];
 
-const failure = (code: HubErrorCode): Error => Object.assign(new Error(`The request failed: ${code}`), { code });
+const failure = (code: HubClientError['code'], more?: object): Error =>
+  Object.assign(new Error(`The request failed: ${code}`), { code, uncertain: false }, more);
 const backOff = (failures: number): number => Math.min(5_000, 100 * 2 ** failures) * (1 - Math.random() / 2);
+const newId = (): string => crypto.getRandomValues(new Uint32Array(3)).join('-');
+
+/** A replacer that throws for what JSON would turn into something else, such as an `ArrayBuffer`, a `Map` or `NaN`. */
+function refuseLossy(_key: string, value: unknown): unknown {
+  const kind = typeof value === 'object' && Object.prototype.toString.call(value).slice(8, -1);
+  const isLossy = kind ? !/^(Object|Array|Null)$/.test(kind) : typeof value === 'number' && !Number.isFinite(value);
+  if (isLossy) throw new TypeError(`JSON can't carry ${kind || String(value)}`);
+  return value;
+}
+
+function textOf(frame: object): string {
+  try {
+    return JSON.stringify(frame, refuseLossy);
+  } catch (cause) {
+    throw failure('invalid', { cause });
+  }
+}
 
 function webSocket(url: string, { opened, receive, closed }: HubLink & { readonly opened: () => void }): HubSocket {
   const socket = new WebSocket(url);
@@ -119,33 +196,42 @@ function webSocket(url: string, { opened, receive, closed }: HubLink & { readonl
  *  await romeo.send({ user: 'romeo' }, 'A note to myself');
  *  await romeo.close();
  *  heard; // ['A note to myself'] */
-export function createHubClient<Message = unknown, Status = string>(
+export function createHubClient<Message = unknown, Status = string, Reply = void>(
   options: HubClientOptions<Message, Status>,
-): HubClient<Message, Status> {
+): HubClient<Message, Status, Reply> {
   const { connect, onEvent, onError = console.error, storage, retryDelay = backOff } = options;
   const clock = options.clock ?? (globalThis as unknown as HubClock);
-  const restored = options.restore ?? storage?.getItem(STORAGE_KEY);
-  // A duplicated tab gets a copy of the storage, and must not take over this client's connection.
-  storage?.removeItem(STORAGE_KEY);
-  const client = crypto.getRandomValues(new Uint32Array(3)).join('-');
-  const fresh: Saved = { client, attempt: 0, user: null, connection: null, received: 0, seq: 0, outbox: [], seen: [] };
-  const state = restored ? (JSON.parse(restored) as Saved) : fresh;
-  // Stored requests without a user would be sent in the name of whoever logs in next.
-  const outbox = new Map(state.user === null && !options.restore ? [] : state.outbox);
-  const seen = new Set(state.seen);
-  const promises = new Map<number, (error?: HubErrorCode) => void>();
+  const state: Omit<Saved, 'outbox' | 'seen' | 'joined'> = {
+    client: newId(),
+    earlier: [],
+    attempt: 0,
+    user: null,
+    connection: null,
+    received: 0,
+    seq: 0,
+  };
+  const outbox = new Map<number, Pending>();
+  const seen = new Set<string>();
+  const joined = new Set<string>();
   const presence = new Map<string, Status>();
   const rooms = new Map<string, Set<string>>();
-  let phase: 'running' | 'closing' | 'over' = 'running';
+  /** `refused`: it waits for `reconnect`. `closing`: the program has closed it. `ending`: the hub has ended it, and
+   *  owes the last answers. */
+  let phase: 'running' | 'refused' | 'closing' | 'ending' | 'over' = 'running';
   let markClosed = (): void => {};
   const whenClosed = new Promise<void>((resolve) => (markClosed = resolve));
-  /** The current socket: the hub's terms once it is welcome, and the numbers of the requests in flight on it. */
-  let current: { socket?: HubSocket; terms?: Welcome; readonly inFlight: Set<number> } | undefined;
+  let current: Attempt | undefined;
   let timer: unknown;
   let failures = 0;
+  /** The sockets in a row that were welcome, and have ended without an answer to the requests on them. */
+  let losses = 0;
   let isAckDue = false;
   /** The hub has named this page's user. Until then `state.user` is that of an earlier page. */
   let isUserKnown = false;
+  /** It was closed without a connection, so nobody looks at its messages: they wait for the user's next client. */
+  let isDeaf = false;
+  /** What it has saved when its page went into the back-forward cache. */
+  let cached: string | undefined;
 
   function attempt(work: () => void): boolean {
     try {
@@ -169,72 +255,137 @@ export function createHubClient<Message = unknown, Status = string>(
     if (!attempt(() => current?.socket?.send(text))) lose();
   }
 
-  function hangUp(): void {
-    const socket = current?.socket;
+  /** @returns whether the client was connected */
+  function hangUp(): boolean {
+    const { socket, terms } = current ?? {};
     current = undefined;
     setTimer(open, Infinity);
     attempt(() => socket?.close());
+    return terms !== undefined;
   }
 
   function lose(): void {
-    const wasConnected = current?.terms !== undefined;
-    hangUp();
+    const [[seq, first] = []] = outbox;
+    if (current?.inFlight.size && !current.isUseful) losses += 1;
+    if (losses >= MOST_LOSSES && first && first.text.length > SUSPECT_LENGTH) {
+      losses = 0;
+      giveUp(seq ?? 0, 'invalid');
+    }
+    const wasConnected = hangUp();
     // With nothing left to send, a new connection only to end it would show the user online again.
-    if (phase === 'closing' && outbox.size === 0) return finish();
+    if (phase === 'ending' || (phase === 'closing' && outbox.size === 0)) return finish();
     if (phase !== 'over') setTimer(open, retryDelay(failures++));
     if (wasConnected) emit({ type: 'disconnected' });
   }
 
+  function refuse(refusal: string): void {
+    hangUp();
+    if (phase === 'closing') return finish();
+    phase = 'refused';
+    emit({ type: 'disconnected', refusal });
+  }
+
   function open(): void {
-    const mine: NonNullable<typeof current> = (current = { inFlight: new Set() });
-    const ifCurrent = (work: () => void): void => void (current === mine && work());
+    const mine: Attempt = (current = { inFlight: new Set(), read: 0, reported: 0 });
+    const ifCurrent = (work: () => unknown): void => void (current === mine && work());
     const hello = (): void => {
+      if (!mine.isOpen || !mine.socket) return;
       const { client, connection, received } = state;
-      write({ type: 'hello', client, attempt: ++state.attempt, connection, received });
+      const earlier = state.earlier.filter((each) => each !== client);
+      state.earlier = [...earlier.slice(-15), client];
+      write({ type: 'hello', client, attempt: ++state.attempt, connection, received, earlier });
     };
     const link = {
       // In a microtask, because `connect` may call this before it has returned the socket.
-      opened: () => queueMicrotask(() => ifCurrent(hello)),
-      receive: (text: string) =>
-        ifCurrent(() => attempt(() => handle(JSON.parse(text) as ServerFrame<Message, Status>)) || lose()),
+      opened: () =>
+        queueMicrotask(() => {
+          mine.isOpen = true;
+          ifCurrent(hello);
+        }),
+      receive: (text: string) => ifCurrent(() => attempt(() => receive(mine, text)) || lose()),
       closed: () => ifCurrent(lose),
     };
+    const use = (made: HubSocket | string): void => {
+      if (current !== mine) return void (typeof made === 'string' || made.close());
+      mine.socket = typeof made === 'string' ? webSocket(made, link) : made;
+      hello();
+    };
+    const fail = (error: Partial<HubClientError> | undefined): void => {
+      if (error?.code === 'forbidden') return ifCurrent(() => refuse(String(error.message)));
+      onError(error);
+      link.closed();
+    };
     setTimer(lose, CONNECT_TIMEOUT_MS);
-    if (!attempt(() => (mine.socket = typeof connect === 'string' ? webSocket(connect, link) : connect(link)))) lose();
+    try {
+      const made = typeof connect === 'string' ? connect : connect(link);
+      if (typeof made === 'object' && 'then' in made) made.then(use).catch(fail);
+      else use(made);
+    } catch (error) {
+      // The program has no client yet that its handlers could use.
+      queueMicrotask(() => fail(error as Error));
+    }
   }
 
-  /** Writes the requests that the window has room for, and the goodbye when none is left. */
+  /** Writes the requests that the window has room for, and the goodbye when none is left. Those of an earlier page go
+   *  first, since the hub orders only the requests of one client. */
   function transmit(): void {
     const mine = current;
     if (mine?.terms === undefined) return;
-    for (const [seq, text] of outbox) {
-      if (current !== mine || mine.inFlight.size >= mine.terms.window) return;
-      if (mine.inFlight.has(seq)) continue;
+    if (phase === 'ending') return mine.inFlight.size > 0 ? undefined : sayEnd();
+    let first: string | undefined;
+    for (const [seq, request] of outbox) {
+      const { text, client } = request;
+      // After a loss, a request that the transport can't carry must not take the answers to the others with it.
+      const window = losses > 0 ? 1 : mine.terms.window;
       if (text.length > mine.terms.maxLength) settle(seq, 'invalid');
-      else if (mine.inFlight.add(seq)) write(text);
+      else if (current !== mine || mine.inFlight.size >= window || client !== (first ??= client)) return;
+      else if (!mine.inFlight.has(seq)) {
+        mine.inFlight.add(seq);
+        request.isWritten = true;
+        write(client === state.client ? text : `${text.slice(0, -1)},"client":"${client}"}`);
+      }
     }
     if (phase === 'closing' && outbox.size === 0) write({ type: 'close', seq: ++state.seq });
   }
 
-  function settle(seq: number, error?: HubErrorCode): void {
+  function settle(seq: number, error?: HubClientError['code'], value?: unknown, isUncertain = false): void {
+    const request = outbox.get(seq);
     outbox.delete(seq);
-    current?.inFlight.delete(seq);
-    promises.get(seq)?.(error);
-    promises.delete(seq);
+    request?.end?.(error, value, isUncertain);
+  }
+
+  /** Ends a request without the hub's answer. */
+  const giveUp = (seq: number, error: HubClientError['code']): void =>
+    settle(seq, error, undefined, outbox.get(seq)?.isWritten);
+
+  function report(type: 'ack' | 'end'): void {
+    isAckDue = false;
+    if (current?.terms === undefined) return;
+    const [oldest = state.seq + 1] = outbox.keys();
+    write({ type, received: state.received, read: (current.reported = current.read), oldest });
   }
 
   function acknowledge(): void {
-    if (isAckDue && current?.terms !== undefined) write({ type: 'ack', received: state.received });
-    isAckDue = false;
+    if (!isAckDue) queueMicrotask(() => isAckDue && report('ack'));
+    isAckDue = true;
+  }
+
+  function sayEnd(): void {
+    report('end');
+    finish();
   }
 
   function change(event: HubChange<Status>): void {
     if (event.type === 'presence') {
       if (event.status === null) presence.delete(event.user);
       else presence.set(event.user, event.status);
-    } else if (event.type === 'joined') rooms.set(event.room, (rooms.get(event.room) ?? new Set()).add(event.user));
-    else if (event.user === state.user) rooms.delete(event.room);
-    else rooms.get(event.room)?.delete(event.user);
+    } else if (event.type === 'joined') {
+      rooms.set(event.room, (rooms.get(event.room) ?? new Set()).add(event.user));
+      joined.add(event.room);
+    } else if (event.user === state.user) {
+      rooms.delete(event.room);
+      joined.delete(event.room);
+    } else rooms.get(event.room)?.delete(event.user);
     emit(event);
   }
 
@@ -256,44 +407,58 @@ export function createHubClient<Message = unknown, Status = string>(
     }
   }
 
-  function welcome(terms: Welcome): void {
-    const { user, connection } = terms;
-    const resumed = connection === state.connection;
-    if (!resumed) state.received = 0;
-    // Somebody else has logged in on this page, and must not send what the last user wrote.
-    if (state.user !== null && state.user !== user) {
-      for (const seq of outbox.keys()) settle(seq, 'closed');
-      seen.clear();
-      rooms.clear();
-    }
-    Object.assign(state, { user, connection });
-    isUserKnown = true;
-    Object.assign(current ?? {}, { terms });
-    failures = 0;
-    expectPing();
-    transmit();
-    if (current?.terms === terms) emit({ type: 'connected', user, connection, resumed });
+  /** Somebody else has logged in on this page, and must not send what the last user wrote. */
+  function forgetUser(): void {
+    for (const seq of outbox.keys()) giveUp(seq, 'closed');
+    for (const each of [seen, rooms, joined]) each.clear();
   }
 
-  const expectPing = (): void => setTimer(lose, 2.5 * (current?.terms?.heartbeat ?? Infinity));
+  function welcome(mine: Attempt, terms: Welcome): void {
+    const { user, connection, missed = [] } = terms;
+    const resumed = connection === state.connection;
+    if (!resumed) state.received = 0;
+    if (state.user !== null && state.user !== user) forgetUser();
+    Object.assign(state, { user, connection, earlier: [state.client] });
+    isUserKnown = true;
+    mine.terms = terms;
+    expectPing(mine);
+    transmit();
+    if (current === mine) emit({ type: 'connected', user, connection, resumed });
+    for (const room of missed) if (current === mine) change({ type: 'joined', room, user, missed: true });
+  }
 
-  function handle(frame: ServerFrame<Message, Status>): void {
-    if (frame.type === 'message' || frame.type === 'ping') {
-      if (!isAckDue) queueMicrotask(acknowledge);
-      isAckDue = true;
-      if (frame.type !== 'message') return expectPing();
+  const expectPing = ({ terms }: Attempt): void => terms && setTimer(lose, 2.5 * (terms.heartbeat ?? Infinity));
+
+  function receive(mine: Attempt, text: string): void {
+    const frame = JSON.parse(text) as ServerFrame<Message, Status>;
+    const { type } = frame;
+    // A ping may wait behind a backlog, so each frame shows that the socket lives.
+    expectPing(mine);
+    mine.read += text.length;
+    const isReported = type === 'message' || type === 'ping' || (type === 'done' && 'value' in frame);
+    if (isReported || mine.read - mine.reported > REPORT_LENGTH) acknowledge();
+    // A socket that is welcome and then closes again and again is no reason to hurry.
+    if (type === 'done' || type === 'ping' || (type === 'state' && outbox.size === 0)) {
+      failures = losses = 0;
+      mine.isUseful = true;
+    }
+    if (frame.type === 'message') {
+      if (isDeaf) return;
       state.received += 1;
       if (seen.has(frame.id)) return;
       seen.add(frame.id);
-      if (seen.size > 2 * (current?.terms?.queueLimit ?? 0)) seen.delete(seen.values().next().value ?? '');
+      if (seen.size > 2 * (mine.terms?.queueLimit ?? 0)) seen.delete(seen.values().next().value ?? '');
       emit(frame);
     } else if (frame.type === 'done') {
-      settle(frame.seq, frame.error);
+      mine.inFlight.delete(frame.seq);
+      settle(frame.seq, frame.error, frame.value);
       transmit();
     } else if (frame.type === 'end') {
-      write({ type: 'end', received: state.received });
-      finish();
-    } else if (frame.type === 'welcome') welcome(frame);
+      if (frame.refusal !== undefined) return refuse(frame.refusal);
+      phase = 'ending';
+      if (mine.inFlight.size === 0) sayEnd();
+    } else if (frame.type === 'volatile') emit({ ...frame, type: 'message', volatile: true });
+    else if (frame.type === 'welcome') welcome(mine, frame);
     else if (frame.type === 'state') catchUp(frame);
     else if ('user' in frame) change(frame);
   }
@@ -301,69 +466,150 @@ export function createHubClient<Message = unknown, Status = string>(
   function halt(): void {
     phase = 'over';
     hangUp();
-    page.removeEventListener?.('pagehide', onPageHide);
+    listen('removeEventListener');
   }
 
   function finish(): void {
     if (phase === 'over') return;
     halt();
-    for (const seq of outbox.keys()) settle(seq, 'closed');
+    for (const seq of outbox.keys()) giveUp(seq, 'closed');
     for (const room of rooms.keys()) change({ type: 'left', room, user: state.user ?? '' });
     presence.clear();
     emit({ type: 'closed' });
     markClosed();
   }
 
-  function stop(): string {
-    acknowledge();
-    halt();
-    return JSON.stringify({ ...state, outbox: [...outbox], seen: [...seen] });
+  function save(isSaved: (request: Pending) => boolean): string {
+    report('ack');
+    const requests = [...outbox].flatMap(([seq, each]) => (isSaved(each) ? [[seq, each.text, each.client]] : []));
+    return JSON.stringify({ ...state, outbox: requests, seen: [...seen], joined: [...joined] });
   }
 
-  const request = (command: Command<Message, Status>): Promise<void> =>
+  /** Continues the client that has saved a text.
+   *  @param isOwn the text is known to be of this page's user */
+  function load(text: string, isOwn: boolean): void {
+    const { outbox: requests, seen: ids, joined: names = [], ...saved } = JSON.parse(text) as Saved;
+    // Requests without a user would be sent in the name of whoever logs in next.
+    for (const [seq, text, client = saved.client] of saved.user === null && !isOwn ? [] : requests)
+      if (!outbox.has(seq)) outbox.set(seq, { text, client });
+    for (const id of ids) seen.add(id);
+    for (const room of names) joined.add(room);
+    const seq = Math.max(saved.seq, state.seq);
+    Object.assign(state, saved, { client: newId(), earlier: saved.earlier ?? [saved.client], seq });
+  }
+
+  /** A text that stayed in the storage would outlive this page's progress. */
+  function take(): string | null | undefined {
+    const text = storage?.getItem(STORAGE_KEY);
+    storage?.removeItem(STORAGE_KEY);
+    return text;
+  }
+
+  const request = (command: object, { timeout = Infinity, signal }: HubSendOptions = {}): Promise<never> =>
     new Promise((resolve, reject) => {
-      if (phase !== 'running') throw failure('closed');
+      if (phase !== 'running' && phase !== 'refused') throw failure('closed');
+      if (signal?.aborted) throw failure('aborted');
       if (outbox.size >= MAX_OUTBOX) throw failure('full');
       const seq = ++state.seq;
-      try {
-        outbox.set(seq, JSON.stringify({ ...command, seq }));
-      } catch {
-        throw failure('invalid');
-      }
-      promises.set(seq, (error) => (error === undefined ? resolve() : reject(failure(error))));
+      const text = textOf({ ...command, seq });
+      const cancel = (code: 'aborted' | 'timeout') => (): void => {
+        giveUp(seq, code);
+        transmit();
+      };
+      const abort = cancel('aborted');
+      const deadline = timeout <= MAX_DELAY_MS ? clock.setTimeout(cancel('timeout'), timeout) : undefined;
+      signal?.addEventListener('abort', abort);
+      const end: Pending['end'] = (error, value, uncertain) => {
+        if (deadline !== undefined) clock.clearTimeout(deadline);
+        signal?.removeEventListener('abort', abort);
+        if (error === undefined) resolve(value as never);
+        else reject(failure(error, { uncertain, data: value }));
+      };
+      outbox.set(seq, { text, client: state.client, end });
       transmit();
     });
 
-  /** A page that goes into the back-forward cache keeps its client. */
-  function onPageHide({ persisted }: { readonly persisted: boolean }): void {
-    if (persisted) return;
-    // Only this page's own requests have promises. They must not be stored as those of the earlier page's user.
-    if (!isUserKnown) for (const seq of promises.keys()) outbox.delete(seq);
-    storage?.setItem(STORAGE_KEY, stop());
+  function send(to: HubAddress | 'server', message: Message, given?: HubSendOptions): Promise<never> {
+    const since = joined.has((to as { room: string } | null)?.room ?? '') && (current?.terms ? state.attempt : 0);
+    if (!given?.volatile) return request({ type: 'send', to, message, ...(since !== false && { since }) }, given);
+    return new Promise((resolve) => {
+      const text = textOf({ type: 'volatile', to, message });
+      if (text.length > (current?.terms?.maxLength ?? Infinity)) throw failure('invalid');
+      if (phase === 'running' && current?.terms) write(text);
+      resolve(undefined as never);
+    });
   }
-  type Listen = (type: string, listener: typeof onPageHide) => void;
-  const page = globalThis as { addEventListener?: Listen; removeEventListener?: Listen };
-  if (storage !== undefined) page.addEventListener?.('pagehide', onPageHide);
+
+  /** A page in the back-forward cache saves too: the next page of its tab goes on for it. */
+  function onPageHide({ persisted }: { readonly persisted: boolean }): void {
+    // Only this page's own requests have promises. They must not be stored as those of the earlier page's user.
+    const text = (cached = save(({ end }) => isUserKnown || !end));
+    attempt(() => storage?.setItem(STORAGE_KEY, text));
+    if (!persisted) halt();
+    else if (hangUp()) emit({ type: 'disconnected' });
+  }
+
+  /** The page is back, and goes on from what the last page of its tab has saved. */
+  function onPageShow(): void {
+    if (cached === undefined) return;
+    const [own, text] = [cached, take() ?? cached];
+    cached = undefined;
+    attempt(() => {
+      if (text !== own && !(isUserKnown && (JSON.parse(text) as Saved).user === state.user)) {
+        forgetUser();
+        isUserKnown = false;
+      }
+      load(text, false);
+    });
+    if (phase !== 'refused') reconnect();
+  }
+
+  function listen(method: 'addEventListener' | 'removeEventListener'): void {
+    const page = globalThis as Partial<Record<typeof method, (type: string, listener: typeof onPageHide) => void>>;
+    if (storage === undefined) return;
+    page[method]?.('pageshow', onPageShow);
+    page[method]?.('pagehide', onPageHide);
+  }
+
+  function reconnect(): void {
+    if (phase === 'refused') phase = 'running';
+    if (current !== undefined) lose();
+    if (phase !== 'over' && current === undefined) open();
+  }
+
+  const stored = take();
+  if (options.restore) load(options.restore, true);
+  else if (stored) attempt(() => load(stored, false));
+  listen('addEventListener');
   open();
 
   return {
     presence,
     rooms,
-    send: (to, message) => request({ type: 'send', to, message }),
+    send,
     setStatus: (status) => request({ type: 'status', status }),
-    join: (room) => request({ type: 'join', room }),
-    leave: (room) => request({ type: 'leave', room }),
+    join(room) {
+      joined.add(room);
+      return request({ type: 'join', room });
+    },
+    leave(room) {
+      joined.delete(room);
+      return request({ type: 'leave', room });
+    },
     close() {
-      if (phase !== 'running') return phase === 'closing' ? whenClosed : Promise.resolve();
+      if (phase === 'refused') finish();
+      if (phase !== 'running') return phase === 'over' ? Promise.resolve() : whenClosed;
       phase = 'closing';
-      if (current === undefined && outbox.size === 0) finish();
+      isDeaf = current?.terms === undefined;
+      if (outbox.size === 0 && (current === undefined || state.earlier.length === 0)) finish();
       else transmit();
       return whenClosed;
     },
-    reconnect() {
-      if (current !== undefined) lose();
-      if (phase !== 'over' && current === undefined) open();
+    reconnect,
+    stop() {
+      const text = save(() => true);
+      halt();
+      return text;
     },
-    stop,
   };
 }

@@ -4,6 +4,14 @@ import type { HubClock } from './platform.ts';
 import type { HubAddress, HubErrorCode, HubLink, HubMessage, HubRequest, HubSender, HubSocket } from './protocol.ts';
 import type { HubStore, HubStoredUser } from './store.ts';
 
+/** What a hub tells its program. A connection outlives its sockets, so a resumption is no event. `joined` and `left`
+ *  are changes of membership. A message is one that the hub has accepted for a user or a room; after a crash it may
+ *  come again with the same `id`. */
+export type HubServerEvent<Message> =
+  | ({ readonly type: 'connected' | 'disconnected' } & HubSender)
+  | { readonly type: 'joined' | 'left'; readonly user: string; readonly room: string }
+  | (HubMessage<Message> & { readonly to: HubAddress });
+
 /** How a hub behaves. An option that is `undefined` counts as left out. */
 export interface HubOptions<Message, Status> {
   /** Where messages wait. Default: memory, whose contents are then part of each snapshot. */
@@ -19,12 +27,24 @@ export interface HubOptions<Message, Status> {
   readonly heartbeat?: number | undefined;
   /** How many unacknowledged messages a user may have. Default: 1,000. */
   readonly queueLimit?: number | undefined;
-  /** The users who see this user's status, and whose status she sees; must be mutual. Default: everybody. */
+  /** The users who see this user's status, and whose status she sees; must be mutual. After a change, call
+   *  `refreshContacts`. Default: everybody. */
   readonly contacts?: ((user: string) => Iterable<string>) | undefined;
+  /** Whether the members of a room stay until they leave, with or without a connection. Default: no room's do. */
+  readonly persistent?: ((room: string) => boolean) | undefined;
+  /** How many requests of one connection are carried out in a second, and at once (default: those of a second).
+   *  Further ones wait, and volatile messages are dropped. Default: no limit. */
+  readonly rateLimit?: { readonly perSecond: number; readonly burst?: number | undefined } | undefined;
   /** Decides about each request of a client. Its message or status is unchecked input. Default: all are allowed. */
   readonly allow?: ((request: HubRequest<unknown, unknown>, from: HubSender) => boolean | Promise<boolean>) | undefined;
-  /** Handles a message that a client sends to `'server'`. The client's `send` resolves when this has. */
+  /** Handles a message that a client sends to `'server'`. The client's `send` resolves when this has. Throw a
+   *  {@link HubError} to give the client its `code` and `data`; any other error is `failed` there. */
   readonly onMessage?: ((message: HubMessage<Message> & { readonly from: HubSender }) => unknown) | undefined;
+  /** Whether the client's `send` resolves with what `onMessage` returns, which must then be JSON. Default: false, so
+   *  that no handler gives a value away by accident. */
+  readonly replies?: boolean | undefined;
+  /** Gets each event, in order. The hub doesn't wait for a promise; a message is confirmed after this has returned. */
+  readonly onEvent?: ((event: HubServerEvent<Message>) => unknown) | undefined;
   /** Gets the errors of sockets, callbacks and the store that no caller gets. Default: `console.error`. */
   readonly onError?: ((error: unknown) => void) | undefined;
   /** Default: real time. */
@@ -37,6 +57,8 @@ export interface HubOptions<Message, Status> {
 export interface HubSnapshot {
   readonly version: 1;
   readonly users: readonly unknown[];
+  /** The hub has gone on after it, so it may be outdated. */
+  readonly isOfRunningHub?: boolean;
   /** The contents of the default store; missing if the hub was given a store. */
   readonly store?: readonly (readonly [user: string, stored: HubStoredUser])[];
 }
@@ -46,29 +68,40 @@ export interface Hub<Message, Status> {
   /** Takes a new socket of a user whom you have authenticated. Report what happens on it to the link.
    *  @throws HubError `invalid` if `user` is not a string of 1 to 256 characters */
   accept(user: string, socket: HubSocket): HubLink;
-  /** Sends a message, which must be JSON. Resolves when the store has it for each recipient. */
-  send(to: HubAddress, message: Message): Promise<void>;
+  /** Tells the client of a new socket that it is not let in, and closes the socket. The client reports the reason, and
+   *  doesn't try again until its program says so. */
+  refuse(socket: HubSocket, reason: string): void;
+  /** Sends a message, which must be JSON. Resolves when the store has it, and rejects only if nobody gets it. A
+   *  `volatile` one goes only to those who have a socket, and is not stored. */
+  send(to: HubAddress, message: Message, options?: { readonly volatile?: boolean }): Promise<void>;
   /** Sets a user's status until she sets another, also over log-outs. `null` hides her; messages still arrive. */
   setStatus(user: string, status: Status | null): Promise<void>;
-  /** Adds a connected user to a room, until she leaves or her last connection ends. */
+  /** Adds a connected user to a room, until she leaves or her last connection ends. A persistent room takes any
+   *  user, until she leaves. */
   join(user: string, room: string): Promise<void>;
-  /** Takes a user out of a room. */
+  /** Takes a user out of a room, and refuses her open requests to join it. `allow` decides about later ones. */
   leave(user: string, room: string): Promise<void>;
   /** Ends one connection of a user, or all. A client that has a socket is told first, and doesn't reconnect. */
   end(user: string, connection?: string): void;
+  /** Ends a user's connections, takes her out of all rooms, and deletes her messages and her status. */
+  removeUser(user: string): Promise<void>;
+  /** Asks `contacts` for a user again. She and each new or former contact see each other come or go. */
+  refreshContacts(user: string): void;
   /** The status that others see; null if the user is offline or hidden. */
   statusOf(user: string): Status | null;
   /** The ids of a user's connections, with or without a socket. */
   connectionsOf(user: string): string[];
-  /** The members of a room, hidden ones included. */
+  /** The members of a room, hidden and absent ones included. Those of a store are known once the hub has `settled`. */
   membersOf(room: string): string[];
   /** Resolves when no request, store call or write is pending. Don't await it inside `allow` or `onMessage`. */
   settled(): Promise<void>;
   /** The state at this moment, with the remaining time of each timer. For a deploy, use `stop`. */
   snapshot(): HubSnapshot;
   /** Closes all sockets, finishes pending work, cancels all timers, and returns the last snapshot. Nobody is said to
-   *  have left. Don't await it inside `allow` or `onMessage`. */
-  stop(): Promise<HubSnapshot>;
+   *  have left. Don't await it inside `allow` or `onMessage`.
+   *  @param options `timeout` is how many milliseconds it waits for those two; default 5,000. A request that takes
+   *  longer is carried out again by the next hub, with the same `id`. */
+  stop(options?: { readonly timeout?: number }): Promise<HubSnapshot>;
 }
 
 /** A request that a hub has refused, or that has failed.
@@ -79,9 +112,12 @@ export interface Hub<Message, Status> {
 export class HubError extends Error {
   override readonly name = 'HubError';
   readonly code: HubErrorCode;
+  /** JSON for the client, whose error has it as `data` too. */
+  declare readonly data?: unknown;
 
-  constructor(code: HubErrorCode, message: string, options?: { readonly cause: unknown }) {
+  constructor(code: HubErrorCode, message: string, options?: { readonly cause?: unknown; readonly data?: unknown }) {
     super(message, options);
     this.code = code;
+    if (options?.data !== undefined) this.data = options.data;
   }
 }

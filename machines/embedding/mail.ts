@@ -3,11 +3,12 @@
 import { viewOf } from '../view.ts';
 import { whetherToFull } from '../whether.ts';
 import { which } from '../which.ts';
-import type { Audience } from './audience.ts';
 import { HubError } from './hub-api.ts';
 import type { HubAddress, HubMessage } from './protocol.ts';
-import type { HubStore, HubStoredMessage } from './store.ts';
-import type { Queued, User, UserConnection, Users } from './users.ts';
+import type { RoomParts, Rooms } from './rooms.ts';
+import type { HubStoredMessage } from './store.ts';
+import { isLive, limits, NO_LIMIT } from './users.ts';
+import type { Queued, User, UserConnection } from './users.ts';
 
 /** The connections that get a message, and whether it is for one alone. None: the message waits in the store. */
 function recipientsOf(user: User, addressed: string | undefined): [readonly UserConnection[], isPrivate: boolean] {
@@ -22,60 +23,137 @@ function recipientsOf(user: User, addressed: string | undefined): [readonly User
   return [decision.reach === 'eligible' ? which('chat', decision.routes).map((route) => route.connection) : [], false];
 }
 
-/** Writes what waits in the queue of a connection, if it has a socket. */
-export function flush({ lifecycle, channel }: UserConnection): void {
-  if (channel === undefined) return;
-  const write = ({ json }: Queued): void => channel.write(json);
-  while (lifecycle.writeNext(write));
+/** What messages use of their hub. */
+export interface MailParts extends RoomParts {
+  readonly rooms: Rooms;
+  readonly queueLimit: number;
 }
 
-export class Mail {
-  readonly #users: Users;
-  readonly #audience: Audience;
-  readonly #store: HubStore;
-  readonly #queueLimit: number;
-  readonly #report: (error: unknown) => void;
+type Message = HubMessage<unknown> & { readonly to: HubAddress };
 
-  constructor(users: Users, audience: Audience, store: HubStore, queueLimit: number, report: (error: unknown) => void) {
-    this.#users = users;
-    this.#audience = audience;
-    this.#store = store;
-    this.#queueLimit = queueLimit;
-    this.#report = report;
+export class Mail {
+  readonly #hub: MailParts;
+
+  constructor(hub: MailParts) {
+    this.#hub = hub;
   }
 
-  /** Resolves when the store has the message for each recipient. */
-  async send(message: HubMessage<unknown> & { readonly to: HubAddress }): Promise<void> {
+  /** Resolves when the store has the message, and rejects only if nobody gets it. */
+  async send(message: Message): Promise<void> {
+    const { users, queueLimit, emit } = this.#hub;
     const { id, to } = message;
     const stored = { id, json: JSON.stringify(message) };
-    if ('user' in to) {
-      if (await this.#users.run(to.user, 'storage', (user) => this.#accept(user, stored, to.connection))) return;
-      throw new HubError('full', `The recipient has ${this.#queueLimit} messages that wait`);
-    }
-    const toMember = async (member: User): Promise<void> => {
-      // One member who doesn't read must not stop the room, nor miss messages without knowing it.
-      if (member.rooms.has(to.room) && !(await this.#accept(member, stored))) this.#audience.leave(member, to.room);
-    };
-    const members = [...(this.#audience.rooms.get(to.room) ?? [])];
-    await Promise.all(members.map(({ name }) => this.#users.run(name, 'storage', toMember)));
+    if (!('user' in to)) await this.#sendToRoom(to.room, stored);
+    else if (!(await users.run(to.user, (user) => this.#sendToUser(user, stored, to.connection))))
+      throw new HubError('full', `The recipient has ${queueLimit} messages that wait`);
+    emit(message);
   }
 
-  async #accept(user: User, message: HubStoredMessage, addressed?: string): Promise<boolean> {
-    if (!(await this.#store.add(user.name, message, this.#queueLimit))) return false;
+  /** Writes a message to the sockets that its recipients have at this moment, and keeps nothing. */
+  sendVolatile(message: Message): void {
+    const { users, members } = this.#hub;
+    const { to } = message;
+    const text = JSON.stringify({ ...message, type: 'volatile' });
+    const addressed = 'user' in to ? to.connection : undefined;
+    for (const name of 'user' in to ? [to.user] : members.of(to.room)) {
+      for (const connection of users.byName.get(name)?.connections ?? [])
+        if (isLive(connection) && (addressed ?? connection.id) === connection.id) connection.channel?.offer(text);
+    }
+  }
+
+  async #sendToUser(user: User, message: HubStoredMessage, addressed: string | undefined): Promise<boolean> {
+    try {
+      if (!(await this.#add(user, message, this.#hub.queueLimit))) return false;
+    } catch (error) {
+      // A write that fails may have happened.
+      this.#hub.writes.remove(user, [message]);
+      throw error;
+    }
     this.deliver(user, message, addressed);
     return true;
+  }
+
+  /** Once one member has the message it can't be refused. Those for whom the store fails then get it from memory. */
+  async #sendToRoom(room: string, message: HubStoredMessage): Promise<void> {
+    const { users, members, rooms, writes, queueLimit, report } = this.#hub;
+    const names = [...members.of(room)];
+    let untried = names.length;
+    let decide: (isAccepted: boolean) => void = () => {};
+    const decision = new Promise<boolean>((resolve) => (decide = resolve));
+    const toMember = async (member: User): Promise<void> => {
+      let failure: { readonly error: unknown } | undefined;
+      let isKept: boolean | undefined;
+      try {
+        if (members.has(member.name, room)) isKept = await this.#addOfRoom(member, room, message);
+      } catch (error) {
+        failure = { error };
+      }
+      untried -= 1;
+      if (isKept === true || untried === 0) decide(isKept === true);
+      if (failure !== undefined) {
+        if (!(await decision)) {
+          writes.remove(member, [message]);
+          throw failure.error;
+        }
+        report(failure.error);
+        isKept = (member.unsaved?.added?.size ?? 0) < queueLimit;
+        if (isKept) writes.add(member, message);
+      }
+      if (isKept === true) this.deliver(member, message);
+      else if (isKept === false) await rooms.overflow(member, room).catch(report);
+    };
+    await Promise.all(names.map((name) => users.run(name, toMember)));
+  }
+
+  /** A member with a socket may be over the limit for a moment: her acknowledgements of a burst are on their way. One
+   *  who is away keeps half of her space for the messages to herself. */
+  async #addOfRoom(user: User, room: string, message: HubStoredMessage): Promise<boolean> {
+    const { store, queueLimit, isPersistent } = this.#hub;
+    const limit = !user.isConnected && isPersistent(room) ? Math.ceil(queueLimit / 2) : queueLimit;
+    if (await this.#add(user, message, limit)) return true;
+    const hasSocket = user.connections.some((each) => each.channel !== undefined && isLive(each));
+    return hasSocket && this.#isBurst(user) && store.add(user.name, message, NO_LIMIT);
+  }
+
+  async #add(user: User, message: HubStoredMessage, limit: number): Promise<boolean> {
+    const { store, writes } = this.#hub;
+    if ((user.unsaved?.added?.size ?? 0) > 0) await writes.flush(user);
+    let isAdded = await store.add(user.name, message, limit);
+    // The removal of what has arrived may wait behind a whole burst.
+    if (!isAdded && (user.unsaved?.removed.size ?? 0) > 0) {
+      await writes.flush(user);
+      isAdded = await store.add(user.name, message, limit);
+    }
+    if (isAdded) user.fullSince = undefined;
+    return isAdded;
+  }
+
+  /** Whether a user or a connection that is at the limit has been so only for a moment. */
+  #isBurst(holder: User | UserConnection): boolean {
+    const now = this.#hub.clock.now();
+    return now - (holder.fullSince ??= now) < limits.burstTime;
   }
 
   /** Gives a stored message to the user's connections. */
   deliver(user: User, message: HubStoredMessage, addressed?: string): void {
     const [recipients, isPrivate] = recipientsOf(user, addressed);
     for (const connection of recipients) {
-      const { lifecycle } = connection;
+      const { lifecycle, channel } = connection;
       lifecycle.enqueue(isPrivate ? { ...message, isPrivate } : message);
-      // The queue can outgrow the store's limit only by messages that another connection has acknowledged.
-      if (lifecycle.queue.length > this.#queueLimit) lifecycle.advance('session', { type: 'session.abandoned' });
-      else flush(connection);
+      // The queue outgrows the limit in a burst, and by messages that another connection has acknowledged.
+      if (lifecycle.queue.length <= this.#hub.queueLimit) connection.fullSince = undefined;
+      else if (channel === undefined || !this.#isBurst(connection))
+        lifecycle.advance('session', { type: 'session.abandoned' });
+      this.flush(connection);
     }
+  }
+
+  /** Writes what waits in the queue of a connection, if it has a socket. A client remembers the ids of a bounded number
+   *  of messages, so no more than the limit are unacknowledged. */
+  flush({ lifecycle, channel }: UserConnection): void {
+    if (channel === undefined) return;
+    const write = ({ json }: Queued): void => channel.write(json);
+    while (lifecycle.queue.length - lifecycle.unwritten < this.#hub.queueLimit && lifecycle.writeNext(write));
   }
 
   /** Queues for a new or restored connection the stored messages that it is due and doesn't have. */
@@ -100,10 +178,8 @@ export class Mail {
 
   /** Takes a client's count. @returns whether the count can be right */
   acknowledge({ user, lifecycle }: UserConnection, count: number): boolean {
-    const ids = lifecycle.acknowledge(count)?.map(({ id }) => id);
-    if (ids === undefined) return false;
-    if (ids.length > 0)
-      this.#users.run(user.name, 'storage', () => this.#store.remove(user.name, ids)).catch(this.#report);
-    return true;
+    const arrived = lifecycle.acknowledge(count);
+    if (arrived !== undefined && arrived.length > 0) this.#hub.writes.remove(user, arrived);
+    return arrived !== undefined;
   }
 }

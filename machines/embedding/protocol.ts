@@ -20,33 +20,38 @@ export interface HubMessage<Message> {
   readonly from?: HubSender;
   readonly to: HubAddress | 'server';
   readonly message: Message;
+  /** It was sent once, and only to those who had a socket. */
+  readonly volatile?: true;
 }
 
 /** What a client asks of a hub. */
 export type HubRequest<Message, Status> =
-  | { readonly type: 'send'; readonly to: HubAddress | 'server'; readonly message: Message }
+  | { readonly type: 'send'; readonly to: HubAddress | 'server'; readonly message: Message; readonly volatile?: true }
   | { readonly type: 'status'; readonly status: Status | null }
   | { readonly type: 'join'; readonly room: string }
   | { readonly type: 'leave'; readonly room: string };
 
 /** Why a request failed: the `code` of its error.
- *  - `invalid`: a malformed address or name, or a message that is too long.
+ *  - `invalid`: a malformed address or name, or a message that is too long or no JSON.
  *  - `forbidden`: `allow` refused it, or the sender is not in the room.
  *  - `full`: the recipient's queue, or the user's list of rooms, is at its limit.
  *  - `failed`: the store or a callback threw.
  *  - `closed`: the hub has stopped, or the connection has ended. */
 export type HubErrorCode = 'invalid' | 'forbidden' | 'full' | 'failed' | 'closed';
 
-/** A change in what a client sees of users and rooms. `status` is null for a user who is offline or hidden. */
+/** A change in what a client sees of users and rooms. `status` is null for a user who is offline or hidden.
+ *  `missed` marks a `joined` of the client's own user, who has had no space for some messages of a persistent room. */
 export type HubChange<Status> =
   | { readonly type: 'presence'; readonly user: string; readonly status: Status | null }
-  | { readonly type: 'joined' | 'left'; readonly room: string; readonly user: string };
+  | { readonly type: 'joined' | 'left'; readonly room: string; readonly user: string; readonly missed?: true };
 
 /** One end of a transport that carries texts in order, such as a WebSocket. */
 export interface HubSocket {
   send(text: string): void;
   /** Closes it after what was sent. */
   close(): void;
+  /** The bytes that it has not sent yet, if it knows. A hub then need not believe a client about what it has read. */
+  readonly bufferedAmount?: number;
 }
 
 /** How you report what happens on a socket. Both functions work unbound, and do nothing once the socket is replaced. */
@@ -58,6 +63,15 @@ export interface HubLink {
 /** What a client asks in order, each with a number that is higher than the last. */
 export type Command<Message, Status> = HubRequest<Message, Status> | { readonly type: 'close' };
 
+/** A request as it travels. */
+export type RequestFrame = HubRequest<unknown, unknown> & {
+  readonly seq: number;
+  /** The earlier client that has made it, if this one continues that. */
+  readonly client?: string;
+  /** For a message to a room in which the client believed to be: the `attempt` of its socket then, or 0 without one. */
+  readonly since?: number;
+};
+
 /** The first frame on each socket. */
 export interface Hello {
   readonly type: 'hello';
@@ -68,13 +82,26 @@ export interface Hello {
   /** The connection to resume, and how many of its messages the client has handled. */
   readonly connection: string | null;
   readonly received: number;
+  /** The clients that it continues, and that may have had that connection. A client that names these also counts what
+   *  it reads, and knows volatile messages; that of release 0.3.0 does none of this. */
+  readonly earlier?: readonly string[];
+}
+
+/** What a client has got. */
+export interface Receipt {
+  /** The messages of its connection, and the characters of its socket. */
+  readonly received: number;
+  readonly read?: number;
+  /** The number of its first request that has no answer yet. */
+  readonly oldest?: number;
 }
 
 export type ClientFrame<Message, Status> =
   | Hello
   | (Command<Message, Status> & { readonly seq: number })
   /** `end` answers the hub's `end`, and is the client's last frame. */
-  | { readonly type: 'ack' | 'end'; readonly received: number };
+  | ({ readonly type: 'ack' | 'end' } & Receipt)
+  | { readonly type: 'volatile'; readonly to: HubAddress | 'server'; readonly message: Message };
 
 /** The hub's answer to a hello. Messages that have waited follow it, and then `state`. */
 export interface Welcome extends HubSender {
@@ -85,6 +112,8 @@ export interface Welcome extends HubSender {
   /** How many commands may be unanswered, and how many characters a frame may have. */
   readonly window: number;
   readonly maxLength: number;
+  /** The persistent rooms of which the user has missed messages. */
+  readonly missed?: readonly string[];
 }
 
 /** All that a client sees of users and rooms. It replaces the changes that the client has missed. */
@@ -99,5 +128,7 @@ export type ServerFrame<Message, Status> =
   | Overview<Status>
   | HubMessage<Message>
   | HubChange<Status>
-  | { readonly type: 'done'; readonly seq: number; readonly error?: HubErrorCode }
-  | { readonly type: 'ping' | 'end' };
+  | { readonly type: 'done'; readonly seq: number; readonly error?: HubErrorCode; readonly value?: unknown }
+  | ({ readonly type: 'volatile' } & Omit<HubMessage<Message>, 'type'>)
+  /** `refusal`: the program doesn't let the client in, and says why. */
+  | { readonly type: 'ping' | 'end'; readonly refusal?: string };

@@ -1,103 +1,197 @@
-/** The sockets of a hub: reads and checks their frames, writes to them, and finds those that are dead.
+/** The sockets of a hub: reads and checks their frames, writes to them, and finds those that are dead or don't read.
  *  Not here: what a frame does (hub.ts, connections.ts). @module */
 import type { HubClock } from './platform.ts';
-import type { ClientFrame, HubLink, HubSocket } from './protocol.ts';
+import type { ClientFrame, Hello, HubLink, HubSocket } from './protocol.ts';
 import { limits } from './users.ts';
 import type { Channel, UserConnection } from './users.ts';
 import { Outbox } from './work.ts';
 
-/** A socket of an authenticated user. */
-export interface Peer extends Channel {
-  readonly user: string;
-  /** `greeted`: its hello has come. `connection` is set once that is handled. */
-  state: 'new' | 'greeted' | 'closed';
-  connection: UserConnection | undefined;
-  /** Nothing has come since the last heartbeat. */
-  isSilent: boolean;
-  /** Closes the socket, and tells its connection that it is lost. */
-  drop(): void;
-}
-
 type Frame = ClientFrame<unknown, unknown>;
 
+/** A request that another client takes over gets the id of the first. */
+const ID_ROOM = 100;
+/** A character has at most so many bytes in UTF-8. */
+const BYTES_PER_CHARACTER = 3;
+
+const isId = (id: unknown): boolean => typeof id === 'string' && /^[\w-]{1,64}$/.test(id);
+
 /** The frame in a text, if it has the fields that put it in order; undefined otherwise. */
-function frameIn(text: unknown): Frame | undefined {
-  if (typeof text !== 'string' || text.length > limits.frameLength) return undefined;
+function frameIn(text: string): Frame | undefined {
+  if (text.length > limits.frameLength + ID_ROOM) return undefined;
   try {
     const frame = JSON.parse(text) as Frame;
     if (frame.type === 'hello') {
-      const isValid = typeof frame.client === 'string' && /^[\w-]{1,64}$/.test(frame.client);
-      return isValid && Number.isSafeInteger(frame.attempt) ? frame : undefined;
+      const { client, attempt, earlier = [] } = frame;
+      const isValid = isId(client) && Number.isSafeInteger(attempt) && earlier.length <= limits.connections;
+      return isValid && earlier.every(isId) ? frame : undefined;
     }
-    const isCount = frame.type === 'ack' || frame.type === 'end';
-    return isCount || Number.isSafeInteger((frame as { readonly seq?: unknown }).seq) ? frame : undefined;
+    if (frame.type === 'ack' || frame.type === 'end' || frame.type === 'volatile') return frame;
+    const { seq, client } = frame as { readonly seq?: unknown; readonly client?: unknown };
+    return Number.isSafeInteger(seq) && (client === undefined || isId(client)) ? frame : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** What a socket uses of the others. */
+interface Owner {
+  readonly outbox: Outbox;
+  readonly report: (error: unknown) => void;
+  readonly forget: (peer: Peer) => void;
+}
+
+/** A socket of an authenticated user. */
+export class Peer implements Channel {
+  readonly user: string;
+  /** `greeted`: its hello has come. `connection` is set once that is handled. */
+  state: 'new' | 'greeted' | 'closed' = 'new';
+  connection: UserConnection | undefined;
+  /** The connection that its hello asks for. */
+  wanted: string | null = null;
+  /** The rooms whose gaps its welcome has named, until the client has answered. */
+  missed: readonly string[] | undefined;
+  /** It has given no sign of life since the last heartbeat. */
+  isSilent = false;
+  /** How many characters it may leave unread beside its messages. */
+  allowance: number = limits.unreadLength;
+  readonly #socket: HubSocket;
+  readonly #owner: Owner;
+  /** Its client says how many characters it has read. */
+  #isCounting = false;
+  #written = 0;
+  #read = 0;
+  /** The highest number of a request, or the highest count of messages of a client that doesn't count characters. */
+  #highest = 0;
+  /** How much may be unread before the messages among it are counted again. */
+  #unchecked: number = limits.unreadLength;
+  #hasFailed = false;
+
+  constructor(user: string, socket: HubSocket, owner: Owner) {
+    this.user = user;
+    this.#socket = socket;
+    this.#owner = owner;
+  }
+
+  /** Takes the first frame. */
+  greet({ connection, earlier }: Hello): void {
+    this.state = 'greeted';
+    this.wanted = connection;
+    this.#isCounting = earlier !== undefined;
+  }
+
+  /** Notes what a frame says of its client. To repeat an old frame is no sign that it reads. */
+  hear(frame: Frame): void {
+    const isCount = frame.type === 'ack' || frame.type === 'end';
+    const highest = this.#isCounting ? 'seq' in frame && frame.seq : isCount && frame.received;
+    const isNew = typeof highest === 'number' && highest > this.#highest;
+    const read = this.#isCounting ? isCount && frame.read : isNew && this.#written;
+    const hasRead = typeof read === 'number' && read > this.#read && read <= this.#written;
+    if (isNew) this.#highest = highest;
+    if (hasRead) this.#read = read;
+    if (isNew || hasRead || !this.#isCounting) this.isSilent = false;
+  }
+
+  write(text: string): void {
+    if (this.state === 'closed') return;
+    this.#written += text.length;
+    this.#call(() => this.#hasFailed || this.#socket.send(text));
+    if (this.#written - this.#read <= this.#unchecked) return;
+    this.#unchecked = this.#mostUnread();
+    // Not at once: the hub may be in the middle of a change.
+    if (this.#written - this.#read > this.#unchecked) this.#call(() => this.drop());
+  }
+
+  offer(text: string): void {
+    if (this.#isCounting && this.#written - this.#read < limits.volatileLength) this.write(text);
+  }
+
+  /** Whether the socket holds more than the client admits. */
+  get isClogged(): boolean {
+    const { bufferedAmount = 0 } = this.#socket;
+    return bufferedAmount > limits.unreadLength && bufferedAmount > BYTES_PER_CHARACTER * this.#mostUnread();
+  }
+
+  close(): void {
+    if (this.state === 'closed') return;
+    this.state = 'closed';
+    if (this.connection?.channel === this) this.connection.channel = undefined;
+    this.#owner.forget(this);
+    this.#call(() => this.#socket.close());
+  }
+
+  /** Closes the socket, and tells its connection that it is lost. */
+  drop(): void {
+    const lifecycle = this.connection?.channel === this ? this.connection.lifecycle : undefined;
+    this.close();
+    if (lifecycle?.stateOf('route') === 'draining') lifecycle.advance('route', { type: 'route.abandoned' });
+    else lifecycle?.advance('session', { type: 'stream.lost' });
+  }
+
+  #mostUnread(): number {
+    return (this.connection?.lifecycle.queue ?? []).reduce((sum, { json }) => sum + json.length, this.allowance);
+  }
+
+  #call(work: () => void): void {
+    this.#owner.outbox.add(() => {
+      try {
+        work();
+      } catch (error) {
+        // A later message must not follow one that was not written: the client's count would cover the wrong one.
+        this.#hasFailed = true;
+        this.#owner.report(error);
+        this.drop();
+      }
+    });
   }
 }
 
 export class Sockets {
   readonly outbox = new Outbox();
   readonly #peers = new Set<Peer>();
+  /** Those that may have no connection yet. */
+  readonly #newcomers = new Set<Peer>();
   readonly #clock: HubClock;
   readonly #heartbeatMs: number;
-  readonly #report: (error: unknown) => void;
+  readonly #owner: Owner;
   /** Runs only while there are sockets, so that an idle hub doesn't keep the process alive. */
-  #heartbeat: { readonly timer: unknown } | undefined;
+  #heartbeat: { readonly timer: unknown; readonly at: number } | undefined;
+  #wasLate = false;
 
   constructor(clock: HubClock, heartbeatMs: number, report: (error: unknown) => void) {
     this.#clock = clock;
     this.#heartbeatMs = heartbeatMs;
-    this.#report = report;
+    const forget = (peer: Peer): void => {
+      this.#peers.delete(peer);
+      this.#newcomers.delete(peer);
+      this.#schedule();
+    };
+    this.#owner = { outbox: this.outbox, report, forget };
   }
 
   /** @param handle gets each well-formed frame; a socket that sends any other is dropped */
   add(user: string, socket: HubSocket, handle: (peer: Peer, frame: Frame) => void): HubLink {
-    let hasFailed = false;
-    const call = (work: () => void): void =>
-      this.outbox.add(() => {
-        try {
-          work();
-        } catch (error) {
-          // A later message must not follow one that was not written: the client's count would cover the wrong one.
-          hasFailed = true;
-          this.#report(error);
-          peer.drop();
-        }
-      });
-    const peer: Peer = {
-      user,
-      state: 'new',
-      connection: undefined,
-      isSilent: false,
-      write: (text) => void (peer.state === 'closed' || call(() => hasFailed || socket.send(text))),
-      close: () => {
-        if (peer.state === 'closed') return;
-        peer.state = 'closed';
-        if (peer.connection?.channel === peer) peer.connection.channel = undefined;
-        this.#peers.delete(peer);
-        this.#schedule();
-        call(() => socket.close());
-      },
-      drop() {
-        const lifecycle = peer.connection?.channel === peer ? peer.connection.lifecycle : undefined;
-        peer.close();
-        if (lifecycle?.stateOf('route') === 'draining') lifecycle.advance('route', { type: 'route.abandoned' });
-        else lifecycle?.advance('session', { type: 'stream.lost' });
-      },
-    };
+    const peer = new Peer(user, socket, this.#owner);
     this.#peers.add(peer);
+    this.#newcomers.add(peer);
     this.#schedule();
     return {
-      receive(text) {
+      receive: (text) => {
         if (peer.state === 'closed') return;
-        peer.isSilent = false;
-        const frame = frameIn(text);
-        if (frame === undefined) peer.drop();
-        else handle(peer, frame);
+        const isText = typeof text === 'string';
+        if (!isText) this.#owner.report(new TypeError('The receive of a hub takes a string: use String(data)'));
+        const frame = isText ? frameIn(text) : undefined;
+        if (frame === undefined) return peer.drop();
+        peer.hear(frame);
+        handle(peer, frame);
       },
       closed: () => peer.drop(),
     };
+  }
+
+  /** The sockets of a user that have no connection yet. */
+  newcomersOf(user: string): Peer[] {
+    for (const peer of this.#newcomers) if (peer.connection !== undefined) this.#newcomers.delete(peer);
+    return [...this.#newcomers].filter((peer) => peer.user === user);
   }
 
   dropAll(): void {
@@ -105,20 +199,27 @@ export class Sockets {
   }
 
   #schedule(): void {
-    if (this.#peers.size > 0 && this.#heartbeatMs < Infinity) {
-      this.#heartbeat ??= { timer: this.#clock.setTimeout(() => this.#beat(), this.#heartbeatMs) };
+    const [clock, ms] = [this.#clock, this.#heartbeatMs];
+    if (this.#peers.size > 0 && ms < Infinity) {
+      this.#heartbeat ??= { timer: clock.setTimeout(() => this.#beat(), ms), at: clock.now() + ms };
     } else if (this.#heartbeat !== undefined) {
-      this.#clock.clearTimeout(this.#heartbeat.timer);
+      clock.clearTimeout(this.#heartbeat.timer);
       this.#heartbeat = undefined;
     }
   }
 
   #beat(): void {
+    // A process that was held up runs its timers before it reads the answers that have come meanwhile.
+    const isLate = this.#clock.now() - (this.#heartbeat?.at ?? Infinity) > this.#heartbeatMs / 10 && !this.#wasLate;
+    this.#wasLate = isLate;
     this.#heartbeat = undefined;
     for (const peer of this.#peers) {
-      if (peer.isSilent) peer.drop();
-      else if (peer.connection !== undefined) peer.write('{"type":"ping"}');
-      peer.isSilent = true;
+      const { connection, state } = peer;
+      if (connection !== undefined) this.#newcomers.delete(peer);
+      if ((peer.isSilent && !isLate) || peer.isClogged) peer.drop();
+      else if (connection !== undefined) peer.write('{"type":"ping"}');
+      // A client that waits for its welcome owes nothing.
+      peer.isSilent = connection !== undefined || state === 'new';
     }
     this.#schedule();
   }

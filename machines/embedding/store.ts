@@ -1,4 +1,4 @@
-/** Where a hub keeps what must outlive a connection: messages that wait, and each user's state. @module */
+/** Where a hub keeps what must outlive a connection: messages that wait, each user's state, and her rooms. @module */
 
 /** A message that waits for a user. */
 export interface HubStoredMessage {
@@ -14,6 +14,8 @@ export interface HubStoredUser {
   readonly state?: string | undefined;
   /** In the order in which they were added. */
   readonly messages: readonly HubStoredMessage[];
+  /** Only in the contents of a store in memory: her rooms. */
+  readonly rooms?: readonly string[];
 }
 
 /** The store of a hub. Each promise resolves when the change is as safe as the store can make it. The hub makes one
@@ -28,6 +30,13 @@ export interface HubStore {
   save(user: string, state: string): Promise<void>;
   /** Reads all that is stored for a user, who may be unknown. */
   load(user: string): Promise<HubStoredUser>;
+  /** Deletes the user's state. Without this method, a state that says nothing any more is saved. */
+  deleteState?(user: string): Promise<void>;
+  /** Makes the user a member of a room, or takes her out; she may be so already. With this method and `members`,
+   *  rooms outlast a crash, and may be persistent. */
+  setMember?(user: string, room: string, isMember: boolean): Promise<void>;
+  /** Reads all members of all rooms. The hub calls it when it starts. */
+  members?(): Promise<Iterable<readonly [user: string, room: string]>>;
 }
 
 /** A store in memory. */
@@ -45,7 +54,9 @@ export interface MemoryHubStore extends HubStore {
 export function createMemoryHubStore(contents: Iterable<readonly [string, HubStoredUser]> = []): MemoryHubStore {
   const states = new Map<string, string>();
   const mailboxes = new Map<string, Map<string, HubStoredMessage>>();
-  for (const [user, { state, messages }] of contents) {
+  const roomsOf = new Map<string, Set<string>>();
+  for (const [user, { state, messages, rooms = [] }] of contents) {
+    if (rooms.length > 0) roomsOf.set(user, new Set(rooms));
     if (state !== undefined) states.set(user, state);
     if (messages.length > 0) mailboxes.set(user, new Map(messages.map((message) => [message.id, message])));
   }
@@ -56,8 +67,9 @@ export function createMemoryHubStore(contents: Iterable<readonly [string, HubSto
   return {
     add(user, message, limit) {
       const mailbox = mailboxes.get(user) ?? new Map<string, HubStoredMessage>();
+      if (mailbox.has(message.id)) return Promise.resolve(true);
       if (mailbox.size >= limit) return Promise.resolve(false);
-      if (!mailbox.has(message.id)) mailboxes.set(user, mailbox.set(message.id, message));
+      mailboxes.set(user, mailbox.set(message.id, message));
       return Promise.resolve(true);
     },
     remove(user, ids) {
@@ -68,6 +80,20 @@ export function createMemoryHubStore(contents: Iterable<readonly [string, HubSto
     },
     save: (user, state) => Promise.resolve(void states.set(user, state)),
     load: (user) => Promise.resolve(read(user)),
-    contents: () => [...new Set([...states.keys(), ...mailboxes.keys()])].map((user) => [user, read(user)]),
+    deleteState: (user) => Promise.resolve(void states.delete(user)),
+    setMember(user, room, isMember) {
+      const rooms = roomsOf.get(user) ?? new Set<string>();
+      rooms[isMember ? 'add' : 'delete'](room);
+      if (rooms.size === 0) roomsOf.delete(user);
+      else roomsOf.set(user, rooms);
+      return Promise.resolve();
+    },
+    members: () =>
+      Promise.resolve([...roomsOf].flatMap(([user, rooms]) => [...rooms].map((room) => [user, room] as const))),
+    contents: () =>
+      [...new Set([...states.keys(), ...mailboxes.keys(), ...roomsOf.keys()])].map((user) => {
+        const rooms = roomsOf.get(user);
+        return [user, { ...read(user), ...(rooms && { rooms: [...rooms] }) }];
+      }),
   };
 }

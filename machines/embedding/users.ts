@@ -1,5 +1,5 @@
-/** The users that a hub has in memory: those with a connection or with pending work. Each has two queues of tasks,
- *  which give her requests and her stored data one order each. Not here: who hears what (audience.ts). @module */
+/** The users that a hub has in memory: those with a connection or with pending work. Each has a queue of tasks,
+ *  which gives her stored data one order. Not here: who hears what (audience.ts). @module */
 import type { Lifecycle } from './lifecycle.ts';
 import type { HubErrorCode } from './protocol.ts';
 import type { HubStore, HubStoredMessage } from './store.ts';
@@ -18,7 +18,17 @@ export const limits = {
   window: 64,
   /** Milliseconds for which the hub waits until a client confirms the end of its connection. */
   drainTimeout: 5_000,
+  /** Milliseconds for which a user with a socket may have more messages of rooms than `queueLimit`. */
+  burstTime: 5_000,
+  /** Characters that a client may leave unread beside its messages, and how many of them stop volatile messages. */
+  unreadLength: 8_000_000,
+  volatileLength: 1_000_000,
+  /** Characters of the replies that are kept for a user until her clients have them. */
+  repliesLength: 1_000_000,
 } as const;
+
+/** The `limit` of a message that the store must take. It fits the integers of any database. */
+export const NO_LIMIT = 2 ** 31 - 1;
 
 /** A message in the queue of a connection. `isPrivate`: the user's other connections don't have it. */
 export interface Queued extends HubStoredMessage {
@@ -28,6 +38,8 @@ export interface Queued extends HubStoredMessage {
 /** A socket, as far as a connection needs it. */
 export interface Channel {
   write(text: string): void;
+  /** Writes a volatile message, unless the client is behind or doesn't know these. */
+  offer(text: string): void;
   /** Closes the socket without telling its connection. */
   close(): void;
 }
@@ -35,12 +47,18 @@ export interface Channel {
 export interface UserConnection {
   readonly id: string;
   readonly user: User;
-  /** The id of the client, and the number of its newest socket. */
-  readonly client: string;
+  /** The id of the newest client that has it, and the number of that client's newest socket. */
+  client: string;
   attempt: number;
   channel: Channel | undefined;
   readonly lifecycle: Lifecycle<Queued>;
+  /** Since when its queue is over the limit, and when the rate limit allows it a whole burst again. */
+  fullSince?: number | undefined;
+  paidUntil?: number;
+  volatile?: TaskQueue;
 }
+
+export const isLive = ({ lifecycle }: UserConnection): boolean => lifecycle.stateOf('session') !== 'ended';
 
 /** How far a client's commands were carried out, so that one that is sent again is only answered again. */
 export interface Progress {
@@ -48,6 +66,10 @@ export interface Progress {
   handled: number;
   /** The refusals that the client may not have heard yet. */
   refused: (readonly [seq: number, code: HubErrorCode])[];
+  /** The same for replies and the data of errors, as JSON. */
+  replies?: (readonly [seq: number, json: string])[];
+  /** The first request whose answer the client has not confirmed. */
+  oldest?: number;
 }
 
 /** What the store keeps of a user beside her messages. */
@@ -56,18 +78,41 @@ export interface UserState {
   status?: unknown;
   /** Of her most recent clients, oldest first. */
   progress: Progress[];
+  /** The rooms that the program has taken her out of, and that she has not joined since. */
+  removedFrom?: readonly string[];
+  /** The persistent rooms of which she has missed messages, until a client knows that. */
+  missed?: readonly string[];
+}
+
+/** What the store has yet to take of a user (writes.ts). */
+export interface Unsaved {
+  /** Messages by id. */
+  readonly removed: Set<string>;
+  added?: Map<string, HubStoredMessage>;
+  rooms?: Set<string>;
+  isStateChanged: boolean;
+  /** A task of the user will write it, or else a timer will after a failure. */
+  isQueued: boolean;
+  timer?: unknown;
+  failures: number;
 }
 
 export class User {
   readonly name: string;
   /** Undefined until it is loaded. */
   state: UserState | undefined;
+  /** Whether the store may have a state that says something. */
+  isStored = true;
+  unsaved: Unsaved | undefined;
   /** The status that others were last told, as JSON. */
   shown = 'null';
   connections: readonly UserConnection[] = [];
-  readonly rooms = new Set<string>();
-  /** Her clients' commands. These tasks may wait for `storage` tasks of any user, and never the other way round. */
-  readonly commands = new TaskQueue();
+  /** Who was told that status, where the program names contacts. */
+  watchers: Set<string> | undefined;
+  /** How many requests of her clients are open. They may wait for the tasks of any user, never the other way round. */
+  requests = 0;
+  /** Since when her mailbox is over the limit. */
+  fullSince: number | undefined;
   /** Calls of the store, and the changes that must keep their order with them. */
   readonly storage = new TaskQueue();
 
@@ -77,7 +122,7 @@ export class User {
 
   /** Whether she has a session that has not ended. */
   get isConnected(): boolean {
-    return this.connections.some(({ lifecycle }) => lifecycle.stateOf('session') !== 'ended');
+    return this.connections.some(isLive);
   }
 
   get isHidden(): boolean {
@@ -93,36 +138,54 @@ export class Users {
     this.#store = store;
   }
 
-  /** Finds or adds a user. She is forgotten when a task of hers ends and she has no other, and no connection. */
+  /** Finds or adds a user. */
   named(name: string): User {
     let user = this.byName.get(name);
     if (user === undefined) this.byName.set(name, (user = new User(name)));
     return user;
   }
 
-  /** Adds a task to one of a user's queues. */
-  run<Result>(name: string, queue: 'commands' | 'storage', task: (user: User) => Result | Promise<Result>) {
+  /** Forgets a user who has no connection and no work. */
+  release(user: User): void {
+    const isIdle = user.connections.length + user.requests + user.storage.size === 0 && user.unsaved === undefined;
+    if (isIdle && this.byName.get(user.name) === user) this.byName.delete(user.name);
+  }
+
+  /** Runs a task in the user's turn: after her earlier ones. */
+  run<Result>(name: string, task: (user: User) => Result | Promise<Result>): Promise<Result> {
     const user = this.named(name);
-    return user[queue].add(
+    return user.storage.add(
       () => task(user),
-      () => {
-        if (user.connections.length + user.commands.size + user.storage.size === 0) this.byName.delete(name);
-      },
+      () => this.release(user),
     );
   }
 
-  /** Reads a user's state and messages; only inside a `storage` task. Progress in memory is newer than the store's. */
-  async load(user: User): Promise<{ readonly state: UserState; readonly messages: readonly HubStoredMessage[] }> {
+  /** Reads a user's stored state, and her messages as they are with all unsaved changes. Only in her turn. */
+  async read(user: User): Promise<{ readonly stored: UserState; readonly messages: readonly HubStoredMessage[] }> {
     const { state, messages } = await this.#store.load(user.name);
-    const stored = state === undefined ? { progress: [] } : (JSON.parse(state) as UserState);
-    user.state = { ...stored, progress: user.state?.progress ?? stored.progress };
-    return { state: user.state, messages };
+    const { added, removed } = user.unsaved ?? {};
+    user.isStored = state !== undefined;
+    return {
+      stored: state === undefined ? { progress: [] } : (JSON.parse(state) as UserState),
+      messages: [...messages.filter(({ id }) => !removed?.has(id) && !added?.has(id)), ...(added?.values() ?? [])],
+    };
+  }
+
+  /** The same, and gives the user her state unless she has it: the one in memory is the newer.
+   *  @returns her messages */
+  async load(user: User): Promise<readonly HubStoredMessage[]> {
+    const { stored, messages } = await this.read(user);
+    user.state ??= stored;
+    return messages;
+  }
+
+  /** The user's state, from the store if need be. Only in her turn. */
+  async stateOf(user: User): Promise<UserState> {
+    return (user.state ??= (await this.read(user)).stored);
   }
 
   /** The promises of all pending tasks. */
   pending(): Promise<unknown>[] {
-    return [...this.byName.values()].flatMap((user) =>
-      [user.commands.finished ?? [], user.storage.finished ?? []].flat(),
-    );
+    return [...this.byName.values()].flatMap(({ storage }) => storage.finished ?? []);
   }
 }

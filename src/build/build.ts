@@ -37,7 +37,7 @@ export function build(out = dist): void {
   for (const file of files.filter((name) => isAmbient(name) || (isAsset(name) && /\.[a-z]+$/.test(name)))) cpSync(join(root, file), join(out, file));
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' }).map((name) => join(out, name));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
-  for (const file of declarations) change(file, nameModules);
+  for (const file of declarations) change(file, (text) => withTabs(nameModules(text)));
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
   for (const file of built.filter(isCompressed)) {
@@ -60,6 +60,9 @@ function compile(files: readonly string[], out: string): void {
   if (found.length === 0) return;
   throw new Error(ts.formatDiagnostics(found, { getCanonicalFileName: (name) => name, getCurrentDirectory: () => root, getNewLine: () => '\n' }));
 }
+
+/** The compiler indents by four spaces, which would be a tenth of the declarations. */
+const withTabs = (text: string): string => text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 
 /** The documentation is in the declarations. The option `removeComments` would remove it there too. */
 function withoutComments(file: ts.SourceFile): ts.SourceFile {

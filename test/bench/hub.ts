@@ -1,5 +1,5 @@
-/** `npm run bench -- --only hub`: the hub beside Socket.IO with connection state recovery, in one run, both over
- *  WebSocket on loopback. docs/guides/embed-machine.md has the method. @module */
+/** `npm run bench -- --only hub`: the hub beside that of 0.3.0 and Socket.IO with connection state recovery, in one
+ *  run, all over WebSocket on loopback. docs/guides/embed-machine.md has the method. @module */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { runInNewContext } from 'node:vm';
 import { io } from 'socket.io-client';
 import { createHubClient } from '../../machines/embedding/client.ts';
 import { createHub } from '../../machines/index.ts';
+import { released } from '../released/hub.ts';
 import { startProxy } from './hub/proxy.ts';
 import { table } from './report.ts';
 
@@ -20,7 +21,7 @@ function option(name: keyof typeof values): number {
   return Math.floor(Number(values[name]));
 }
 const [cuts, restarts, messages] = [option('cuts'), option('restarts'), option('messages')];
-const [USERS, IDLE, RETRY_MS] = [20, 500, 10];
+const [USERS, IDLE, RETRY_MS, ROUNDS] = [20, 500, 10, 7];
 
 interface Client {
   send(to: string, text: string): void;
@@ -28,18 +29,20 @@ interface Client {
 }
 type Connect = (port: number, user: string, hear: (text: string) => void) => Promise<Client>;
 
-const hubClient: Connect = (port, user, hear) =>
-  new Promise((resolve) => {
-    const client = createHubClient<string>({
-      connect: `ws://127.0.0.1:${port}/?user=${user}`,
-      retryDelay: () => RETRY_MS,
-      onEvent(event) {
-        if (event.type === 'message') hear(event.message);
-        if (event.type !== 'connected') return;
-        resolve({ send: (to, text) => void client.send({ user: to }, text), close: () => void client.stop() });
-      },
+const hubClient =
+  (create: typeof createHubClient): Connect =>
+  (port, user, hear) =>
+    new Promise((resolve) => {
+      const client = create<string>({
+        connect: `ws://127.0.0.1:${port}/?user=${user}`,
+        retryDelay: () => RETRY_MS,
+        onEvent(event) {
+          if (event.type === 'message') hear(event.message);
+          if (event.type !== 'connected') return;
+          resolve({ send: (to, text) => void client.send({ user: to }, text), close: () => void client.stop() });
+        },
+      });
     });
-  });
 
 const socketIoClient =
   (isConfirmed: boolean): Connect =>
@@ -94,13 +97,13 @@ async function faults(server: Server, connect: Connect): Promise<string[]> {
 }
 
 /** The server's CPU time for each message: each client answers the next, so 20 messages are under way. */
-async function cpu(server: Server, connect: Connect): Promise<string> {
+async function cpu(server: Server, connect: Connect, prefix: string): Promise<number> {
   const text = 'x'.repeat(100);
   let [toSend, toHear, done] = [0, 0, () => {}];
-  const pass = (user: number) => toSend-- > 0 && clients[user]!.send(`c${(user + 1) % USERS}`, text);
+  const pass = (user: number) => toSend-- > 0 && clients[user]!.send(`${prefix}${(user + 1) % USERS}`, text);
   const hear = (user: number) => () => (--toHear === 0 ? done() : pass(user));
   const clients = await Promise.all(
-    Array.from({ length: USERS }, (_, user) => connect(server.port, `c${user}`, hear(user))),
+    Array.from({ length: USERS }, (_, user) => connect(server.port, `${prefix}${user}`, hear(user))),
   );
   const round = (size: number) =>
     new Promise<void>((resolve) => {
@@ -112,7 +115,7 @@ async function cpu(server: Server, connect: Connect): Promise<string> {
   await round(messages);
   const after = await server.ask('time');
   for (const client of clients) client.close();
-  return `${((after.cpu - before.cpu) / messages).toFixed(0)} µs`;
+  return (after.cpu - before.cpu) / messages;
 }
 
 const kib = (bytes: number) => `${(bytes / 1_024).toFixed(1)} KiB`;
@@ -155,15 +158,24 @@ async function ownMemory(): Promise<string> {
 }
 
 const own = await ownMemory();
-const rows: string[][] = [];
-for (const [name, kind, connect] of [
-  ['hub', 'hub', hubClient],
+const kinds = [
+  ['hub', 'hub', hubClient(createHubClient)],
+  ['hub of 0.3.0', 'released', hubClient(released.createHubClient)],
   ['Socket.IO, recovery', 'socket.io', socketIoClient(false)],
   ['Socket.IO, recovery and retries', 'socket.io', socketIoClient(true)],
-] as const) {
+] as const;
+const subjects = [];
+for (const [name, kind, connect] of kinds) {
   const server = await start(kind);
-  const [heap, time] = [await memory(server, connect), await cpu(server, connect)];
-  rows.push([name, ...(await faults(server, connect)), time, heap]);
+  subjects.push({ name, server, connect, heap: await memory(server, connect), times: [] as number[] });
+}
+// In turns, so that a change of the machine's speed concerns all.
+for (let round = 0; round < ROUNDS; round += 1)
+  for (const { server, connect, times } of subjects) times.push(await cpu(server, connect, `c${round}-`));
+const rows: string[][] = [];
+for (const { name, server, connect, heap, times } of subjects) {
+  const median = times.sort((a, b) => a - b)[Math.floor(ROUNDS / 2)]!;
+  rows.push([name, ...(await faults(server, connect)), `${median.toFixed(1)} µs`, heap]);
   console.error(`measured: ${rows.at(-1)!.join(' | ')}`);
   server.stop();
 }

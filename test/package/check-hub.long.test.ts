@@ -7,7 +7,7 @@ import { Project } from './installed.ts';
 const root = join(import.meta.dirname, '../..');
 const example = readFileSync(join(root, 'docs/examples/check-hub.ts'), 'utf8');
 
-const allHold = { code: 0, stdout: expect.stringMatching(/^(holds .*\n){8}$/), stderr: '' };
+const allHold = { code: 0, stdout: expect.stringMatching(/^(holds .*\n){10}not seen +no reading after removal\nholds .*\n$/), stderr: '' };
 
 let project: Project;
 beforeAll(() => {

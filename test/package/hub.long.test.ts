@@ -1,5 +1,5 @@
 /** The hub's examples from the installed package: they compile in a strict project, and in Chromium they lose and
- *  repeat nothing with two tabs, a reload, a half-open connection and a restart. @module */
+ *  repeat nothing with two tabs, a reload, a half-open connection, a restart and a crash. @module */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +15,7 @@ import { browsing, isInstalled } from '../inspector/browser/browsing.ts';
 import { Project } from './installed.ts';
 
 const root = join(import.meta.dirname, '../..');
-const examples = readdirSync(join(root, 'docs/examples')).filter((name) => name.startsWith('hub'));
+const examples = readdirSync(join(root, 'docs/examples')).filter((name) => /^(hub|team-chat)/.test(name));
 let project: Project;
 
 beforeAll(() => {
@@ -28,14 +28,14 @@ test('hub: the examples compile with the options that the guide names', async ()
   const guide = readFileSync(join(root, 'docs/guides/embed-machine.md'), 'utf8');
   const options = /npx tsc (.*) hub-ws\.ts/.exec(guide)![1]!.split(' ');
   const tsc = join(root, 'node_modules/typescript-native/bin/tsc');
-  const said = await project.run(process.execPath, tsc, ...options, 'hub-ws.ts', 'hub-socket-io.ts');
+  const said = await project.run(process.execPath, tsc, ...options, 'hub-ws.ts', 'hub-socket-io.ts', 'team-chat.ts');
   expect(said).toMatchObject({ code: 0, stdout: '' });
 });
 
-test('hub: the client is one file without imports, of under 3 kB minified and compressed', () => {
+test('hub: the client is one file without imports, of under 5 kB minified and compressed', () => {
   const code = readFileSync(join(project.folder, 'node_modules/waystate/dist/machines/embedding/client.js'), 'utf8');
   expect(code).not.toMatch(/^import /m);
-  expect(gzipSync(minifySync('client.js', code).code).length).toBeLessThan(3_000);
+  expect(gzipSync(minifySync('client.js', code).code).length).toBeLessThan(5_000);
 });
 
 async function start(example: string, port: number): Promise<{ server: ChildProcess; address: URL }> {
@@ -110,4 +110,71 @@ describe.skipIf(!isInstalled)('hub in Chromium', () => {
       expect(browser.complaints).toEqual([]);
     },
   );
+
+  test('team-chat.ts: a login, a private room, history, a duplicated tab, the back button, a killed server', async () => {
+    const { server, address } = await start('team-chat.ts', 0);
+    const errors: string[] = [];
+    async function logIn(name: string): Promise<Page> {
+      const window = await browser.together();
+      onTestFinished(() => window.close());
+      const page = await window.on('weberror', (each) => errors.push(each.error().message)).newPage();
+      await page.goto(address.href);
+      await shows(page, '#state', 'Please log in.');
+      await page.fill('[name=name]', name);
+      await page.fill('[name=password]', 'secret');
+      await page.click('#login button');
+      await page.waitForSelector(`#me:text("${name}")`);
+      return page;
+    }
+    const say = async (page: Page, room: string, text: string) => {
+      await page.fill(`[data-room=${room}] input`, text);
+      await page.press(`[data-room=${room}] input`, 'Enter');
+    };
+    const staff = async (page: Page, what: string) => {
+      await page.fill('[name=user]', 'romeo');
+      await page.click(`[value=${what}]`);
+    };
+    const [juliet, romeo] = [await logIn('juliet'), await logIn('romeo')];
+
+    await say(juliet, 'staff', '<b>before</b>');
+    await staff(romeo, 'invite');
+    await shows(romeo, '#error', 'You may not do that.');
+    await shows(romeo, 'h2', 'general');
+    await staff(juliet, 'invite');
+    const lines = ['juliet: <b>before</b>'];
+    await shows(romeo, '[data-room=staff] li', ...lines);
+
+    // The copy is made on a page without a client, so both tabs start from what the chat has saved. The
+    // headless shell has no back-forward cache; test/machines/embedding/storage.test.ts plays its events.
+    await romeo.click('text=About');
+    await romeo.waitForSelector('h1');
+    const [copy] = await Promise.all([romeo.context().waitForEvent('page'), romeo.evaluate("void open('/')")]);
+    await shows(copy, '#state', 'connected');
+    await romeo.evaluate('history.back()');
+    await shows(romeo, '#state', 'connected');
+    for (const [page, text] of [
+      [copy, 'a'],
+      [romeo, 'b'],
+      [copy, 'c'],
+    ] as const) {
+      await say(page, 'staff', text);
+      lines.push(`romeo: ${text}`);
+      await shows(juliet, '[data-room=staff] li', ...lines);
+    }
+
+    server.kill('SIGKILL');
+    await once(server, 'exit');
+    await say(romeo, 'staff', 'while it is down');
+    lines.push('romeo: while it is down');
+    await start('team-chat.ts', Number(address.port));
+    for (const page of [juliet, romeo, copy]) await shows(page, '[data-room=staff] li', ...lines);
+
+    await staff(juliet, 'remove');
+    for (const page of [romeo, copy]) await shows(page, 'h2', 'general');
+    await say(juliet, 'staff', 'secret');
+    await say(juliet, 'general', 'public');
+    await copy.reload();
+    for (const page of [romeo, copy]) await shows(page, 'li', 'juliet: public');
+    expect(errors).toEqual([]);
+  });
 });

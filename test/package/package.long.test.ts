@@ -32,6 +32,26 @@ globalThis.said = said;
 `;
 const saidAnywhere = 'connected open send';
 
+/** A hub with its client and its SQLite store. */
+const hub = `
+import { createHubClient } from 'waystate/client';
+import { sqliteHubStore } from 'waystate/hub-sqlite';
+import { createHub } from 'waystate/machines';
+const hub = createHub({ store: sqliteHubStore(':memory:'), persistent: () => true });
+await hub.join('romeo', 'ball');
+await hub.send({ room: 'ball' }, 'stored');
+const client = createHubClient({
+  connect(link) {
+    const { receive, closed } = hub.accept('romeo', { send: link.receive, close: link.closed });
+    link.opened();
+    return { send: receive, close: closed };
+  },
+  onEvent: (event) => event.type === 'message' && console.log(event.message),
+});
+await client.send({ room: 'ball' }, 'live');
+await client.close();
+`;
+
 describe('package', () => {
   test('its version is the one that the server tells (XEP-0092)', () => {
     expect(version).toBe(packageFile.version);
@@ -117,6 +137,8 @@ describe('package', () => {
       project.write('anywhere.js', anywhere);
       const { stdout, code } = await project.run(program ?? name, ...args, 'anywhere.js');
       expect({ stdout, code }).toEqual({ stdout: `${saidAnywhere}\n`, code: 0 });
+      project.write('hub.js', hub);
+      expect(await project.run(program ?? name, ...args, 'hub.js')).toMatchObject({ stdout: 'stored\nlive\n', code: 0 });
     });
   }
 });

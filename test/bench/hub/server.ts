@@ -7,22 +7,26 @@ import type { AddressInfo, Socket } from 'node:net';
 import { Server } from 'socket.io';
 import { WebSocketServer } from 'ws';
 import { createHub } from '../../../machines/index.ts';
+import { released } from '../../released/hub.ts';
 
 const userOf = ({ url = '' }: IncomingMessage) => new URLSearchParams(url.split('?')[1]).get('user') ?? '';
 
+const hubOf = (create: typeof createHub) => (http: HttpServer, saved?: string) => {
+  const hub = create({ restore: saved && JSON.parse(saved) });
+  new WebSocketServer({ server: http }).on('connection', (socket, request) => {
+    const link = hub.accept(userOf(request), socket);
+    socket
+      .on('message', (data) => link.receive(String(data)))
+      .on('close', link.closed)
+      .on('error', link.closed);
+  });
+  return async () => JSON.stringify(await hub.stop());
+};
+
 /** Each starts to serve, and returns how to stop. What that returns is all that the next start gets. */
 const servers = {
-  hub(http: HttpServer, saved?: string) {
-    const hub = createHub({ restore: saved && JSON.parse(saved) });
-    new WebSocketServer({ server: http }).on('connection', (socket, request) => {
-      const link = hub.accept(userOf(request), socket);
-      socket
-        .on('message', (data) => link.receive(String(data)))
-        .on('close', link.closed)
-        .on('error', link.closed);
-    });
-    return async () => JSON.stringify(await hub.stop());
-  },
+  hub: hubOf(createHub),
+  released: hubOf(released.createHub),
   'socket.io'(http: HttpServer) {
     const io = new Server(http, { connectionStateRecovery: {} });
     io.on('connection', (socket) => {

@@ -2,17 +2,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
-import { sqliteStore } from '../../../docs/examples/hub-sqlite.ts';
 import { createHub } from '../../../machines/embedding/hub.ts';
 import { createMemoryHubStore } from '../../../machines/embedding/store.ts';
 import type { HubStore } from '../../../machines/embedding/store.ts';
-import { Network } from './network.ts';
-
-const codeOf = (promise: Promise<unknown>) =>
-  promise.then(
-    () => 'done',
-    (error) => error.code,
-  );
+import { codeOf, Network } from './network.ts';
 
 describe('hub: delivery', () => {
   test('a message reaches all connections of a user, one connection, or a room', async () => {
@@ -348,22 +341,6 @@ describe('hub: sockets and restarts', () => {
     await net.advance(30_000);
     expect([...states.values()].sort()).toEqual(['closed', 'ended', 'ended']);
   });
-});
-
-test.each([
-  ['memory', createMemoryHubStore],
-  ['SQLite', () => sqliteStore(':memory:')],
-])('hub store: %s keeps order, limits, ids and states by user', async (_, create) => {
-  const store: HubStore = create();
-  const message = (id: string) => ({ id, json: `"${id}"` });
-  const added: boolean[] = [];
-  for (const id of ['b', 'a', 'b', 'c', 'd']) added.push(await store.add('romeo', message(id), 3));
-  await store.add('juliet', message('a'), 3);
-  await store.remove('romeo', ['a', 'unknown']);
-  for (const state of ['old', 'new']) await store.save('romeo', state);
-  expect(added).toEqual([true, true, true, true, false]);
-  expect(await store.load('romeo')).toEqual({ state: 'new', messages: ['b', 'c'].map(message) });
-  expect(await store.load('juliet')).toEqual({ messages: [message('a')] });
 });
 
 test('hub: over any history of faults, each client gets its messages once and in order, and sees the true presence', async () => {

@@ -53,18 +53,29 @@ function inWords(event: HubEvent<string, string>): string {
   if (event.type === 'message') return event.message;
   if (event.type === 'presence') return `${event.user} is ${event.status}`;
   if (event.type === 'connected') return event.resumed ? 'resumed' : 'connected';
-  return 'room' in event ? `${event.user} ${event.type} ${event.room}` : event.type;
+  if ('room' in event) return `${event.user} ${event.missed ? 'has missed some of' : event.type} ${event.room}`;
+  return event.refusal ?? event.type;
 }
+
+/** `done`, or the code of the error. */
+export const codeOf = (promise: Promise<unknown>) =>
+  promise.then(
+    () => 'done',
+    (error) => error.code,
+  );
 
 export class Network {
   readonly clock = new Clock();
   readonly errors: unknown[] = [];
   readonly wires = new Set<Wire>();
   hub: Hub<string, string>;
+  /** What makes the next hub, and the next client. */
+  makers = { createHub, createHubClient };
   readonly #options: HubOptions<string, string>;
   #hubClock = { isAlive: true };
 
-  constructor(options: HubOptions<string, string> = {}) {
+  constructor(options: HubOptions<string, string> = {}, makers: Partial<Network['makers']> = {}) {
+    Object.assign(this.makers, makers);
     this.#options = options;
     this.hub = this.#start();
   }
@@ -74,14 +85,21 @@ export class Network {
     const setTimeout = (run: () => void, ms: number) => this.clock.setTimeout(() => life.isAlive && run(), ms);
     const clock = { now: this.clock.now, clearTimeout: this.clock.clearTimeout, setTimeout };
     const onError = (error: unknown) => this.errors.push(error);
-    return createHub({ defaultStatus: 'online', heartbeat: Infinity, clock, onError, ...this.#options, restore });
+    return this.makers.createHub({
+      defaultStatus: 'online',
+      heartbeat: Infinity,
+      clock,
+      onError,
+      ...this.#options,
+      restore,
+    });
   }
 
   /** A client that reconnects only when the test calls `reconnect`, unless it is given a `retryDelay`. */
   open(user: string, options: Partial<HubClientOptions<string, string>> = {}): Tab {
     let looked = 0;
     const start = (restore?: string) =>
-      createHubClient<string, string>({
+      this.makers.createHubClient<string, string>({
         clock: this.clock,
         retryDelay: () => Infinity,
         onError: (error) => this.errors.push(error),
@@ -129,9 +147,9 @@ export class Network {
   }
 
   /** Moves frames until none is left. */
-  async settle(): Promise<void> {
+  async settle(isPatient = true): Promise<void> {
     for (let isBusy = true; isBusy;) {
-      await this.hub.settled();
+      if (isPatient) await this.hub.settled();
       await new Promise(setImmediate);
       const arrivals = [...this.wires].flatMap(({ up, down, isDead }) =>
         isDead ? [] : [...up.splice(0), ...down.splice(0)],
@@ -144,6 +162,12 @@ export class Network {
   async advance(ms: number): Promise<void> {
     this.clock.advance(ms);
     await this.settle();
+  }
+
+  /** Moves frames as `settle` does, and waits for no callback or store. */
+  async flow(ms = 0): Promise<void> {
+    this.clock.advance(ms);
+    await this.settle(false);
   }
 
   /** Replaces the hub; all sockets die. After a `crash` the new hub has the store alone, or an older snapshot. */

@@ -1,0 +1,17 @@
+/** The hub and its client as they were released in 0.3.0 (46862e80), bundled from `machines/embedding`. @module */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { gunzipSync } from 'node:zlib';
+import type { createHubClient } from '../../machines/embedding/client.ts';
+import type { createHub, createMemoryHubStore } from '../../machines/index.ts';
+
+const code = gunzipSync(readFileSync(new URL('hub-0.3.0.js.gz', import.meta.url)))
+  .toString()
+  .replace(/^import\{(.*?)\}from"xstate";/, (_, names: string) => `const {${names.replaceAll(' as ', ':')}}=xstate;`)
+  .replace(/export\{(.*?)\};?\s*$/, (_, names: string) => `return {${names.replace(/([\w$]+) as (\w+)/g, '$2:$1')}};`);
+
+export const released = new Function('xstate', `'use strict';${code}`)(createRequire(import.meta.url)('xstate')) as {
+  createHub: typeof createHub;
+  createHubClient: typeof createHubClient;
+  createMemoryHubStore: typeof createMemoryHubStore;
+};

@@ -1,0 +1,75 @@
+/** The stores of a hub keep its contract, and the contract refutes stores that don't. @module */
+import { statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { createHub, createMemoryHubStore } from '../../machines/index.ts';
+import type { HubStore } from '../../machines/index.ts';
+import { checkHubStore } from '../../properties/index.ts';
+import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { temporaryFolder } from '../embedded/embedded.ts';
+import { released } from '../released/hub.ts';
+import { sqliteStore } from '../released/programs/examples/hub-sqlite.ts';
+import { checkOddNames } from './hub-names.ts';
+
+test.each<[string, () => HubStore]>([
+  ['memory', createMemoryHubStore],
+  ['SQLite', () => sqliteHubStore(':memory:')],
+  ['the example of 0.3.0', () => sqliteStore(':memory:')],
+])('%s keeps the contract', async (_, create) => {
+  expect(await checkHubStore(create)).toEqual([]);
+});
+
+test.each<[string, (store: HubStore) => Partial<HubStore>]>([
+  ['remove takes only', (store) => ({ remove: (user) => store.remove(user, ['a', 'b', 'c', 'd']) })],
+  ['the limit counts', (store) => ({ add: (user, message) => store.add(user, message, Infinity) })],
+  ['names and ids that differ', (store) => ({ save: (user, state) => store.save(user.toLowerCase(), state) })],
+  ['long texts', (store) => ({ save: (user, state) => store.save(user, state.slice(0, 65_535)) })],
+  ['setMember and members', () => ({ members: () => Promise.reject(new Error('no table')) })],
+  [
+    'messages keep the order',
+    (store) => ({
+      load: (user) =>
+        store
+          .load(user)
+          .then((all) => ({ ...all, messages: all.messages.toSorted((a, b) => a.id.localeCompare(b.id)) })),
+    }),
+  ],
+])('the contract finds a store that breaks "%s"', async (rule, wrong) => {
+  const failures = await checkHubStore(() => {
+    const store = createMemoryHubStore();
+    return { ...store, ...wrong(store) };
+  });
+  expect(failures.map((each) => each.rule)).toContainEqual(expect.stringContaining(rule));
+});
+
+test('SQLite keeps names that are no valid text', () => checkOddNames(sqliteHubStore(':memory:')));
+
+test('a file of 0.3.0 opens with its messages and statuses', async () => {
+  const file = join(temporaryFolder(), 'chat.db');
+  const old = released.createHub({ store: sqliteStore(file) });
+  await Promise.all([old.send({ user: 'romeo' }, 'kept'), old.setStatus('romeo', 'away')]);
+  const store = sqliteHubStore(file);
+  const hub = createHub({ store, restore: await old.stop() });
+  const frames: string[] = [];
+  hub
+    .accept('romeo', { send: (text) => frames.push(text), close() {} })
+    .receive('{"type":"hello","client":"a","attempt":1}');
+  await hub.settled();
+  expect([hub.statusOf('romeo'), frames[1]]).toEqual(['away', expect.stringContaining('"kept"')]);
+  await hub.stop();
+  store.close();
+});
+
+test('a new file is private, keeps what is open at its close, and another kind of file gets a clear error', async () => {
+  const file = join(temporaryFolder(), 'hub.db');
+  const first = sqliteHubStore(file);
+  const written = first.setMember('romeo', 'ball', true);
+  first.close();
+  await written;
+  await expect(first.load('romeo')).rejects.toThrow('not open');
+  const second = sqliteHubStore(file);
+  expect([await second.members(), statSync(file).mode & 0o077]).toEqual([[['romeo', 'ball']], 0]);
+  second.close();
+  writeFileSync(file, 'These are notes, and no database. '.repeat(10));
+  expect(() => sqliteHubStore(file)).toThrow(`${file} can't be the store of a hub: file is not a database`);
+});
