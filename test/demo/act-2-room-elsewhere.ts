@@ -18,7 +18,12 @@ export async function roomElsewhere(transcript: Transcript): Promise<boolean> {
   transcript.note('A server that closes the route when presence goes, or the stream before the room has answered, never');
   transcript.note('lets its user know that she has left. Here the route waits for the room, wherever that is.');
   const scene = new Scene(transcript, ['farewell', 'route']);
-  return betweenServers(scene.observer, async (verona, mantua) => conclude(scene, await play(scene, verona, mantua)));
+  return betweenServers(scene.observer, async (verona, mantua) => {
+    const played = await play(scene, verona, mantua);
+    // The stop of both servers is no part of the act.
+    scene.isQuiet = true;
+    return conclude(scene, played);
+  });
 }
 
 /** What the players have seen. */

@@ -28,7 +28,12 @@ export async function invisible(transcript: Transcript): Promise<boolean> {
   transcript.note('Unavailable, a privacy list, available again: to a server that ties routes to presence that is a departure.');
   transcript.note('Here it is four stanzas in the life of one session.');
   const scene = new Scene(transcript, ['farewell', 'presence']);
-  return betweenServers(scene.observer, async (verona, mantua) => conclude(scene, await play(scene, verona, mantua)));
+  return betweenServers(scene.observer, async (verona, mantua) => {
+    const played = await play(scene, verona, mantua);
+    // The stop of both servers is no part of the act.
+    scene.isQuiet = true;
+    return conclude(scene, played);
+  });
 }
 
 /** What the players have seen. */

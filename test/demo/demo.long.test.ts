@@ -81,7 +81,7 @@ describe('demo: a room on another server', () => {
     expect(part(2)).toMatch(goodbye);
     expect(part(2)).toMatch(/Romeo +receives +<presence from="garden@rooms\.mantua\.test\/jules" type="unavailable"\/>/);
     expect(part(2)).toContain('route of Juliet: open, presence of Juliet: connected');
-    expect(wordsOf(part(3))).toEqual(['Romeo sends', 'message routed', 'message delivered', 'Juliet receives']);
+    expect(wordsOf(part(3))).toEqual(['Romeo sends', 'message delivered', 'Juliet receives']);
   });
 
   test.each([4, 5])('step %i: the route drains until the goodbye has come, and the closing tag is the last (DESIGN D5, THEOREMS T2)', (step) => {
@@ -114,7 +114,7 @@ describe('demo: invisible', () => {
 
   test('messages go both ways (DESIGN D1)', () => {
     expect(wordsOf(part(4))).toEqual([
-      'Juliet sends', 'message routed', 'message delivered', 'Romeo receives', 'Romeo sends', 'message routed', 'message delivered', 'Juliet receives',
+      'Juliet sends', 'message delivered', 'Romeo receives', 'Romeo sends', 'message delivered', 'Juliet receives',
     ]);
   });
 

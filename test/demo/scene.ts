@@ -41,7 +41,8 @@ export class Scene {
       },
       onFate: (fate) => {
         this.fates.push({ ...fate, available: this.#players.some((player) => player.isAt(fate.to) && player.isAvailable) });
-        if (fate.type === 'chat' && !this.isQuiet) this.transcript.fate(fate);
+        // A link learns only a second later that the other server has a message, so that would stand in another part.
+        if (fate.type === 'chat' && fate.fate !== 'routed' && !this.isQuiet) this.transcript.fate(fate);
       },
     };
   }

@@ -131,9 +131,10 @@ describe.each(cases)('Waystate and $name, by $auth', ({ start, address, domain, 
         const { connection, occupant } = await enter();
         link.block();
         connection.send('</stream:stream>');
-        expect((await rest(connection)).filter((line) => line.endsWith(occupant))).toEqual([expect.stringMatching(/^(unavailable|error)/)]);
+        const lines = (await rest(connection).finally(() => link.unblock())).filter((line) => line.endsWith(occupant));
         connection.drop();
-        link.unblock();
+        // The leave may bounce first.
+        expect(lines.map((line) => line.split(' ')[0]).join(' ')).toMatch(/^(error )?unavailable$/);
       });
     });
 
