@@ -133,8 +133,8 @@ describe.each(cases)('Waystate and $name, by $auth', ({ start, address, domain, 
         connection.send('</stream:stream>');
         const lines = (await rest(connection).finally(() => link.unblock())).filter((line) => line.endsWith(occupant));
         connection.drop();
-        // The leave may bounce first.
-        expect(lines.map((line) => line.split(' ')[0]).join(' ')).toMatch(/^(error )?unavailable$/);
+        // The leave may bounce first, and so may the join, if the link has no acknowledgement for it yet.
+        expect(lines.map((line) => line.split(' ')[0]).join(' ')).toMatch(/^(error ){0,2}unavailable$/);
       });
     });
 
