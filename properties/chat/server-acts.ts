@@ -36,12 +36,12 @@ export class ServerActs {
   }
 
   async crash(hasSnapshot: boolean): Promise<void> {
-    const { server, host, world, judges, waiting } = this.#stage;
+    const { server, host, world, judges } = this.#stage;
     if (server.crash === undefined) return;
     const snapshot = hasSnapshot ? this.#snapshot : undefined;
     await this.#replace(`the server crashes, starts from ${snapshot ? 'that' : 'no'} snapshot`, async () => {
+      // A client that waits for a handler asks the next server again, and so goes on waiting.
       host.kill();
-      waiting.clear();
       judges.crashed(program);
       for (const client of snapshot?.clients ?? []) world.clients.push({ ...client, state: 'cut', since: world.now });
       await server.crash?.(snapshot?.saved);
