@@ -61,7 +61,7 @@ function compile(files: readonly string[], out: string): void {
   throw new Error(ts.formatDiagnostics(found, { getCanonicalFileName: (name) => name, getCurrentDirectory: () => root, getNewLine: () => '\n' }));
 }
 
-/** The compiler indents by four spaces, which would be a tenth of the declarations. */
+/** The compiler indents by four spaces, and tabs make the package smaller. */
 const withTabs = (text: string): string => text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 
 /** The documentation is in the declarations. The option `removeComments` would remove it there too. */

@@ -88,7 +88,7 @@ describe('wrong hubs, with an adapter that has no new step', () => {
     ['deletes the whole mailbox at each remove', emptying, 'no loss'],
     ['copies direct messages to a third user', copying, 'only addressees'],
     ['refuses every message to a room', refusing, 'requests succeed'],
-  ])('one that %s breaks "%3$s"', { timeout: 120_000 }, async (_, tested, theorem) => {
+  ])('one that %s is refuted', { timeout: 120_000 }, async (_, tested, theorem) => {
     const { failures, report } = await checkChat((host) => plain(host, tested), { runs: 40 });
     expect(
       failures.map((each) => each.theorem),
