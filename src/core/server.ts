@@ -14,6 +14,7 @@ import type { AnyOrder, Input, StreamId } from './input.ts';
 import { parseJid } from './stanzas/jid.ts';
 import { invariant } from './invariant.ts';
 import { Kernel } from './kernel/kernel.ts';
+import { accept } from './messages/accept.ts';
 import { congest, loseSocket, relieve, takeBack } from './messages/congested.ts';
 import { advanceInbox } from './messages/inbox.ts';
 import { confirm } from './messages/receipts.ts';
@@ -132,6 +133,7 @@ export function createCore(config: CoreConfig, features: readonly AsyncFeature[]
     changePrivacy: (account, change, concerned) => changePrivacy(of, account, change, concerned),
     expel: (account) => expel(of, account),
     arrive: (stanza, to) => arrive(of, stanza, to),
+    acceptAgain: (message, to, position) => accept(of, message, to, undefined, position),
     submit: (stanza) => submit(of, stanza),
     request: (question, answered) => request(of, question, answered),
     transmit: (stanza, from, to): Task | undefined => federation.transmit(stanza, from, to),

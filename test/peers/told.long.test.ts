@@ -5,6 +5,7 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Element } from 'ltx';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFailed, test } from 'vitest';
 import { NS } from '../../src/core/xml/namespaces.ts';
@@ -30,6 +31,9 @@ const others = [
   { name: 'ejabberd', start: startEjabberd, address: loopback.ejabberd, lacks: installed.ejabberd },
 ];
 const JULIET = 'juliet@waystate.test';
+
+/** After a failed connection ejabberd refuses all stanzas for that domain for a second (`s2s_max_retry_delay`). */
+const PEER_BACKOFF_MS = 1_500;
 
 const enter = (occupant: string) => `<presence to="${occupant}"><x xmlns="${NS.muc}"/></presence>`;
 const isOwn = (occupant: string, type?: string) => (stanza: Element) =>
@@ -66,6 +70,15 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
         from.on('data', (bytes) => isDead || to.write(bytes)).on('close', () => to.destroy());
     }
 
+    /** Pings until the peer gets through: it may still be backing off from the Waystate of the last test. */
+    async function reachWaystate() {
+      for (;;) {
+        romeo.send(`<iq type="get" id="reach" to="${waystate.domain}"><ping xmlns="${NS.ping}"/></iq>`);
+        if ((await romeo.see(({ attrs }) => attrs['id'] === 'reach')).attrs['type'] === 'result') return;
+        await sleep(PEER_BACKOFF_MS / 5);
+      }
+    }
+
     async function befriend(from: Person, to: Person) {
       from.send(`<presence to="${to.bareJid}" type="subscribe"/>`);
       await to.see(presenceOf(from.bareJid, 'subscribe'));
@@ -76,6 +89,7 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
     async function begin(acrossRestarts: boolean) {
       waystate = await startOn('data', acrossRestarts);
       [juliet, romeo] = await Promise.all([settle(waystate, 'juliet'), settle(peer, `romeo${(number += 1)}`)]);
+      await reachWaystate();
       await befriend(juliet, romeo);
       await befriend(romeo, juliet);
     }
@@ -135,6 +149,7 @@ describe.each(others)('Waystate and $name, by dialback', ({ start, address, lack
       await romeo.see(({ attrs }) => attrs['id'] === 'out');
       romeo.send(`<presence type="unavailable"/><message to="${JULIET}" id="lost"><body>x</body></message>`);
       await romeo.see(({ attrs }) => attrs['id'] === 'lost');
+      await sleep(PEER_BACKOFF_MS);
       waystate = await startOn('data', true);
       const connection = await Connection.open(`${waystate.c2s.host}:${waystate.c2s.port}`, 'plain', waystate.domain);
       await connection.authenticate('juliet', password);

@@ -132,6 +132,11 @@ export class Acknowledgements {
     });
   }
 
+  /** Runs `work` once no received stanza waits to be handled. */
+  whenDrained(work: () => void): void {
+    this.#arrivals.whenEmpty(work);
+  }
+
   /** Takes `<r/>` or `<a/>`. */
   read(element: Element): void {
     if (element.name === 'r') return this.#request();

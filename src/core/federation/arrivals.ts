@@ -12,6 +12,7 @@ interface Arrival {
 export class Arrivals {
   readonly #count: () => void;
   readonly #waiting: Arrival[] = [];
+  #emptied: (() => void) | undefined;
 
   /** @param count called for each stanza in its turn */
   constructor(count: () => void) {
@@ -35,7 +36,14 @@ export class Arrivals {
         this.#count();
         first?.then?.();
       }
+      if (this.#emptied !== undefined) this.whenEmpty(this.#emptied);
     };
+  }
+
+  /** Runs `work` once no stanza waits. Unlike {@link after}, a request of the peer does not take its place. */
+  whenEmpty(work: () => void): void {
+    this.#emptied = this.areHandled ? undefined : work;
+    if (this.areHandled) work();
   }
 
   /** Runs `work` once all stanzas received so far are handled. */

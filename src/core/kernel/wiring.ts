@@ -49,6 +49,8 @@ export interface Wiring {
   expel(account: BareJid): void;
   /** Takes a stanza for an address of the accounts' domain. */
   arrive(stanza: Element, to: Jid): Task | undefined;
+  /** Takes a message for an account anew, at the position that it had in the inbox. */
+  acceptAgain(message: Element, to: Jid, position: number): Task | undefined;
   /** Sends a stanza of the server's own (routing/submit.ts). */
   submit(stanza: Element): void;
   /** Asks somebody in the server's name, or an account's (routing/questions.ts). */

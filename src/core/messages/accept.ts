@@ -42,7 +42,7 @@ export function accept(
   if (isOfDomain(kernel, to)) dropClaims(message, to.bare);
   if (author !== undefined) dropClaims(message, author.account);
   if (author === undefined && isHere && mayBeReturn(kernel, message, to) && needsArchive(kernel, message, to))
-    return acceptError(kernel, message, to);
+    return acceptError(kernel, message, to, position);
   if (!isForArchive(kernel, message)) {
     if (author !== undefined) copySent(kernel, author, message, to, () => serialize(message));
     return isHere ? deliverMessage(kernel, message, to) : forwardMessage(kernel, message, to);
@@ -72,11 +72,12 @@ function passOn(kernel: Kernel, message: Element, to: Jid, position?: number): T
 }
 
 /** Archives an error that returns a message to its sender (returned.ts). */
-function* acceptError(kernel: Kernel, error: Element, to: Jid): Task {
+function* acceptError(kernel: Kernel, error: Element, to: Jid, position?: number): Task {
   const isReturn = isSigned(kernel, error) || (yield* hasSent(kernel, error, to));
   const xml = flat(serialize(error));
   const theirs = isReturn ? entryFor(kernel, error, to, xml) : undefined;
-  yield* (theirs ? archive(kernel, error, to, { theirs, xml }) : deliverMessage(kernel, error, to)) ?? [];
+  if (theirs !== undefined) yield* archive(kernel, error, to, { theirs, xml, position });
+  else yield* deliverMessage(kernel, error, to, admit(kernel, error, to, { position })) ?? [];
 }
 
 const addressOf = ({ full, bare }: Jid): string => full ?? bare;

@@ -52,12 +52,13 @@ export function deliverMessage(
     return noteRefused(kernel, entry);
   }
   if (isRefusal(reach)) {
-    // An error whose session has ended while it was held back is accepted anew, for the archive.
+    // An error whose session has ended while it was held back is accepted anew, for the archive. It keeps its position,
+    // or two errors of one sender would queue behind each other for ever.
     const isKept =
       entry?.state.value === 'queued' && reach.reason.code === 'no-such-session' && mayBeReturn(kernel, message, to);
     if (!isKept) refuse(kernel, message, to, reach);
     noteRefused(kernel, entry);
-    return isKept ? route(kernel, message, to) : undefined;
+    return isKept ? kernel.wiring.acceptAgain(message, to, entry.position) : undefined;
   }
   kernel.onDecision?.(decisionOf(kernel, message, to, reach));
   if (reach.reach === 'store') return store(kernel, message, to, entry);

@@ -10,7 +10,7 @@ import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Resource } from '../state/resources.ts';
 import { deliverDirected, forwardPresence, unavailableFrom } from './deliver.ts';
-import { forget, isPlaceTaken, isWithdrawn, note, placesTaken } from './told.ts';
+import { forget, isPlaceTaken, isWithdrawn, note, noteAhead, placesTaken, renote } from './told.ts';
 import type { Home } from '../kernel/home.ts';
 import type { Task } from '../store/task.ts';
 import { isAllowed } from '../privacy/filter.ts';
@@ -32,12 +32,22 @@ export function sendDirected(kernel: Kernel, resource: Resource, stanza: Element
   };
   // The session was replaced while this stanza waited for the store: nobody would ever say that it has gone.
   if (isAvailable && resource.isDraining) return undefined;
-  if (!isAvailable || hasPlace(kernel, resource, peer)) return send();
+  if (!isAvailable) return send();
+  const sendNoted = (): Task | undefined => {
+    const noting = noteAhead(kernel, resource, to);
+    if (noting === undefined) return send();
+    return (function* (): Task {
+      yield* noting;
+      if (!resource.isDraining) yield* (isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
+      renote(kernel, resource, peer);
+    })();
+  };
+  if (hasPlace(kernel, resource, peer)) return sendNoted();
   return home === undefined ? refuse() : (function* (): Task {
     yield* endWithGone(kernel, home, resource);
     if (resource.isDraining) return;
     // Another session may have blocked the entity meanwhile.
-    yield* (hasPlace(kernel, resource, peer) && isAllowed(kernel, resource, 'other', to) ? send() : refuse()) ?? [];
+    yield* (hasPlace(kernel, resource, peer) && isAllowed(kernel, resource, 'other', to) ? sendNoted() : refuse()) ?? [];
   })();
 }
 

@@ -11,6 +11,7 @@ import { isForeign } from '../kernel/destination.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import type { Resource } from '../state/resources.ts';
+import type { Task } from '../store/task.ts';
 
 /** Notes what an entity has been told; says nothing to it.
  *  @returns whether it is to be told so */
@@ -31,13 +32,29 @@ export function note(kernel: Kernel, resource: Resource, peer: string, event: Di
     || (state.value === 'withdrawn' && (to === undefined || !isSubscriber(resource.account.roster, to.bare)));
   if (isForgotten) directed.delete(peer);
   else directed.set(peer, state);
-  goodbyeNotesOf(kernel, to !== undefined && isForeign(kernel, to))?.owe(
-    resource,
-    resource.account.jid,
-    peer,
-    state.value === 'told' ? { type: 'directed', from: resource.jid, to: peer } : undefined,
-  );
+  renote(kernel, resource, peer);
   return effects.length > 0;
+}
+
+/** Notes a goodbye before the presence leaves for another server or a component, which no crash must overtake.
+ *  @returns a task where that takes the store; {@link renote} undoes it if the presence is not sent after all */
+export function noteAhead(kernel: Kernel, resource: Resource, to: Jid): Task | undefined {
+  const peer = to.full ?? to.bare;
+  if (kernel.notes === undefined || !isForeign(kernel, to) || resource.directed?.get(peer)?.value === 'told') return;
+  oweGoodbye(kernel, resource, peer, true);
+  return kernel.untilStored();
+}
+
+/** Brings the note of a goodbye in line with what an entity has been told. */
+export function renote(kernel: Kernel, resource: Resource, peer: string): void {
+  oweGoodbye(kernel, resource, peer, resource.directed?.get(peer)?.value === 'told');
+}
+
+function oweGoodbye(kernel: Kernel, resource: Resource, peer: string, isOwed: boolean): void {
+  const to = parseJid(peer);
+  const content = isOwed ? ({ type: 'directed', from: resource.jid, to: peer } as const) : undefined;
+  const notes = goodbyeNotesOf(kernel, to !== undefined && isForeign(kernel, to));
+  notes?.owe(resource, resource.account.jid, peer, content);
 }
 
 /** Each note is a write, so a goodbye has one only where its recipient may outlive this core. */

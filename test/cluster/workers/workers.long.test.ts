@@ -118,7 +118,8 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
   test('applies a changed list of administrators in every worker, and in one that replaces another', async () => {
     const names = await pair('chief');
     const settings = JSON.parse(readFileSync(server.config, 'utf8'));
-    const reloads = (): number => server.log.filter(({ msg }) => String(msg).endsWith('applied: admins')).length;
+    // The certificates come last in a reload; a worker that is killed before then fails that step.
+    const reloads = (): number => server.log.filter(({ msg }) => msg === 'certificates read again').length;
     const appoint = async (admins: readonly string[]): Promise<void> => {
       const before = reloads();
       writeFileSync(server.config, JSON.stringify({ ...settings, admins: admins.map((name) => `${name}@localhost`) }));
@@ -138,6 +139,7 @@ describe('a server with two workers', { timeout: 120_000 }, () => {
     await server.replace(1, 'SIGKILL');
     expect(await Promise.all(names.map(answerTo))).toEqual(['result', 'result']);
     await appoint([]);
+    expect(server.log.filter(({ msg }) => String(msg).endsWith('applied: admins'))).toHaveLength(2);
     expect(await Promise.all(names.map(answerTo))).toEqual(['error', 'error']);
   });
 

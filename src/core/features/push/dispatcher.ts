@@ -32,8 +32,10 @@ interface Owed extends Device {
   readonly key: string;
   /** The notices that wait for the timer. */
   waiting: Notice[];
-  /** Where they wait for a retry, the services that have had them. */
-  told: Set<string> | undefined;
+  /** They wait for a retry, and not for the device's rate. */
+  isRetry: boolean;
+  /** The services that have had a notice, or are being sent it: a retry for one must not repeat it to the others. */
+  readonly told: WeakMap<Notice, Set<string>>;
   /** Lookups and requests without an answer. */
   open: number;
   retries: number;
@@ -41,6 +43,9 @@ interface Owed extends Device {
 
 const keyOf = ({ account, client }: Device): string => `push ${account} ${client}`;
 const nameOf = ({ jid, node }: Enabled): string => `${jid} ${node}`;
+/** A silent notice must not hide a message. */
+const shownOf = (notices: readonly Notice[]): readonly Notice[] =>
+  notices.some(({ isSilent }) => !isSilent) ? notices.filter(({ isSilent }) => !isSilent) : notices;
 
 export class Dispatcher {
   readonly #kernel: Kernel;
@@ -61,11 +66,11 @@ export class Dispatcher {
   notify(device: Device, notices: readonly Notice[], delayMs = 0): void {
     const owed = this.#owedTo(device);
     const { at } = this.#kernel;
-    if (notices.some(({ isCall }) => isCall)) return this.#send(owed, notices, new Set());
-    const isQueued = owed.waiting.length > 0 && owed.told === undefined;
+    if (notices.some(({ isCall }) => isCall)) return this.#send(owed, notices);
+    const isQueued = owed.waiting.length > 0 && !owed.isRetry;
     for (const notice of notices) owed.waiting.push(notice);
     // Something new is not made to wait for a retry, and doesn't use one up.
-    owed.told = undefined;
+    owed.isRetry = false;
     owed.retries = 0;
     if (isQueued) return this.#note(owed);
     // The clock may have been set back.
@@ -85,7 +90,16 @@ export class Dispatcher {
 
   #owedTo({ account, client }: Device): Owed {
     const key = keyOf({ account, client });
-    const owed = this.#owed.get(key) ?? { account, client, key, waiting: [], told: undefined, open: 0, retries: 0 };
+    const owed = this.#owed.get(key) ?? {
+      account,
+      client,
+      key,
+      waiting: [],
+      isRetry: false,
+      told: new WeakMap(),
+      open: 0,
+      retries: 0,
+    };
     this.#owed.set(key, owed);
     return owed;
   }
@@ -103,39 +117,42 @@ export class Dispatcher {
   }
 
   #flush(owed: Owed): void {
-    const { waiting, told = new Set<string>() } = owed;
+    const { waiting } = owed;
     this.#kernel.cancelTimer(owed.key);
     owed.waiting = [];
-    owed.told = undefined;
-    this.#send(owed, waiting, told);
+    owed.isRetry = false;
+    this.#send(owed, waiting);
   }
 
-  #send(owed: Owed, all: readonly Notice[], told: Set<string>): void {
-    // A silent notice must not hide a message.
-    const notices = all.some(({ isSilent }) => !isSilent) ? all.filter(({ isSilent }) => !isSilent) : all;
+  #send(owed: Owed, notices: readonly Notice[]): void {
     owed.open += 1;
     this.#withServices(owed.account, (services) => {
-      const due = services?.filter((each) => each.client === owed.client && !told.has(nameOf(each))) ?? [];
-      owed.open += due.length;
-      for (const service of due) {
-        told.add(nameOf(service));
-        this.#publisher.publish(owed.account, service, notices, (isToRetry) => {
-          if (isToRetry && told.delete(nameOf(service))) this.#retry(owed, notices, told);
-          this.#close(owed);
-        });
-      }
-      if (services === undefined) this.#retry(owed, notices, told);
+      for (const service of services ?? []) if (service.client === owed.client) this.#publish(owed, service, notices);
+      if (services === undefined) this.#retry(owed, shownOf(notices).at(-1));
       this.#close(owed);
     });
   }
 
-  #retry(owed: Owed, notices: readonly Notice[], told: Set<string>): void {
-    if (this.#owed.get(owed.key) !== owed || owed.retries === MOST_RETRIES) return;
-    // One that waits already stands for this one too.
-    for (const service of owed.told ?? []) if (!told.has(service)) owed.told?.delete(service);
-    if (owed.waiting.length > 0) return;
-    owed.waiting = notices.slice(-1);
-    owed.told = told;
+  #publish(owed: Owed, service: Enabled, all: readonly Notice[]): void {
+    const name = nameOf(service);
+    const untold = all.filter((notice) => owed.told.get(notice)?.has(name) !== true);
+    const notices = shownOf(untold);
+    const shown = notices.at(-1);
+    if (shown === undefined) return;
+    for (const notice of untold) owed.told.set(notice, (owed.told.get(notice) ?? new Set<string>()).add(name));
+    owed.open += 1;
+    this.#publisher.publish(owed.account, service, notices, (isToRetry) => {
+      if (isToRetry && owed.told.get(shown)?.delete(name) === true) this.#retry(owed, shown);
+      this.#close(owed);
+    });
+  }
+
+  #retry(owed: Owed, notice: Notice | undefined): void {
+    if (notice === undefined || this.#owed.get(owed.key) !== owed || owed.retries === MOST_RETRIES) return;
+    const isTimed = owed.waiting.length > 0;
+    if (!owed.waiting.includes(notice)) owed.waiting.unshift(notice);
+    if (isTimed) return;
+    owed.isRetry = true;
     this.#wait(owed, Math.min(FIRST_PAUSE_MS * 2 ** owed.retries, LONGEST_PAUSE_MS));
     owed.retries += 1;
   }

@@ -31,6 +31,7 @@ export class LinkInbox {
   readonly #peer: string;
   readonly #stream: StreamId;
   readonly #inbox: Inbox;
+  #isClosed = false;
 
   /** @param peer the domain that the link leads to */
   constructor(kernel: Kernel, host: LinkInboxHost, peer: string, stream: StreamId) {
@@ -45,6 +46,16 @@ export class LinkInbox {
     return this.#inbox.waitingMessages();
   }
 
+  /** Takes nothing more: the other server sends again what is not acknowledged. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** Forgets what waits. */
+  clear(): void {
+    this.#inbox.clear();
+  }
+
   /** Takes a stanza. The other server may speak for the domain that the link leads to, and for no other, as on a stream
    *  that it has opened itself (RFC 6120 §8.1.1.2, §8.1.2.2).
    *  @param lang of what does not say which
@@ -55,6 +66,7 @@ export class LinkInbox {
     lang: string | undefined,
     counts: Acknowledgements | undefined,
   ): StreamErrorCondition | undefined {
+    if (this.#isClosed) return undefined;
     const handled = counts?.receive();
     const from = domainOf(stanza.attrs.from ?? '');
     const to = domainOf(stanza.attrs.to ?? '');

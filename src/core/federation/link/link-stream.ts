@@ -3,6 +3,7 @@
  *  which offer is taken (offer.ts), stanzas that come back (link-inbox.ts), streams that other servers open (inbound.ts). @module */
 import { Element } from 'ltx';
 import type { LinkEvent } from '../../../../machines/link.ts';
+import { hasClosedLinks } from '../../../../machines/shutdown.ts';
 import type { FederationConfig } from '../../config.ts';
 import type { Channel, Input, StreamHeader, StreamId } from '../../input.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -84,6 +85,18 @@ export class LinkStream implements CountedStream {
     return this.#isBidirectional;
   }
 
+  /** The other server may send stanzas, and keeps them until they are acknowledged. */
+  get #isAcknowledging(): boolean {
+    return this.isHeard && this.#isBidirectional && this.management.counts !== undefined;
+  }
+
+  /** Runs `close` once the last acknowledgement would count all that is taken; the rest would come twice. */
+  drain(close: () => void): void {
+    if (!this.#isAcknowledging) return close();
+    this.inbox.close();
+    this.management.counts?.whenDrained(close);
+  }
+
   say(xml: string): void {
     this.#kernel.send(this, xml);
   }
@@ -137,6 +150,7 @@ export class LinkStream implements CountedStream {
         break;
       case 'closeStream':
         this.management.counts?.close();
+        if (this.#isAcknowledging && hasClosedLinks(this.#kernel.shutdown)) this.#refuseRest();
         this.isEnded = true;
         effects.push({ type: 'close', stream });
         break;
@@ -144,6 +158,14 @@ export class LinkStream implements CountedStream {
         effects.push({ type: 'disconnect', stream });
         break;
     }
+  }
+
+  /** Leaves what is not acknowledged to the other server (XEP-0198 §4). It would take a bare closing tag for the
+   *  receipt of all, and a server that stops may be killed before it has stored that. */
+  #refuseRest(): void {
+    this.inbox.close();
+    this.inbox.clear();
+    this.say(streamErrorXml('system-shutdown'));
   }
 
   /** Over a stream in both directions the other server may answer without opening one of its own (XEP-0288 §2.2). */

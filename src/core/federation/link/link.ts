@@ -189,7 +189,9 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
   /** Says goodbye, once; nothing more is to be carried. */
   stop(): void {
     if (this.#isAdopted || this.#state.value === 'closing') return;
-    this.#advance(this.isUp ? { type: 'link.idle' } : { type: 'stream.failed' });
+    const stream = this.#stream;
+    if (!this.isUp) this.#advance({ type: 'stream.failed' });
+    else stream?.drain(() => this.#stream === stream && this.close());
   }
 
   take(input: Extract<Input, { stream: StreamId }>): void {
