@@ -3,13 +3,16 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { FunctionRuns } from '../simulator/coverage/functions.ts';
-import type { Job, Result } from './jobs.ts';
+import type { Job, Result, ServerJob } from './jobs.ts';
 
 /** What a thread is told at its start. */
 export interface ThreadOptions {
   /** V8 counts which functions run, which costs a little time. */
   readonly countsFunctions: boolean;
 }
+
+/** How long a slice of histories may take; one or two seconds are usual. */
+const MOST_SECONDS = 600;
 
 /** Histories make much that is short-lived: with more room for that, less time goes into collecting it. */
 const resourceLimits = { maxYoungGenerationSizeMb: 192, maxOldGenerationSizeMb: 4_096 };
@@ -25,7 +28,7 @@ export class Pool {
   }
 
   /** Does the jobs, and takes the next only when a thread is free.
-   *  @throws (rejects) what a thread has died of */
+   *  @throws (rejects) what a thread has died of, or that a history does not end */
   async run<J extends Job>(jobs: Iterable<J>, onResult: (result: Result, job: J) => void): Promise<void> {
     const queue = jobs[Symbol.iterator]();
     const work = async (worker: Worker): Promise<void> => {
@@ -47,6 +50,24 @@ export class Pool {
 
 async function ask<Answer>(worker: Worker, question: Job | 'functions'): Promise<Answer> {
   worker.postMessage(question);
-  const [answer] = (await once(worker, 'message')) as [Answer];
-  return answer;
+  const watchdog = typeof question === 'string' || !isBrief(question) ? undefined : watch(worker, question);
+  try {
+    const [answer] = (await once(worker, 'message')) as [Answer];
+    return answer;
+  } finally {
+    clearInterval(watchdog);
+  }
+}
+
+/** Jobs that reduce a failure, and those of the core, take as long as their size demands. */
+const isBrief = (job: Job): job is ServerJob => job.kind === 'server' && job.length === undefined;
+
+/** A loop in the server would keep a campaign waiting for ever. Ticks are counted, since the machine may be suspended. */
+function watch(worker: Worker, { seed, runs }: ServerJob): NodeJS.Timeout {
+  let ticks = 0;
+  return setInterval(() => {
+    if ((ticks += 1) < MOST_SECONDS) return;
+    const seeds = `the seeds ${seed} to ${seed + runs - 1}`;
+    worker.emit('error', new Error(`A history of ${seeds} has not ended in ${MOST_SECONDS} seconds.`));
+  }, 1_000);
 }

@@ -392,3 +392,20 @@ test('a write that is under way when a stop saves the sessions is taken back, an
   );
   expect(fault).toBeUndefined();
 });
+
+test('a server that stops and is killed has not taken the unacknowledged stanzas of its own link', async () => {
+  const fault = await faultOf(
+    { seed: 1876874911, servers: 2, contacts: 'any' },
+    { [JULIET]: { presence: 5 }, [NURSE]: { presence: 0 }, [NURSE_DESK]: { presence: 1 } },
+    [
+      { do: 'relogin', by: JULIET, resume: false, then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 0, isAtStore: false, then: 'moment' },
+      { do: 'message', by: NURSE, to: JULIET_DESK, isFull: true, type: 'chat', content: 'text', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 11, isAtStore: false, then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGTERM', step: 5, isAtStore: true, then: 'none' },
+      { do: 'login', by: NURSE_DESK, then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 34, isAtStore: false, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

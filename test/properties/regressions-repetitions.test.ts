@@ -144,3 +144,16 @@ test('a crash repeats nothing that has left one socket, though another was asked
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a retry for one push service repeats nothing to another', async () => {
+  const fault = await faultOf(
+    { seed: 1809622629 },
+    { [JULIET]: { management: 'resumption', push: true }, [NURSE]: { login: 'token' } },
+    [
+      { do: 'request', by: JULIET, to: NURSE, what: 'push to a client', then: 'rest' },
+      { do: 'abort', by: JULIET, after: 5, then: 'rest' },
+      { do: 'message', by: NURSE, to: JULIET, isFull: true, type: 'chat', content: 'text', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -228,3 +228,45 @@ test('a headline that has its fate is not listed as waiting behind a page of sto
   );
   expect(fault).toBeUndefined();
 });
+
+test('errors of one sender that wait when their session ends do not queue behind each other for ever', async () => {
+  const fault = await faultOf({ seed: 1263729721 }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'block', by: JULIET_DESK, to: JULIET, is: true, how: 'list', then: 'rest' },
+    { do: 'block', by: ROMEO, to: JULIET, is: true, how: 'command', then: 'rest' },
+    { do: 'burst', by: JULIET, to: ROMEO, isFull: true, count: 32, then: 'moment' },
+    { do: 'close', by: JULIET, how: 'bad XML', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('directed presence waits for its note, so that a crash has a goodbye', async () => {
+  const fault = await faultOf(
+    { seed: 1309126049, servers: 2, storeLatencyMs: 40, latencyMs: 2 },
+    { [JULIET_DESK]: { transport: 'starttls' }, [ROMEO]: { push: true } },
+    [
+      { do: 'directed', by: NURSE, to: ROMEO, isReversed: false, isFull: true, type: 'unavailable', then: 'rest' },
+      { do: 'directed', by: JULIET, to: ROMEO, isReversed: true, isFull: false, type: 'probe', then: 'rest' },
+      { do: 'directed', by: NURSE, to: ROMEO, isReversed: true, isFull: true, type: 'available', then: 'none' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 23, isAtStore: false, then: 'none' },
+      { do: 'peer', to: ROMEO_DESK, stage: 'a new component', ending: 'aborts SASL, again and again', then: 'moment' },
+      {
+        do: 'peer',
+        to: JULIET_DESK,
+        stage: 'a component with a wrong secret',
+        ending: 'resumes an unknown session',
+        then: 'none',
+      },
+      {
+        do: 'peer',
+        to: ROMEO,
+        stage: 'an authenticated client',
+        ending: 'opens a stream to another domain',
+        then: 'moment',
+      },
+      { do: 'login', by: JULIET_DESK, then: 'none' },
+      { do: 'message', by: ROMEO, to: NURSE, isFull: false, type: 'chat', content: 'receipt', then: 'moment' },
+      { do: 'presence', by: JULIET, priority: 0, content: 'away', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

@@ -110,6 +110,9 @@ export class ExpectedLink {
     const counts = this.stream?.counts;
     if (this.isOpening) this.bounce(event, condition);
     if (counts !== undefined) this.send(`a ${counts.handled}`);
+    // A server that stops leaves the stanzas that it has not acknowledged to the other one.
+    const isReceiving = counts !== undefined && this.stream?.isBidirectional === true && this.stream.isHeard === true;
+    error ??= this.hasStopped && isReceiving ? 'system-shutdown' : undefined;
     this.send(...(error === undefined ? [] : [`error ${error}`]), 'closing tag');
     this.#enter(this.stream === undefined ? 'leaving' : 'closing');
   }
