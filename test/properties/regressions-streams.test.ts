@@ -111,3 +111,16 @@ test('a stop amid the TLS handshake sends no error without a header (RFC 6120 §
   ]);
   expect(fault).toBeUndefined();
 });
+
+test('a client that reads 10 kB a second gets the closing tag behind what the kernel has', async () => {
+  const fault = await faultOf(
+    { seed: 2068936301, latencyMs: 2, bufferBytes: 65536 },
+    { [JULIET]: { transport: 'websocket', management: 'acks', roster: true } },
+    [
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'none' },
+      { do: 'burst', by: NURSE, to: NURSE, isFull: false, count: 32, then: 'moment' },
+      { do: 'relogin', by: JULIET, resume: true, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

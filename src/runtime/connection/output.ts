@@ -9,7 +9,7 @@ export const batchLength = 16_384;
 /** Room for the header that a WebSocket puts before a frame of such a batch (RFC 6455 §5.2). */
 const headerLength = 4;
 /** The slowest reading that is allowed for, in characters a millisecond, while the socket gives no sign of its own. */
-const slowestRate = 16;
+const slowestRate = 8;
 
 interface Batch {
   readonly frames: string[];
