@@ -35,6 +35,8 @@ export interface Channel {
   /** The names that the peer's certificate vouches for, as it has them (`*.example.org` included), when it was
    *  issued by somebody who is trusted (RFC 6120 §13.7.2); absent otherwise. */
   readonly certified?: readonly string[];
+  /** Why there are no such names, on a connection that this server has made. */
+  readonly certificateFault?: CertificateFault;
 }
 
 /** A secret that takes the place of a password for one installation of a client (XEP-0484 §3.3). */
@@ -54,6 +56,12 @@ export interface UpgradeStep {
 /** Why there is no connection to another server: nobody answers for the domain, or nobody has answered in time
  *  (RFC 6120 §8.3.3.16, §8.3.3.17). */
 export type ConnectFailure = 'remote-server-not-found' | 'remote-server-timeout';
+
+/** The same for an operator: no address, a refusal, no answer, or a failed handshake of direct TLS. */
+export type ConnectCause = 'dns' | 'refused' | 'unreachable' | 'tls-failed';
+
+/** What is wrong with a certificate that no authority vouches for. */
+export type CertificateFault = 'expired' | 'not-yet-valid' | 'self-signed' | 'untrusted';
 
 /** The attributes of a peer's stream header, or of `<open/>` (RFC 6120 §4.7, RFC 7395 §3.4). */
 export interface StreamHeader {
@@ -78,7 +86,12 @@ export type Input =
    *  that ends before the peer has sent one; without it the name of the stream stands in (RFC 6120 §4.7.3). */
   | { readonly type: 'stream.opened'; readonly stream: StreamId; readonly channel: Channel; readonly origin?: string; readonly peer?: PeerKind; readonly entropy?: string }
   /** The other answer to `connect`. */
-  | { readonly type: 'connect.failed'; readonly stream: StreamId; readonly condition: ConnectFailure }
+  | {
+      readonly type: 'connect.failed';
+      readonly stream: StreamId;
+      readonly condition: ConnectFailure;
+      readonly cause?: ConnectCause;
+    }
   /** `entropy` is at least 32 unpredictable characters of [A-Za-z0-9_-], fresh each time. Those behind the 32nd are told to the client alone, as
    *  part of the name under which it can resume its session (XEP-0198 §5). */
   | { readonly type: 'stream.header'; readonly stream: StreamId; readonly header: StreamHeader; readonly entropy: string }

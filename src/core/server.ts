@@ -252,6 +252,7 @@ function dispatch(
       const { peer = 'client' } = input;
       if (peer !== 'client') return federation.accept(input.stream, peer, input);
       const stream = new Stream(input.stream, input.channel, input);
+      stream.openedAt = kernel.at;
       kernel.streams.set(stream.id, stream);
       return beginStream(kernel, stream);
     }

@@ -3,7 +3,7 @@
  *  here: how the pieces work (locate.ts, dial.ts, securing.ts). @module */
 import type { Socket } from 'node:net';
 import type { Effect } from '../core/effect.ts';
-import type { ConnectFailure } from '../core/input.ts';
+import type { ConnectCause, ConnectFailure } from '../core/input.ts';
 import type { Authenticator } from './authenticator.ts';
 import { peerSecurity } from './channel.ts';
 import type { SecurityPolicy } from './channel.ts';
@@ -21,7 +21,7 @@ import type { Log } from './log.ts';
 import { systemResolver } from './dns/resolver.ts';
 import type { Resolver } from './dns/resolver.ts';
 import { securedTo } from './tls/securing.ts';
-import type { Secured } from './tls/securing.ts';
+import type { Secure, Secured } from './tls/securing.ts';
 import { TcpConnection } from './connection/tcp.ts';
 import type { TcpSurroundings } from './connection/tcp.ts';
 import type { Identity } from './tls/tls.ts';
@@ -70,8 +70,12 @@ export class Outgoing {
   /** Connects to the server of a domain, and attaches the connection.
    *  @returns why there is none, unless the signal has come.
    *  @spec RFC 6120 §10.4.3 */
-  async connect({ stream, domain }: Extract<Effect, { type: 'connect' }>, signal: AbortSignal): Promise<ConnectFailure | undefined> {
-    const { limits, identity, log, targets = new Map<string, Endpoint>() } = this.#config;
+  async connect(
+    { stream, domain }: Extract<Effect, { type: 'connect' }>,
+    signal: AbortSignal,
+    explain: (cause: ConnectCause) => void = () => {},
+  ): Promise<ConnectFailure | undefined> {
+    const { limits, identity, targets = new Map<string, Endpoint>() } = this.#config;
     const secure = securedTo(domain, { policy: this.#policy, identity, timeoutMs: limits.tlsHandshakeTimeoutMs });
     const surroundings: TcpSurroundings = { ...this.#surroundings, plain: peerSecurity(this.#policy, false, true), secure };
     const deadline = new AbortController();
@@ -79,12 +83,13 @@ export class Outgoing {
     const any = AbortSignal.any([signal, deadline.signal]);
     try {
       const location = await within(locate(domain, { resolver: this.#resolver, targets }), any).catch(() => undefined);
-      const dialled = location === undefined ? { reached: false } : await this.#dial(location, any, (socket, { tls }) => tls ? secure(socket, protocol) : Promise.resolve(socket));
+      const dialled = location === undefined ? { reached: false } : await this.#dial(location, any, secure, explain);
       if (signal.aborted) {
         if ('result' in dialled) socketOf(dialled.result).destroy();
         return undefined;
       }
-      if (!('result' in dialled)) return failure(location, dialled.reached, domain, log);
+      if ('reached' in dialled && !dialled.reached) explain('dns');
+      if (!('result' in dialled)) return failure(location, dialled.reached);
       if (socketOf(dialled.result).destroyed) return 'remote-server-timeout';
       if ('security' in dialled.result) TcpConnection.secure(surroundings, dialled.result, stream);
       else TcpConnection.plain(surroundings, dialled.result, stream);
@@ -99,16 +104,22 @@ export class Outgoing {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #dial(location: Location, signal: AbortSignal, prepare: (socket: Socket, endpoint: Endpoint) => Promise<Socket | Secured>): Promise<Dialled<Socket | Secured>> {
+  #dial(
+    location: Location,
+    signal: AbortSignal,
+    secure: Secure,
+    failed: (cause: ConnectCause) => void,
+  ): Promise<Dialled<Socket | Secured>> {
     const { limits: { connectTimeoutMs } } = this.#config;
     return dial(location.endpoints, {
       addresses: (name) => location.by === 'target' ? this.#resolver.local(name) : this.#resolver.addresses(name),
       timeoutMs: connectTimeoutMs,
       signal,
-      prepare: (socket, endpoint) => {
+      failed,
+      prepare: (socket, { tls }): Promise<Socket | Secured> => {
         this.#sockets.add(socket);
         socket.once('close', () => this.#sockets.delete(socket));
-        return prepare(socket, endpoint);
+        return tls ? secure(socket, protocol) : Promise.resolve(socket);
       },
     });
   }
@@ -118,8 +129,7 @@ const socketOf = (result: Socket | Secured): Socket => ('security' in result ? r
 
 /** What can't be resolved isn't found, and neither is what only has an address on which nobody answers at the port of
  *  servers; whose records lead nowhere is not there at the moment (RFC 6120 §8.3.3.16, §8.3.3.17). */
-function failure(location: Location | undefined, reached: boolean, domain: string, log: Log): ConnectFailure {
-  const condition = location === undefined || location.by === 'fallback' || !reached ? 'remote-server-not-found' : 'remote-server-timeout';
-  log.info({ domain, condition }, 'could not connect to another server');
-  return condition;
+function failure(location: Location | undefined, reached: boolean): ConnectFailure {
+  const isUnknown = location === undefined || location.by === 'fallback' || !reached;
+  return isUnknown ? 'remote-server-not-found' : 'remote-server-timeout';
 }

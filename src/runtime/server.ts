@@ -5,7 +5,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Element } from 'ltx';
 import type { Groups } from '../core/groups.ts';
-import type { AuditEntry } from '../core/kernel/observer.ts';
+import { linkFailureText } from '../core/kernel/link-cause.ts';
+import type { AuditEntry, LinkFailureReport } from '../core/kernel/observer.ts';
 import type { AnyOrder, Input } from '../core/input.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import { networkText } from './address.ts';
@@ -137,7 +138,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   await authenticator.prepare?.(domain);
   const limits = { ...defaultLimits, ...options.limits };
   const identity = new Identity(tls, new Authorities(s2s.authorities));
-  const driver: StartableDriver = createDriver({ ...options, connect: (request, signal) => outgoing.connect(request, signal) });
+  const driver: StartableDriver = createDriver({ ...options, connect: (...args) => outgoing.connect(...args) });
   options.onDriver?.(driver);
   const outgoing = new Outgoing({ ...s2s, driver, authenticator, log, limits, domain, identity });
   const fileDoor = options.files && new FileHandler(options.files, options);
@@ -158,13 +159,16 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   warnOfNoMechanism(options, listeners.addresses.map(({ kind }) => kind));
   if (options.sharedHttp === 'http') warnOfNoMechanism(options, ['http']);
   const removals = new Removals(options.core, driver);
-  const stopAudit = options.core.observe?.({ onAudit: (entry) => logAudit(options, entry) });
+  const stopLogging = options.core.observe?.({
+    onAudit: (entry) => logAudit(options, entry),
+    onLinkFailure: (failure) => logLinkFailure(options, failure),
+  });
   let stopping: Promise<void> | undefined;
   const stop = async (): Promise<void> => {
     listeners.refuse();
     await stopDriver();
     removals.stop();
-    stopAudit?.();
+    stopLogging?.();
     outgoing.close();
     await stopFiles();
     await listeners.close();
@@ -191,6 +195,11 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     },
     stop: () => (stopping ??= stop()),
   };
+}
+
+function logLinkFailure({ log }: ServerOptions, { from, to, condition, cause }: LinkFailureReport): void {
+  const facts = { domain: to, from, condition, cause: cause.code, why: linkFailureText(to, cause) };
+  log.info(facts, 'could not connect to another server');
 }
 
 function logAudit({ log }: ServerOptions, { by, origin, action, targets }: AuditEntry): void {

@@ -130,10 +130,10 @@ describe('outgoing: finding a server', () => {
     ['nobody where the machine itself says that the server is', { written: { 'example.org': ['127.0.0.9'] } }, 'remote-server-timeout'],
     ['records whose names don\'t exist', { srv: srv(1, 2) }, 'remote-server-not-found'],
     ['records that lead to where nobody listens (RFC 6120 §8.3.3.17)', { srv: srv(1), addresses: { 'n0.example': ['127.0.0.1'] } }, 'remote-server-timeout'],
-  ])('outgoing: %s', async (_title, zone, condition) => {
-    const { core, log } = await called('example.org', { s2s: { resolver: dns(zone) }, limits: { connectTotalTimeoutMs: 100 } });
-    expect(await core.next('connect.failed')).toEqual({ type: 'connect.failed', stream: 'o1', condition });
-    expect(log.lines).toContainEqual({ level: 'info', facts: { domain: 'example.org', condition }, sentence: 'could not connect to another server' });
+  ])('outgoing: %s', async (title, zone, condition) => {
+    const { core } = await called('example.org', { s2s: { resolver: dns(zone) }, limits: { connectTotalTimeoutMs: 100 } });
+    const cause = title.includes('nobody') ? 'refused' : 'dns';
+    expect(await core.next('connect.failed')).toEqual({ type: 'connect.failed', stream: 'o1', condition, cause });
     expect(core.all('stream.opened')).toHaveLength(1);
   });
 

@@ -76,7 +76,9 @@ export class Scene {
     });
     this.server.core.observe({
       onFate: ({ id, to, fate, condition, reason }) => {
-        if (to.includes(THEIRS)) this.#fates.push({ id, fate, condition, reason });
+        // The words for an operator have tests of their own, on real sockets (test/peers/causes.test.ts).
+        const modelled = Object.fromEntries(Object.entries(reason ?? {}).filter(([key]) => key !== 'cause'));
+        if (to.includes(THEIRS)) this.#fates.push({ id, fate, condition, reason: modelled });
       },
     });
   }

@@ -48,6 +48,7 @@ export function admitStream(
   { channel, lang, peer, version, login, success, ...opening }: AuthenticatedStream,
 ): void {
   const stream = new Stream(id, channel, opening);
+  stream.openedAt = kernel.at;
   kernel.streams.set(id, stream);
   kernel.concerned = id;
   beginStream(kernel, stream);

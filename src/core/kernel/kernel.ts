@@ -11,7 +11,7 @@ import type { ArchiveIds } from '../archive/ids.ts';
 import { defaultDelays, defaultResumption } from '../config.ts';
 import type { CoreConfig, Delays, ResumptionLimits } from '../config.ts';
 import type {
-  AuditEntry, CallAnswer, Decision, EnteringMessage, Fate, FollowUp, Refusal, Removal, Transition,
+  AuditEntry, LinkFailureReport, CallAnswer, Decision, EnteringMessage, Fate, FollowUp, Refusal, Removal, Transition,
 } from './observer.ts';
 import { SharedGroups } from '../groups.ts';
 import { invariant } from '../invariant.ts';
@@ -128,6 +128,7 @@ export class Kernel extends TaskRunner implements Host {
   onRemoval: ((removal: Removal) => void) | undefined;
   /** Told of administrators' actions and of abuse reports (audit.ts). */
   onAudit: ((entry: AuditEntry) => void) | undefined;
+  onLinkFailure: ((failure: LinkFailureReport) => void) | undefined;
   /** How far the end of this core has come (homes/leaving.ts). */
   shutdown = stepShutdown.initial;
   /** No step is running, so nobody would carry out an effect. */

@@ -7,6 +7,7 @@ import type { CallResult } from '../call.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { ResourceView } from '../state/resource-view.ts';
 import type { DenyingItem, FateReason } from './reason.ts';
+import type { LinkCause } from './link-cause.ts';
 
 /** Who wants to watch the core at work. */
 export interface Observer {
@@ -28,6 +29,18 @@ export interface Observer {
   onRemoval?(removal: Removal): void;
   /** Told of each action of an administrator, and of each abuse report of a user. */
   onAudit?(entry: AuditEntry): void;
+  /** Told of each link to another server that could not be brought up. */
+  onLinkFailure?(failure: LinkFailureReport): void;
+}
+
+/** A link that could not be brought up. */
+export interface LinkFailureReport {
+  /** The domain of this server, and that of the other. */
+  readonly from: string;
+  readonly to: string;
+  /** The condition of the error for the stanzas that have waited. */
+  readonly condition: StanzaErrorCondition;
+  readonly cause: LinkCause;
 }
 
 /** An action that belongs into the operator's log. */
@@ -167,4 +180,6 @@ export interface Place {
   readonly state: unknown;
   /** How many stanzas wait for it. */
   readonly waiting: number;
+  /** What people call it, where `of` is only the id of a stream: the two domains of an incoming link. */
+  readonly name?: string;
 }

@@ -1,5 +1,6 @@
 /** Why a message had its fate, as data. The code that decides names the reason, so that no observer has to infer it.
  *  Not here: the fates (observer.ts), the reasons in words (src/inspector/views/reason-text.ts). @module */
+import type { LinkCause } from './link-cause.ts';
 
 /** The item of a privacy list that denies a stanza (XEP-0016 §2.1). */
 export interface DenyingItem {
@@ -72,8 +73,14 @@ export type FateReason =
   | { readonly code: 'server-denied'; readonly domain: string }
   | { readonly code: 'too-many-links'; readonly domain: string; readonly limit: number }
   | { readonly code: 'link-queue-full'; readonly domain: string; readonly limit: number }
-  /** The link could not be brought up: its machine got `event` in `state`. */
-  | { readonly code: 'link-failed'; readonly domain: string; readonly state: string; readonly event: string }
+  /** The link could not be brought up: its machine got `event` in `state`. Traces of 0.3.0 have no `cause`. */
+  | {
+      readonly code: 'link-failed';
+      readonly domain: string;
+      readonly state: string;
+      readonly event: string;
+      readonly cause?: LinkCause;
+    }
   /** The link broke twice before the other server had acknowledged it, so it may have arrived. */
   | { readonly code: 'link-lost'; readonly domain: string }
   /** An IQ request to a session that shares no presence with the sender. The setting allows such requests. */

@@ -16,6 +16,7 @@ import { childElements, messageTypeOf } from '../stanzas/stanza.ts';
 import type { About } from '../state/outbox.ts';
 import { deliver, isOfDomain, returnError } from '../kernel/destination.ts';
 import { parseJid } from '../stanzas/jid.ts';
+import { linkFailureText } from '../kernel/link-cause.ts';
 
 /** What the code that decides says about the end of a message. */
 export type Ending = Pick<Fate, 'fate' | 'routes' | 'rule' | 'condition'> & { readonly reason: FateReason };
@@ -59,7 +60,7 @@ export function bounce(
   reason: FateReason,
   condition: StanzaErrorCondition = 'service-unavailable',
 ): undefined {
-  const answer = bounceOf(message, new StanzaError(condition));
+  const answer = bounceOf(message, new StanzaError(condition, textOf(reason)));
   settle(kernel, message, to, refusalOf(message, condition, reason));
   const sender = message.attrs.from === undefined ? undefined : parseJid(message.attrs.from);
   if (answer === undefined || sender === undefined) return;
@@ -68,6 +69,10 @@ export function bounce(
   signError(kernel, answer, message, sender);
   deliver(kernel, answer, sender);
 }
+
+/** Only the failure of a link is explained to the sender: other reasons would tell about the recipient. */
+const textOf = (reason: FateReason): string | undefined =>
+  reason.code === 'link-failed' && reason.cause ? linkFailureText(reason.domain, reason.cause) : undefined;
 
 const refusalOf = ({ attrs: { type } }: Element, condition: StanzaErrorCondition, reason: FateReason): Ending =>
   type === 'error' ? { fate: 'dropped', rule: neverAnswered, reason } : { fate: 'bounced', condition, reason };
@@ -96,7 +101,7 @@ export function reportRefusal(
 /** Answers a stanza of a peer that is no client with an error, and tells observers why. */
 export function reject(kernel: Kernel, stanza: Element, condition: StanzaErrorCondition, reason: FateReason): void {
   reportRefusal(kernel, stanza, condition, reason);
-  returnError(kernel, stanza, condition);
+  returnError(kernel, stanza, condition, textOf(reason));
 }
 
 /** Rejects a stanza whose task has failed. */

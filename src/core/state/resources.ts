@@ -40,6 +40,8 @@ export type Queued = Extract<Input, { type: 'stream.element' | 'stream.ended' | 
 export class Stream {
   readonly id: StreamId;
   readonly origin: string;
+  /** When it came to this core, in milliseconds since the epoch; undefined for that of a restored session. */
+  openedAt: number | undefined;
   channel: Channel;
   state = stepStream.initial;
   /** Where the machine is, for a quick look (it is the same as `state.value`). */

@@ -13,6 +13,7 @@ export interface Watched {
   onCallResult: Observer['onCallResult'];
   onRemoval: ((removal: Removal) => void) | undefined;
   onAudit: ((entry: AuditEntry) => void) | undefined;
+  onLinkFailure: Observer['onLinkFailure'];
 }
 
 /** Gives the function that adds an observer, and gives back the one that takes it away again.
@@ -32,6 +33,7 @@ export function observing(watched: Watched): (observer: Observer) => () => void 
     watched.onCallResult = toEach(all.flatMap((each) => each.onCallResult?.bind(each) ?? []));
     watched.onRemoval = toEach(all.flatMap((each) => each.onRemoval?.bind(each) ?? []));
     watched.onAudit = toEach(all.flatMap((each) => each.onAudit?.bind(each) ?? []));
+    watched.onLinkFailure = toEach(all.flatMap((each) => each.onLinkFailure?.bind(each) ?? []));
   };
   return (observer) => {
     observers.add(observer);

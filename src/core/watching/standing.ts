@@ -13,6 +13,8 @@ export interface Standing {
   readonly jid: FullJid | undefined;
   /** The states of its machines, by the machines' names. */
   readonly states: Readonly<Record<string, unknown>>;
+  /** When the stream was opened, in milliseconds since the epoch, where that is known. */
+  readonly openedAt?: number;
 }
 
 /** A message that an account is owed. */
@@ -42,13 +44,14 @@ export const isInboxPlace = (place: Place): place is InboxPlace => place.machine
 const most = 32;
 
 /** Where one stream stands. */
-export function standingOf({ id, state, resource }: Stream): Standing {
+export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
   const { jid, session, presence, roster, route, delivery, outbox } = resource ?? {};
   const ofResource = {
     session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
     delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
   };
-  return { stream: id, jid, states: { stream: state.value, ...(resource !== undefined && ofResource) } };
+  const states = { stream: state.value, ...(resource !== undefined && ofResource) };
+  return { stream: id, jid, states, ...(openedAt !== undefined && { openedAt }) };
 }
 
 /** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers.

@@ -23,6 +23,9 @@ export type ReaderEvent =
   | { readonly type: 'end' }
   | { readonly type: 'error'; readonly condition: StreamErrorCondition; readonly text?: string };
 
+/** The text of the error for an element beyond `maxStanzaBytes`. */
+export const TOO_LARGE = 'too many bytes in one element';
+
 /** What one peer may make us keep and build. */
 export interface ReaderLimits {
   /** Bytes of one first-level element, or of the header and its XML declaration; also the characters of
@@ -114,7 +117,7 @@ export class StreamReader extends TokenReader {
   #read(bytes: Uint8Array): void {
     for (let from = 0; from < bytes.length && !this.#closed;) {
       const room = this.limits.maxStanzaBytes - this.#used;
-      if (room <= 0) throw new StreamFault('policy-violation', 'too many bytes in one element');
+      if (room <= 0) throw new StreamFault('policy-violation', TOO_LARGE);
       const piece = from === 0 && bytes.length <= room ? bytes : bytes.subarray(from, from + room);
       from += piece.length;
       const { text, partial, valid } = decodeUtf8(this.#partial, piece);

@@ -6,7 +6,7 @@ import type { Element } from 'ltx';
 import type { RawData, WebSocket } from 'ws';
 import type { StreamHeader } from '../../core/input.ts';
 import { NS } from '../../core/xml/namespaces.ts';
-import { SECOND_HEADER, StreamReader } from '../../core/xml/reader.ts';
+import { SECOND_HEADER, StreamReader, TOO_LARGE } from '../../core/xml/reader.ts';
 import type { ReaderEvent } from '../../core/xml/reader.ts';
 import type { Security } from '../channel.ts';
 import { plainAddress } from '../address.ts';
@@ -20,7 +20,7 @@ const after = Buffer.from('</stream:stream>');
 const declaration = Buffer.from('<?xml');
 const less = 0x3c;
 /** Stands for a message that can't be had, in its place among the others: nothing that came before is overtaken. */
-const [noText, lacking] = [Buffer.alloc(0), Buffer.alloc(0)];
+const [noText, tooLarge, lacking] = [Buffer.alloc(0), Buffer.alloc(0), Buffer.alloc(0)];
 /** A status code of RFC 6455 §7.4.1. */
 const normalClosure = 1000;
 
@@ -73,10 +73,10 @@ export class WebSocketConnection extends Connection {
     this.#webSocket.on('message', (data, isBinary) => this.#read(data, isBinary));
     this.#webSocket.on('ping', (data) => this.#pinged(data));
     this.#webSocket.on('pong', () => this.heard());
-    this.#webSocket.on('error', (error) => {
+    this.#webSocket.on('error', (error: NodeJS.ErrnoException) => {
       log.debug({ err: error, stream: this.stream }, 'a WebSocket failed');
       // ws has said why and is closing, for which it would give the peer half a minute.
-      this.arrived(lacking, true);
+      this.arrived(error.code === 'WS_ERR_UNSUPPORTED_MESSAGE_LENGTH' ? tooLarge : lacking, true);
     });
     this.#webSocket.on('close', () => this.lost());
   }
@@ -92,6 +92,7 @@ export class WebSocketConnection extends Connection {
 
   /** What one message says (RFC 7395 §3.3.3). */
   #eventOf(message: Buffer): ReaderEvent {
+    if (message === tooLarge) return { type: 'error', condition: 'policy-violation', text: TOO_LARGE };
     if (message[0] !== less) return { type: 'error', condition: 'bad-format', ...(message === noText && { text: 'A message is text' }) };
     const start = message.subarray(0, declaration.length).equals(declaration) ? message.indexOf('?>') + 2 : 0;
     this.#reader.restart();

@@ -2,6 +2,7 @@
  *  here: where the endpoints come from (locate.ts), what is spoken (tcp.ts). @module */
 import { connect, isIP } from 'node:net';
 import type { Socket } from 'node:net';
+import type { ConnectCause } from '../../core/input.ts';
 import type { Endpoint } from './endpoint.ts';
 
 /** What dialling needs. */
@@ -12,6 +13,8 @@ export interface Dialling<T> {
   readonly timeoutMs: number;
   /** Makes of a socket what is wanted; when that fails, the next address has its turn. It destroys the socket then. */
   readonly prepare: (socket: Socket, endpoint: Endpoint) => Promise<T>;
+  /** Told why an address was of no use. */
+  readonly failed?: (cause: Exclude<ConnectCause, 'dns'>) => void;
   /** Ends it all. */
   readonly signal: AbortSignal;
 }
@@ -27,7 +30,8 @@ const keepAliveDelayMs = 60_000;
 /** Tries address after address. Never rejects.
  *  @example
  *  const dialled = await dial(endpoints, { addresses, timeoutMs: 5_000, prepare: async (socket) => socket, signal }); */
-export async function dial<T>(endpoints: readonly Endpoint[], { addresses, timeoutMs, prepare, signal }: Dialling<T>): Promise<Dialled<T>> {
+export async function dial<T>(endpoints: readonly Endpoint[], dialling: Dialling<T>): Promise<Dialled<T>> {
+  const { addresses, timeoutMs, prepare, failed, signal } = dialling;
   let reached = false;
   for (const endpoint of endpoints) {
     if (signal.aborted) break;
@@ -35,11 +39,14 @@ export async function dial<T>(endpoints: readonly Endpoint[], { addresses, timeo
     for (const host of hosts.slice(0, maxAddresses)) {
       if (signal.aborted) return { reached };
       reached = true;
+      let socket: Socket | undefined;
       try {
-        const socket = await reach({ host, port: endpoint.port, timeoutMs, signal });
+        socket = await reach({ host, port: endpoint.port, timeoutMs, signal });
         return { result: await prepared(socket, (one) => prepare(one, endpoint), signal) };
-      } catch {
+      } catch (error) {
         // The next address is as good.
+        const isRefused = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
+        failed?.(socket !== undefined ? 'tls-failed' : isRefused ? 'refused' : 'unreachable');
       }
     }
   }

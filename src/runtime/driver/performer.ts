@@ -3,7 +3,7 @@
  *  Not here: the order of inputs, and what becomes of a failure (driver.ts). @module */
 import { availableParallelism } from 'node:os';
 import type { Effect } from '../../core/effect.ts';
-import type { AnyOrder, ConnectFailure, Input, StreamId } from '../../core/input.ts';
+import type { AnyOrder, ConnectCause, ConnectFailure, Input, StreamId } from '../../core/input.ts';
 import { isVerdictRequest } from '../../core/kernel/promised.ts';
 import type { VerdictReply, VerdictRequest } from '../../core/kernel/promised.ts';
 import type { Credentials, Store, StoreReply, StoreRequest } from '../../core/store/store.ts';
@@ -17,8 +17,13 @@ import type { Transport } from './transport.ts';
 
 /** Makes a connection to the server of a domain, and attaches it at the driver under the name that was asked for.
  *  @param signal ends the attempt
+ *  @param explain may be told why the attempt fails; the last call counts
  *  @returns why there is none; undefined when it is attached, or the signal has come. */
-export type Connect = (request: Extract<Effect, { type: 'connect' }>, signal: AbortSignal) => Promise<ConnectFailure | undefined>;
+export type Connect = (
+  request: Extract<Effect, { type: 'connect' }>,
+  signal: AbortSignal,
+  explain?: (cause: ConnectCause) => void,
+) => Promise<ConnectFailure | undefined>;
 
 /** What effects are carried out with. */
 export interface PerformerOptions {
@@ -206,13 +211,15 @@ export class Performer {
     if (this.#isDestroyed) return feed({ type: 'connect.failed', stream, condition: 'remote-server-timeout' }, stream);
     const attempt = new AbortController();
     this.#connecting.set(stream, attempt);
+    const why: { cause?: ConnectCause } = {};
+    const explain = (cause: ConnectCause): void => void (why.cause = cause);
     const settle = (condition: ConnectFailure | undefined): void => {
       // Given up: nobody waits for the answer. Attached: that was the answer.
       if (this.#connecting.get(stream) !== attempt) return;
       this.#connecting.delete(stream);
-      feed({ type: 'connect.failed', stream, condition: condition ?? 'remote-server-not-found' }, stream);
+      feed({ type: 'connect.failed', stream, condition: condition ?? 'remote-server-not-found', ...why }, stream);
     };
-    (connect?.(request, attempt.signal) ?? Promise.resolve(undefined)).then(settle, (error: unknown) => {
+    (connect?.(request, attempt.signal, explain) ?? Promise.resolve(undefined)).then(settle, (error: unknown) => {
       log.error({ err: error, stream }, 'a connection could not be made');
       settle('remote-server-timeout');
     });

@@ -10,6 +10,7 @@ import { peerSecurity, tlsSecurity } from '../channel.ts';
 import type { Security, SecurityPolicy } from '../channel.ts';
 import { clientHandshake, handshake } from './tls.ts';
 import type { Identity } from './tls.ts';
+import type { CertificateFault } from '../../core/input.ts';
 
 /** A connection under TLS. */
 export interface Secured {
@@ -63,9 +64,19 @@ export function securedTo(domain: string, { policy, identity, timeoutMs }: Means
   const servername = isIP(domain.replace(/^\[(.*)\]$/, '$1')) ? undefined : domainToASCII(domain);
   return async (plain, protocol) => {
     const socket = await clientHandshake(plain, { identity, timeoutMs, ...(servername !== undefined && { servername }), ...(protocol !== undefined && { protocol }) });
-    return { socket, security: await certified(policy, socket.authorized ? chainOf(socket)[0] : undefined) };
+    const security = await certified(policy, socket.authorized ? chainOf(socket)[0] : undefined);
+    if (socket.authorized) return { socket, security };
+    const certificateFault = faults[String(socket.authorizationError)] ?? 'untrusted';
+    return { socket, security: { ...security, channel: { ...security.channel, certificateFault } } };
   };
 }
+
+/** By OpenSSL's verdict. */
+const faults: Readonly<Record<string, CertificateFault>> = {
+  CERT_HAS_EXPIRED: 'expired',
+  CERT_NOT_YET_VALID: 'not-yet-valid',
+  DEPTH_ZERO_SELF_SIGNED_CERT: 'self-signed',
+};
 
 /** What reads certificates is large, and loaded only when the first one is there to read. */
 async function certified(policy: SecurityPolicy, certificate: Buffer | undefined): Promise<Security> {

@@ -42,7 +42,7 @@ test('observers: every one is told of the same fate, and none of them once it ha
 test('observers: while nobody watches nothing is set that the core would have to call', () => {
   const watched: Watched = {
     onTransition: undefined, onDecision: undefined, onFate: undefined,
-    onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined,
+    onFollowUp: undefined, onRefusal: undefined, onRemoval: undefined, onAudit: undefined, onLinkFailure: undefined,
     onMessage: undefined, onCallResult: undefined,
   };
   const observe = observing(watched);

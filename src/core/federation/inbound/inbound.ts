@@ -77,7 +77,9 @@ export class Inbound implements PeerStream, Resumable {
   }
 
   get place(): Place {
-    return { machine: 'peer', of: this.#stream.id, state: this.#state.value, waiting: this.#inbox.waiting };
+    const { id: of, header: { peer, local } } = this.#stream;
+    const named = peer !== undefined && { name: `${peer} → ${local}` };
+    return { machine: 'peer', of, state: this.#state.value, waiting: this.#inbox.waiting, ...named };
   }
 
   get isEstablished(): boolean {

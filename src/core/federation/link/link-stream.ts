@@ -16,6 +16,7 @@ import type { Acknowledgements, CountedStream } from '../acknowledgements.ts';
 import { dialbackXml, pairOf, swapped, verdictXml } from '../dialback.ts';
 import type { Pair } from '../dialback.ts';
 import { encodeDomain } from '../external.ts';
+import { Diagnosis } from './diagnosis.ts';
 import { LinkInbox } from './link-inbox.ts';
 import type { LinkInboxHost } from './link-inbox.ts';
 import { LinkManagement } from './link-management.ts';
@@ -41,6 +42,7 @@ export type StreamOrder = 'requestManagement' | 'openStream' | 'requestTls' | 's
 export class LinkStream implements CountedStream {
   readonly id: StreamId;
   readonly management: LinkManagement;
+  readonly diagnosis: Diagnosis;
   readonly #kernel: Kernel;
   readonly #host: LinkStreamHost;
   readonly #pair: Pair;
@@ -70,6 +72,7 @@ export class LinkStream implements CountedStream {
     this.#pair = { from: owner.from, to: owner.to };
     this.id = id;
     this.management = new LinkManagement(kernel, this, lost);
+    this.diagnosis = new Diagnosis(host.federation, owner.to);
     this.inbox = new LinkInbox(kernel, host, owner.to, id);
   }
 
@@ -178,6 +181,7 @@ export class LinkStream implements CountedStream {
   /** Takes what comes of the connection.
    *  @returns what it means to the link, if anything */
   take(input: Extract<Input, { stream: StreamId }>): LinkEvent | undefined {
+    this.diagnosis.note(input);
     switch (input.type) {
       case 'stream.opened':
       case 'tls.established':

@@ -4,7 +4,7 @@
  *  are (federation.ts). @module */
 import type { Element } from 'ltx';
 import { stepLink } from '../../../../machines/link.ts';
-import type { LinkEvent } from '../../../../machines/link.ts';
+import type { LinkEvent, LinkFailure } from '../../../../machines/link.ts';
 import { hasClosedLinks } from '../../../../machines/shutdown.ts';
 import type { EffectOf, TimerEvent } from '../../../../machines/step.ts';
 import type { Input, StreamId } from '../../input.ts';
@@ -240,13 +240,7 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
       case 'flushQueue':
         return this.#begin();
       case 'bounceQueue':
-        this.#stream?.management.abandon();
-        this.#host.outages.noteLost(this.to);
-        this.#queue.restore();
-        this.#queue.refuse(effect.params.condition, {
-          code: 'link-failed', domain: this.to, state: pathOf(before), event,
-        });
-        return this.#verifications.fail(effect.params.condition);
+        return this.#giveUp(effect.params.condition, { before, event });
       case 'startTimer': {
         const fired = { type: effect.params.timer };
         return this.#kernel.startTimer(`link ${this.name} ${effect.params.timer}`, effect.params.delay, () => this.#advance(fired));
@@ -264,6 +258,18 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
         // A stream that was adopted is ended by who has opened it.
         if (!this.#isAdopted) this.#stream?.perform(effect.type);
     }
+  }
+
+  /** Answers all that waits with an error, and tells observers why. */
+  #giveUp(condition: LinkFailure, { before, event }: Cause): void {
+    const isStopping = hasClosedLinks(this.#kernel.shutdown);
+    const cause = (isStopping ? undefined : this.#stream?.diagnosis.causeAt(event)) ?? { code: 'stopping' };
+    if (!isStopping) this.#kernel.onLinkFailure?.({ from: this.from, to: this.to, condition, cause });
+    this.#stream?.management.abandon();
+    this.#host.outages.noteLost(this.to);
+    this.#queue.restore();
+    this.#queue.refuse(condition, { code: 'link-failed', domain: this.to, state: pathOf(before), event, cause });
+    this.#verifications.fail(condition);
   }
 
   #connect(): void {

@@ -1,0 +1,34 @@
+/** Why a link to another server could not be brought up, in an operator's words. The log, the inspector and the
+ *  sender's error all use these. Not here: which cause a failure has (federation/link/diagnosis.ts). @module */
+
+const sentences = {
+  dns: 'the DNS has no address for it',
+  refused: 'it refuses connections',
+  unreachable: 'no connection to its address could be made in time',
+  'not-xmpp': 'what answers at its address is not the XMPP server of this domain',
+  'no-tls': 'it offers no TLS, which this server requires',
+  'tls-failed': 'the TLS handshake with it has failed',
+  'certificate-expired': 'its certificate has expired',
+  'certificate-not-yet-valid': 'its certificate is not valid yet',
+  'certificate-self-signed': 'its certificate is self-signed',
+  'certificate-untrusted': 'its certificate is not from a trusted authority, or its chain is incomplete',
+  'certificate-name': 'its certificate is for another name',
+  'own-certificate-refused': 'it does not accept the certificate of this server, and dialback is not available',
+  'dialback-refused': 'it has refused the dialback key of this server',
+  'dialback-failed': 'it could not reach this server to check the dialback key',
+  'stream-error': 'it has ended the stream with an error',
+  closed: 'it has closed the connection before the link was up',
+  silent: 'it has stopped answering before the link was up',
+  stopping: 'this server is stopping',
+};
+
+/** Why a link failed. Later releases may add codes. */
+export interface LinkCause {
+  readonly code: keyof typeof sentences;
+  /** The condition of the other server's stream error or dialback error. */
+  readonly condition?: string;
+}
+
+/** The whole sentence, such as "No link to example.org: its certificate has expired." */
+export const linkFailureText = (domain: string, { code, condition }: LinkCause): string =>
+  `No link to ${domain}: ${sentences[code]}${condition === undefined ? '' : ` (${condition})`}.`;
