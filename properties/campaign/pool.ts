@@ -62,7 +62,8 @@ async function ask<Answer>(worker: Worker, question: Job | 'functions'): Promise
 /** Jobs that reduce a failure, and those of the core, take as long as their size demands. */
 const isBrief = (job: Job): job is ServerJob => job.kind === 'server' && job.length === undefined;
 
-/** A loop in the server would keep a campaign waiting for ever. Ticks are counted, since the machine may be suspended. */
+/** A loop in the server would keep a campaign waiting for ever. Ticks are counted, since the machine may be
+ *  suspended. */
 function watch(worker: Worker, { seed, runs }: ServerJob): NodeJS.Timeout {
   let ticks = 0;
   return setInterval(() => {

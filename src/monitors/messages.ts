@@ -50,7 +50,7 @@ interface Message {
   isAccepted: boolean;
   /** The stream on which its error was last written. */
   bouncedOn: string | undefined;
-  /** It need not be read: a privacy list denies it, a client has a carbon copy, or its id is ambiguous. */
+  /** It need not be read: a privacy list denies it, a client has a copy of it, or its id is ambiguous. */
   isExcused: boolean;
 }
 
@@ -186,7 +186,7 @@ export class Messages {
   #noteWritten(stream: string, xml: string): void {
     const { ledger, order } = this.#memory;
     const id = attributeIn(xml, ' id="');
-    if (id === undefined) return this.#noteCopied(xml);
+    if (id === undefined) return this.#noteCopied(stream, xml);
     if (attributeIn(xml, ' type="') === 'error') return this.#noteBounced(stream, id, attributeIn(xml, ' to="') ?? '');
     const from = attributeIn(xml, ' from="') ?? '';
     const message = this.#find(id, from);
@@ -225,12 +225,13 @@ export class Messages {
     } else if (known.messages.length < MOST_WAITING) known.messages.push(message);
   }
 
-  /** The account has a message once one of its clients has a carbon copy (XEP-0280, DESIGN D11). */
-  #noteCopied(xml: string): void {
+  /** The account has a message once one of its clients has a carbon copy, or has read it in the archive (XEP-0280,
+   *  XEP-0313 §6.3, DESIGN D11). */
+  #noteCopied(stream: string, xml: string): void {
     const start = xml.indexOf('<message', 1);
-    if (start === -1 || !xml.includes(`<received xmlns="${NS.carbons}"`)) return;
-    const message = this.#memory.messages.get(nameIn(xml, start));
-    if (message !== undefined) message.isExcused = true;
+    const isCopy = xml.includes(`<received xmlns="${NS.carbons}"`) || xml.includes(`<result xmlns="${NS.archive}"`);
+    const message = start !== -1 && isCopy ? this.#memory.messages.get(nameIn(xml, start)) : undefined;
+    if (message !== undefined && message.account === this.#sessions.on(stream)?.account) message.isExcused = true;
   }
 
   #noteBounced(stream: string, id: string, to: string): void {

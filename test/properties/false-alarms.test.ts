@@ -479,3 +479,50 @@ test('a saved message is listed nowhere while the recovery waits for the store',
   );
   expect(fault).toBeUndefined();
 });
+
+test('three days of liveness checks at short intervals are no livelock', async () => {
+  const fault = await faultOf(
+    { seed: 1197012107, servers: 2, config: { 'limits.answerMs': 5000 } },
+    { [ROMEO_DESK]: { management: 'resumption' } },
+    [{ do: 'doze', by: ROMEO_DESK, room: 0, how: 'reset', then: 'rest' }],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('the time until a notification begins anew when its device acknowledges an earlier message', async () => {
+  const fault = await faultOf(
+    { seed: 707660495, isPushDiscreet: true },
+    { [JULIET]: { management: 'resumption', push: true } },
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 32, then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 20, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'crawling', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a device that reads on after a crash has ended its session was woken then', async () => {
+  const fault = await faultOf(
+    { seed: 1821727538, latencyMs: 30 },
+    { [JULIET]: { management: 'resumption', push: true } },
+    [
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'restart', server: 0, signal: 'SIGKILL', step: 6, isAtStore: false, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'full', then: 'none' },
+      { do: 'message', by: JULIET, to: NURSE, isFull: true, type: 'normal', content: 'text', then: 'moment' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a client that has read a message in the archive has been reached', async () => {
+  const fault = await faultOf({ seed: 729101151 }, { [JULIET]: { management: 'resumption' } }, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'assortment', by: NURSE_DESK, to: JULIET_DESK, isFull: false, type: 'normal', then: 'rest' },
+    { do: 'request', by: JULIET_DESK, to: ROMEO, what: 'read the archive', then: 130 },
+  ]);
+  expect(fault).toBeUndefined();
+});

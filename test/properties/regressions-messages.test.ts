@@ -2,7 +2,7 @@
  *  seed makes another history whenever the generator changes. @module */
 import { expect, test } from 'vitest';
 import type { Act } from '../../properties/simulator/generator/acts.ts';
-import { faultOf, JULIET, JULIET_DESK, NURSE, ROMEO } from './written-history.ts';
+import { faultOf, JULIET, JULIET_DESK, NURSE, NURSE_DESK, ROMEO, ROMEO_DESK } from './written-history.ts';
 
 const chat = { do: 'message', by: ROMEO, to: JULIET, isFull: false, type: 'chat', content: 'text' } as const;
 
@@ -226,5 +226,71 @@ test('nothing is set aside for an account that has just been removed', async () 
       { do: 'remove', by: JULIET, who: 'user', then: 'rest' },
     ],
   );
+  expect(fault).toBeUndefined();
+});
+
+test('messages that wait for a full socket go to another client when its own becomes unavailable', async () => {
+  const fault = await faultOf({ seed: 1049633886 }, {}, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 5, content: 'away', then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 0, content: 'plain', then: 'rest' },
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('messages that wait for a full socket are stored, and wake others, when its client opts out', async () => {
+  const fault = await faultOf(
+    { seed: 2014019173, contacts: 'both' },
+    { [JULIET_DESK]: { push: true }, [NURSE_DESK]: { management: 'resumption', presence: 0 } },
+    [
+      { do: 'login', by: JULIET_DESK, then: 'rest' },
+      { do: 'burst', by: NURSE_DESK, to: ROMEO_DESK, isFull: false, count: 20, then: 'rest' },
+      { do: 'cut', by: JULIET_DESK, how: 'hang-up', step: 3, isAtStore: false, then: 'rest' },
+      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+      { do: 'cut', by: ROMEO_DESK, how: 'reset', step: 1, isAtStore: false, then: 'none' },
+      { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+      { do: 'presence', by: JULIET, priority: -1, content: 'plain', then: 'rest' },
+      { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 20, then: 10 },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('a link with too much unanswered ends the stream that it has adopted, and goes on at once', async () => {
+  const fault = await faultOf(
+    {
+      seed: 310389103,
+      servers: 2,
+      config: { 's2s.unacknowledgedLimit': 65536, streamManagement: false },
+      contacts: 'both',
+    },
+    { [JULIET_DESK]: { presence: 0 } },
+    [
+      { do: 'moderate', by: 1, room: 0, to: 0, what: 'open', then: 'rest' },
+      { do: 'burst', by: NURSE, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});
+
+test('messages that are decided about after the removal of their account are not stored under its name', async () => {
+  const fault = await faultOf({ seed: 2085881586 }, { [JULIET_DESK]: { management: 'resumption' } }, [
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'flood', by: NURSE, to: JULIET, isFull: true, content: 'long', then: 'rest' },
+    { do: 'remove', by: JULIET, who: 'operator', then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});
+
+test('what a client has not acknowledged goes to another when it becomes unavailable', async () => {
+  const fault = await faultOf({ seed: 1049633886 }, { [JULIET]: { management: 'acks' } }, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: false, count: 20, then: 'rest' },
+    { do: 'presence', by: JULIET, priority: 5, content: 'away', then: 'rest' },
+    { do: 'presence', by: JULIET_DESK, priority: 0, content: 'plain', then: 'rest' },
+    { do: 'unavailable', by: JULIET, then: 'rest' },
+  ]);
   expect(fault).toBeUndefined();
 });

@@ -157,3 +157,17 @@ test('a retry for one push service repeats nothing to another', async () => {
   );
   expect(fault).toBeUndefined();
 });
+
+test('a device that is awake is not woken for a message that waits for another session', async () => {
+  const fault = await faultOf({ seed: 1273274889 }, { [JULIET]: { push: true }, [JULIET_DESK]: { presence: 1 } }, [
+    { do: 'burst', by: ROMEO, to: JULIET, isFull: true, count: 48, then: 'rest' },
+    { do: 'burst', by: NURSE_DESK, to: NURSE, isFull: false, count: 48, then: 'rest' },
+    { do: 'burst', by: NURSE_DESK, to: JULIET, isFull: true, count: 48, then: 'rest' },
+    { do: 'burst', by: JULIET, to: NURSE, isFull: true, count: 48, then: 'rest' },
+    { do: 'burst', by: NURSE, to: ROMEO, isFull: false, count: 48, then: 'rest' },
+    { do: 'unavailable', by: ROMEO_DESK, then: 'moment' },
+    { do: 'read', by: JULIET_DESK, speed: 'slow', then: 'none' },
+    { do: 'burst', by: NURSE, to: JULIET, isFull: false, count: 32, then: 'rest' },
+  ]);
+  expect(fault).toBeUndefined();
+});

@@ -270,3 +270,16 @@ test('directed presence waits for its note, so that a crash has a goodbye', asyn
   );
   expect(fault).toBeUndefined();
 });
+
+test('a contact who logs in while an account is being removed is not left believing in it', async () => {
+  const fault = await faultOf(
+    { seed: 1541079344, config: { registration: true }, contacts: 'both' },
+    { [JULIET]: { presence: 0 }, [NURSE]: { presence: 0 } },
+    [
+      { do: 'message', by: ROMEO, to: JULIET_DESK, isFull: false, type: 'chat', content: 'text', then: 'none' },
+      { do: 'remove', by: NURSE, who: 'user', then: 'none' },
+      { do: 'login', by: JULIET, then: 'rest' },
+    ],
+  );
+  expect(fault).toBeUndefined();
+});

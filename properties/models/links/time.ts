@@ -19,9 +19,9 @@ export const idleLinks: Model = {
   name: 'a link closes in order when it is unused, or when its server stops',
   statement:
     'A link closes between one and two times `s2s.idleMs` after its last stanza, and when the server stops. It still '
-    + 'takes what the other server had sent, unless it stops and has acknowledgements: then it sends `system-shutdown`. '
-    + 'Later stanzas wait until the old stream has ended, and then go over a new one. Nothing is left of a link that '
-    + 'has nothing to do.',
+    + 'takes what the other server had sent, unless it stops and has acknowledgements: then it sends '
+    + '`system-shutdown`. Later stanzas wait until the old stream has ended, and then go over a new one. Nothing is '
+    + 'left of a link that has nothing to do.',
   spec: ['RFC 6120 §4.4', 'RFC 6120 §4.6', 'RFC 6120 §10.1'],
   histories: 45,
   play: (run) =>

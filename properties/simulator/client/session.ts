@@ -55,6 +55,8 @@ export class Session {
   readonly streams: ClientStream[];
   /** Only with stream management. */
   counts: Acknowledging | undefined;
+  /** When it last answered `<r/>`. */
+  acknowledgedAt = -Infinity;
   /** The priority of the last broadcast presence; undefined while it is not available. */
   priority: number | undefined;
   /** The same of the last that has come back from the server. */
@@ -227,6 +229,7 @@ export class Session {
       case 'enabled':
         return void (counts && Object.assign(counts, { isEnabled: true, id: heard.attrs.id }));
       case 'r':
+        this.acknowledgedAt = stream.line.loop.now;
         return stream.send(counts?.ackXml ?? '');
       case 'a':
         return this.acknowledge(heard);

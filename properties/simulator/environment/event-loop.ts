@@ -6,6 +6,8 @@ import { Agenda } from '../../world/agenda.ts';
 
 /** More tasks than any history needs: whatever causes them never ends. */
 const MAX_TASKS = 400_000;
+/** Each second of a wait adds so many: servers look at their connections at intervals, also for three days. */
+const TASKS_PER_IDLE_SECOND = 10;
 
 /** The processor time that passes between two readings of a clock, so that turns and shares run out. */
 const READING_MS = 0.02;
@@ -27,6 +29,7 @@ export class EventLoop {
   #pending = 0;
   #done = 0;
   #hasRun = false;
+  #maxTasks = MAX_TASKS;
   #threads: Promise<unknown>[] = [];
 
   /** Milliseconds since the history began. */
@@ -85,6 +88,11 @@ export class EventLoop {
   /** Lets time pass.
    *  @throws (rejects) Livelock */
   async pass(ms: number): Promise<void> {
+    this.#maxTasks += (ms / 1_000) * TASKS_PER_IDLE_SECOND;
+    await this.#runFor(ms);
+  }
+
+  async #runFor(ms: number): Promise<void> {
     let isOver = false;
     this.#agenda.after(ms, () => (isOver = true));
     await this.#runUntil(() => isOver);
@@ -96,7 +104,7 @@ export class EventLoop {
     for (let before = -1; before !== this.#done || this.#pending > 0;) {
       await this.#runUntil(() => this.#pending === 0);
       before = this.#done;
-      await this.pass(quietMs);
+      await this.#runFor(quietMs);
     }
   }
 
@@ -104,7 +112,7 @@ export class EventLoop {
     this.#hasRun = true;
     do {
       if (this.#hasRun) await this.#drain();
-      if (this.#agenda.ticks > MAX_TASKS) throw new Livelock();
+      if (this.#agenda.ticks > this.#maxTasks) throw new Livelock();
     } while (!isOver() && this.#agenda.tick());
   }
 

@@ -127,8 +127,7 @@ function hasCause(world: World, message: Message, reason: FateReason): boolean {
 /** What clients have read that contradicts a fate. */
 function contradictionOf(world: World, message: Message, fate: Fate): string | undefined {
   const conditions = (world.bounces.get(message.id) ?? []).map(({ error }) => conditionOf(error.getChild('error')));
-  const readings = readingsOf(world, message).filter(({ how }) => how !== 'archive');
-  const live = readings.filter(({ how }) => how === 'live');
+  const live = readingsOf(world, message).filter(({ how }) => how === 'live');
   // An occupant's client may refuse what a room has accepted.
   if (fate.fate === 'routed') return undefined;
   const other = conditions.find((condition) => fate.fate !== 'bounced' || condition !== fate.condition);
@@ -146,9 +145,8 @@ function contradictionOf(world: World, message: Message, fate: Fate): string | u
     // What a socket gives back goes to another client. So does a copy from the store that its client never confirms.
     const copied = sessionsOf('returned').length > 0 ? sessionsOf('sent-from-store') : [];
     const isReturned = [...sessionsOf('returned'), ...copied].some((jid) => fate.routes?.includes(jid));
-    const isRead = isReturned
-      ? readingsOf(world, message).length > 0
-      : readings.some(({ session }) => fate.routes?.includes(session.jid));
+    // A session that has read a message in the archive is not sent it again (XEP-0313 §6.3).
+    const isRead = readingsOf(world, message).some(({ session }) => isReturned || fate.routes?.includes(session.jid));
     // The socket of a removed account gives nothing back, or its successor would inherit that.
     const isGivenUp = (): boolean =>
       world.conditions.happened(['removal'], message.to, message.sentAt) !== undefined

@@ -5,7 +5,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { bounds } from '../bounds.ts';
 import type { Device } from '../client/device.ts';
 import type { Notification } from '../client/push-service.ts';
-import type { Message } from '../client/session.ts';
+import type { Message, Session } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
 import { LOSSES, citing, lostIn } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
@@ -38,6 +38,7 @@ function isFor(world: World, device: Device, message: Message, isAbsent: boolean
 /** A notification that must come. */
 interface Due {
   readonly device: Device;
+  readonly session: Session;
   readonly message: Message;
   readonly until: number;
   /** The device had no connection, so the notification is about this very message. */
@@ -62,7 +63,7 @@ function dueTo(world: World, device: Device, message: Message): Due | undefined 
   const isFiltered = world.blocks.mayPart(account, message.from.account, message.sentAt);
   if (!(isAbsent || isFrozen) || isFiltered || !isFor(world, device, message, isAbsent)) return undefined;
   const waitMs = isAbsent || message.content === 'call' ? 0 : defaultDelays.pushDelay + SLACK_MS;
-  return { device, message, until: loop.now + waitMs, isAbsent };
+  return { device, session, message, until: loop.now + waitMs, isAbsent };
 }
 
 /** The socket of another session that doesn't read. What waits for it holds back all that its senders write later. */
@@ -84,8 +85,9 @@ export const woken: Theorem = {
   name: 'a device is woken for what it has not acknowledged',
   statement:
     'Text, an invitation or a call, also in a room, causes a notification for each device with push that it is for: '
-    + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it. '
-    + 'After `pushBurst` notifications the next may take `pushSpacingMs` longer.',
+    + 'at once for a call and for a device without a connection, and within 15 s for one that does not acknowledge it, '
+    + 'counted from the last acknowledgement of an earlier one. After `pushBurst` notifications the next may take '
+    + '`pushSpacingMs` longer.',
   unless: 'it races with a change of the device or the account; the sender is blocked; limits are lowered or flooded',
   excuses: [...new Set([...LOSSES, ...VISIT_LOSSES]), 'slow-reader'],
   spec: ['XEP-0357 §7', 'XEP-0198 §4'],
@@ -102,6 +104,12 @@ export const woken: Theorem = {
       return message.content !== 'call' && recent.length >= BURST;
     };
     const deadlineOf = (due: Due): number => due.until + (isInBurst(due) ? SPACING_MS + SLACK_MS : 0);
+    /** A device that acknowledges earlier messages is awake, and its time begins anew. */
+    const postpone = (due: Due): Due => {
+      const at = due.isAbsent || due.message.content === 'call' ? undefined : due.session.acknowledgedAt;
+      const until = (at ?? -Infinity) + defaultDelays.pushDelay + SLACK_MS;
+      return until > due.until ? { ...due, until } : due;
+    };
     const judge = (due: Due): void => {
       const { device, message } = due;
       const [until, isAbsent] = [deadlineOf(due), due.isAbsent];
@@ -143,6 +151,7 @@ export const woken: Theorem = {
         for (const message of sent.splice(0).filter(({ acceptedAt }) => acceptedAt !== undefined)) {
           dues.push(...world.devices.flatMap((device) => dueTo(world, device, message) ?? []));
         }
+        dues = dues.map(postpone);
         dues.filter((due) => deadlineOf(due) <= world.loop.now).forEach(judge);
         dues = dues.filter((due) => deadlineOf(due) > world.loop.now);
       },

@@ -89,7 +89,9 @@ export const wokenAtEnd: Theorem = {
             || world.conditions.happened(['removal', 'password'], account, 0)
             || loginsOf(world, device).at(-1)?.stream !== stream;
           if (isChanged || stream.closedAt !== undefined || stream.hasClosingTag) continue;
-          const own = notifications.filter(({ node, at }) => node === registration.node && at > awakeAt);
+          // A crash can end the session of a device that goes on reading its dead connection.
+          const since = Math.min(awakeAt, stream.releasedAt ?? Infinity);
+          const own = notifications.filter(({ node, at }) => node === registration.node && at > since);
           const isWoken =
             own.some(({ text }) => text === '')
             || own.length >= bounds.pushBurst.value

@@ -8,7 +8,7 @@ import type { PresenceEvent } from '../../../machines/presence.ts';
 import type { RouteEvent } from '../../../machines/route.ts';
 import type { SessionEvent } from '../../../machines/session.ts';
 import type { StreamEvent } from '../../../machines/stream.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { BareJid, StreamErrorCondition } from '../../../machines/vocabulary.ts';
 import type { TimerEvent } from '../../../machines/step.ts';
 import type { Question } from './feature.ts';
 import type { Notice, OwedMessage } from '../state/outbox.ts';
@@ -120,4 +120,6 @@ export interface PeerStream {
   take(input: Extract<Input, { stream: StreamId }>): void;
   /** Asks the other end for a sign of life, where it answers over this very stream. */
   ask(): void;
+  /** Ends a stream that the other end has opened, and still takes what is on its way. */
+  dismiss?(condition: StreamErrorCondition): void;
 }

@@ -46,6 +46,11 @@ export function deliverMessage(
 ): Task | undefined {
   if (entry !== undefined && isAwaited(entry.account, entry.senders, entry.position))
     return waitBehind(kernel, entry, message);
+  // The account may be out of memory by now, and its name somebody else's.
+  if (entry?.account.isLeaving === true && kernel.accounts.get(to.bare) !== entry.account) {
+    refuseUnknown(kernel, message, to);
+    return noteRefused(kernel, entry);
+  }
   const reach = reachOf(kernel, identified(kernel, entry, message), to);
   if (entry !== undefined && isSuperfluous(entry, reach)) {
     settle(kernel, message, to, superfluous);

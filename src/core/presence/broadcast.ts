@@ -64,7 +64,9 @@ export function advancePresence(kernel: Kernel, resource: Resource, event: Prese
         break;
     }
   }
-  if (wasAvailable && resource.isAvailable && resource.priority > priority) offerUnreceived(kernel, resource.account);
+  // What nobody has received follows the choice among the resources, whether this one now comes sooner or later.
+  const hasOtherRank = wasAvailable ? !resource.isAvailable || resource.priority !== priority : resource.hasOptedOut;
+  if (hasOtherRank && !resource.isDraining) offerUnreceived(kernel, resource.account);
   if (!wasShown && resource.isShown) kernel.reconciler?.watchContacts(resource.account);
   noteShown(kernel, resource);
   const from = !kernel.extensions.hasPresenceHooks || (stanza === undefined && wasShown === resource.isShown) ? undefined : parseJid(resource.jid);

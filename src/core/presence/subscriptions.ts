@@ -245,6 +245,8 @@ export function* leaveContacts(kernel: Kernel, account: Account): Task {
   const roster = yield* rosterOf(account);
   for (const { jid, subscription } of [...roster.records.values()]) {
     if (isSubscriber(roster, jid)) sendPresence(kernel, account, jid, false);
+    // A contact that logs in from here on must not be shown it again: no further goodbye would follow.
+    roster.records.delete(jid);
     yield* unlessGone(jid, endSubscriptions(kernel, account, jid, subscription, true));
   }
   // What its last session says as it ends is for nobody any more.

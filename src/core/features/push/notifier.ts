@@ -141,7 +141,7 @@ export class Notifier implements Push {
     if (addressees === undefined || notice === undefined) return () => {};
     this.#repeated.set(copy, notice);
     const releases = addressees.routes.map(({ push, isHeldBack, isDetached }) => {
-      return push instanceof PushSession && (isHeldBack || isDetached) ? push.expect(notice) : undefined;
+      return push instanceof PushSession && (isHeldBack || isDetached) ? push.expectHeld(notice) : undefined;
     });
     return () => releases.forEach((release) => release?.());
   }

@@ -51,6 +51,8 @@ export class PushSession implements SessionPush {
   #reviewAt: number | undefined;
   /** The messages that are neither acknowledged nor notified, oldest first, and how many receipts each one has. */
   readonly #pending = new Map<Notice, number>();
+  /** Those of them that wait in the inbox, and may go to another session in the end. */
+  readonly #held = new WeakSet<Notice>();
 
   constructor(kernel: Kernel, resource: Resource, services: Services) {
     this.#kernel = kernel;
@@ -93,7 +95,8 @@ export class PushSession implements SessionPush {
   }
 
   track(notice: Notice, receipt?: Receipt): Receipt {
-    const release = this.expect(notice);
+    this.#held.delete(notice);
+    const release = this.#expect(notice);
     const tracked: Receipt = (isReceived) => {
       if (isReceived) notice.settled.add(deviceOf(this.#resource));
       release();
@@ -107,9 +110,14 @@ export class PushSession implements SessionPush {
     return this.track(noticeOfRequest(iq), receipt);
   }
 
-  /** Notes that a message is due to the session.
-   *  @returns to be called when it no longer is */
-  expect(notice: Notice): () => void {
+  /** Notes that a message waits in the inbox because this session takes nothing.
+   *  @returns to be called when its turn has come */
+  expectHeld(notice: Notice): () => void {
+    this.#held.add(notice);
+    return this.#expect(notice);
+  }
+
+  #expect(notice: Notice): () => void {
     if (notice.settled.has(deviceOf(this.#resource))) return () => {};
     this.#pending.set(notice, (this.#pending.get(notice) ?? 0) + 1);
     this.advance({ type: 'message.sent', isUrgent: notice.isCall });
@@ -136,7 +144,9 @@ export class PushSession implements SessionPush {
   }
 
   #notify(): void {
-    const notices = [...this.#pending.keys()];
+    // Once the session takes messages again, those that still wait do so for another one.
+    const { isHeldBack, isDetached } = this.#resource;
+    const notices = [...this.#pending.keys()].filter((notice) => isHeldBack || isDetached || !this.#held.has(notice));
     this.#pending.clear();
     for (const { settled } of notices) settled.add(deviceOf(this.#resource));
     if (notices.length > 0) this.#services.notify(notices);

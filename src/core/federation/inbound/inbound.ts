@@ -119,13 +119,17 @@ export class Inbound implements PeerStream, Resumable {
     this.#management.use(counts);
   }
 
-  /** Says goodbye, after what has come before; only once, or the other server's would not be waited for. */
   stop(): void {
+    this.dismiss('system-shutdown');
+  }
+
+  /** Says goodbye, after what has come before; only once, or the other server's would not be waited for. */
+  dismiss(condition: StreamErrorCondition): void {
     this.#later(() => {
       if (this.#isOver) return;
       // With acknowledgements, the last one leaves those stanzas to the other server (XEP-0198 §4).
       this.#isParting = this.isFree;
-      this.#fail('system-shutdown');
+      this.#fail(condition);
     });
   }
 

@@ -69,8 +69,10 @@ export class LinkPings implements CountedStream {
     this.#stream.say(pingXml(from, to, id));
   }
 
+  /** Too much waits for an answer. A link can't close a stream that the other server has opened. */
   fail(): void {
     this.#link.close();
+    this.#kernel.peers.get(this.#stream.id)?.dismiss?.('resource-constraint');
   }
 
   /** The stream is over: what has had no answer goes back to the link. */
