@@ -45,8 +45,8 @@ describe('imports', () => {
   });
 
   test('only interpreter.ts calls XState\'s interpreter, and lifecycle.ts, which has actors for the inspector', () => {
-    // The last one prints, for people, how a program calls it.
-    const allowed = ['machines/interpreter.ts', 'machines/embedding/lifecycle.ts', 'src/cli/commands/inspect.ts'];
+    // inspect.ts prints, for people, how a program calls it; libraries.ts knows its name in a source that is read.
+    const allowed = ['machines/interpreter.ts', 'machines/embedding/lifecycle.ts', 'src/cli/commands/inspect.ts', 'src/cli/modules/libraries.ts'];
     const strays = files.filter((file) => isIn(file, 'machines', 'src') && !allowed.includes(file) && /\b(createActor|getNextSnapshot|initialTransition)\b|\btransition\(/.test(withoutComments(sourceOf(file))));
     expect(strays).toEqual([]);
   });

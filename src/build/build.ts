@@ -38,6 +38,7 @@ export function build(out = dist): void {
   const built = readdirSync(out, { recursive: true, encoding: 'utf8' }).map((name) => join(out, name));
   const declarations = built.filter((file) => file.endsWith('.d.ts'));
   for (const file of declarations) change(file, (text) => withTabs(nameModules(text)));
+  for (const file of built.filter((name) => name.endsWith('.js') && !name.includes('/page/'))) change(file, codeWithTabs);
   const needed = publicDeclarations(out);
   for (const file of declarations) if (!needed.has(file)) rmSync(file);
   for (const file of built.filter(isCompressed)) {
@@ -63,6 +64,21 @@ function compile(files: readonly string[], out: string): void {
 
 /** The compiler indents by four spaces, and tabs make the package smaller. */
 const withTabs = (text: string): string => text.replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+
+/** The same for code, where the spaces in a template literal are part of its value. */
+function codeWithTabs(code: string): string {
+  const parts: string[] = [];
+  let done = 0;
+  const file = ts.createSourceFile('built.js', code, ts.ScriptTarget.Latest);
+  const visit = (node: ts.Node): void => {
+    if (!ts.isTemplateLiteral(node)) return ts.forEachChild(node, visit);
+    const start = node.getStart(file);
+    parts.push(withTabs(code.slice(done, start)), code.slice(start, node.end));
+    done = node.end;
+  };
+  visit(file);
+  return parts.join('') + withTabs(code.slice(done));
+}
 
 /** The documentation is in the declarations. The option `removeComments` would remove it there too. */
 function withoutComments(file: ts.SourceFile): ts.SourceFile {

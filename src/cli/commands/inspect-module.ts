@@ -8,8 +8,27 @@ import { printable } from '../terminal/printable.ts';
 
 type Machines = ReadonlyMap<string, OwnMachine>;
 
+/** What was read: the names, how they were got, and the warnings. */
+export function readingOf(machines: Machines): readonly string[] {
+  const ran = [...machines].flatMap(([name, { provenance }]) => (provenance?.how === 'run' ? name : []));
+  const run = ran.length === 0 ? [] : [`By running the code: ${ran.join(', ')}.`];
+  return [`Read ${[...machines.keys()].join(', ')}.`, ...run, ...sourcesOf(machines), ...warningsOf(machines)];
+}
+
+/** One line for each reason for which sources were read, and one for each part that they leave unknown. */
+function sourcesOf(machines: Machines): readonly string[] {
+  const read = [...machines].flatMap(([name, { provenance }]) =>
+    provenance?.how === 'source' ? { name, ...provenance } : [],
+  );
+  const reasons = [...Map.groupBy(read, ({ why }) => why)].map(([why, group]) => {
+    return `From the source: ${group.map(({ name }) => name).join(', ')}, because ${why}.`;
+  });
+  const gaps = read.flatMap(({ name, unknown }) => unknown.map((text) => `${name}: not known: ${text}`));
+  return [...reasons, ...gaps].map(printable);
+}
+
 /** One line for each probable mistake, and for each machine that can't be shown. */
-export function warningsOf(machines: Machines): readonly string[] {
+function warningsOf(machines: Machines): readonly string[] {
   return [...machines].flatMap(([name, { outline, findings }]) => {
     const texts = findings.map(({ kind, state }) => `${state} is ${kind === 'dead end' ? 'a dead end' : kind}`);
     return ('problem' in outline ? [outline.problem] : texts).map((text) => printable(`${name}: ${text}`));
@@ -34,7 +53,7 @@ export async function writeDiagrams(machines: Machines, directory: string): Prom
     if (error instanceof DiagramError) return failed(printable(error.message));
     return failed(`can't write to ${directory} (${(error as NodeJS.ErrnoException).code ?? 'unknown error'}).`);
   }
-  const output = [...written, ...warningsOf(machines)].join('\n');
+  const output = [...written, ...sourcesOf(machines), ...warningsOf(machines)].join('\n');
   const missing = machines.size - written.size;
   return missing === 0
     ? done(output)

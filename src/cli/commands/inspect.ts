@@ -2,14 +2,15 @@
  *  file of HTML, to be given to somebody. Not here: the page and its server (src/inspector), how one file is made
  *  of it (src/inspector/http/bundle.ts). @module */
 import type { EventEmitter } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { TraceError, decodeTrace } from '../../core/traces/trace.ts';
 import { bundleOf } from '../../inspector/http/bundle.ts';
 import { Reported } from '../../inspector/record/reported.ts';
 import { startInspector } from '../../inspector/server.ts';
 import { counterexamples } from '../traces/counterexamples.ts';
-import { isModuleFile, ModuleFile } from '../modules/module-file.ts';
-import { warningsOf, writeDiagrams } from './inspect-module.ts';
+import { ModuleFile } from '../modules/module-file.ts';
+import { isModuleFile } from '../modules/source-files.ts';
+import { readingOf, writeDiagrams } from './inspect-module.ts';
 import { printable } from '../terminal/printable.ts';
 import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
 import { traceTextOf } from '../traces/trace-file.ts';
@@ -24,6 +25,8 @@ export interface InspectContext {
   readonly html?: string;
   /** Writes the diagrams of a module's machines into this directory, and shows nothing. */
   readonly svg?: string;
+  /** With `false` no file of the user is run: machines are read from their sources. */
+  readonly run?: boolean;
   readonly print: (text: string) => void;
   /** Takes warnings, which don't belong into the output. */
   readonly warn?: (sentence: string) => void;
@@ -36,7 +39,8 @@ export interface InspectContext {
  *  @example
  *  await inspect('traces/a.jsonl', { port: 0, print: console.log, signals: process }); */
 export async function inspect(file: string | undefined, context: InspectContext): Promise<Outcome> {
-  if (file !== undefined && isModuleFile(file)) return inspectModule(file, context);
+  const isFolder = file !== undefined && existsSync(file) && statSync(file).isDirectory();
+  if (file !== undefined && (isFolder || isModuleFile(file))) return inspectModule(file, context);
   if (context.svg !== undefined) {
     return misused('--svg needs a module with machines: waystate inspect FILE.ts --svg DIRECTORY');
   }
@@ -54,10 +58,13 @@ export async function inspect(file: string | undefined, context: InspectContext)
 async function inspectModule(file: string, context: InspectContext): Promise<Outcome> {
   if (context.html !== undefined) return misused(`--html writes a trace, and ${file} is a module. Use --svg.`);
   if (!existsSync(file)) return misused(`${file}: cannot read the file (ENOENT)`);
-  const module = new ModuleFile(file);
+  const module = new ModuleFile(file, context);
   await module.read();
   if (module.error !== undefined) return misused(printable(module.error));
-  if (context.svg !== undefined) return writeDiagrams(module.machines(), context.svg);
+  if (context.svg !== undefined) {
+    for (const notice of module.notices()) context.warn?.(printable(notice));
+    return writeDiagrams(module.machines(), context.svg);
+  }
   return show(undefined, context, module).finally(() => module.stop());
 }
 
@@ -89,8 +96,7 @@ async function show(file: string | undefined, context: InspectContext, module?: 
 /** Prints what was read of a module, now and after each change. */
 function follow(module: ModuleFile, print: InspectContext['print']): void {
   const tell = (): void => {
-    const machines = module.machines();
-    const lines = [`Read ${[...machines.keys()].join(', ')}.`, ...warningsOf(machines)];
+    const lines = [...readingOf(module.machines()), ...module.notices()];
     print((module.error === undefined ? lines : [module.error]).map(printable).join('\n'));
   };
   tell();

@@ -25,7 +25,7 @@ export function addToolCommands(program: Command): void {
     .description(
       'Serves the inspector without a live server: a web page that shows traces and the machines. A signal ends it.',
     )
-    .argument('[file]', 'a .ts or .js module whose machines to show, or a trace (docs/reference/trace.md)')
+    .argument('[file]', 'a source file or a folder whose machines to show, or a trace (docs/reference/trace.md)')
     .addOption(new Option('--port <port>', 'The port on loopback; 0 means any free port.').default(0).argParser(portOf))
     .option(
       '--listen',
@@ -34,6 +34,7 @@ export function addToolCommands(program: Command): void {
     )
     .option('--html <out>', 'Write the trace into a self-contained HTML file instead of serving the page.')
     .option('--svg <directory>', "Write the diagrams of the module's machines as SVG instead of serving the page.")
+    .option('--no-run', "Never run a file: read its machines from the source, and mark what can't be known.")
     .addHelpText('after', inspectText)
     .action(
       (

@@ -1,12 +1,14 @@
 /** `waystate inspect FILE.ts` with modules as people write them.
  *  Not here: the page (test/package/diagrams.long.test.ts). @module */
 import { EventEmitter } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
 import { inspect } from '../../../src/cli/commands/inspect.ts';
 import { ModuleFile } from '../../../src/cli/modules/module-file.ts';
+import type { OwnMachine } from '../../../src/inspector/own/listing.ts';
+import { application } from './application.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'waystate module '));
 mkdirSync(join(directory, 'node_modules'));
@@ -15,6 +17,7 @@ writeFileSync(join(directory, 'package.json'), '{ "type": "commonjs" }');
 afterAll(() => rmSync(directory, { recursive: true }));
 
 function written(name: string, text: string): string {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
   writeFileSync(join(directory, name), text);
   return join(directory, name);
 }
@@ -51,17 +54,97 @@ test.each([
 });
 
 test.each([
-  ['no machine', 'e.ts', 'export const one = 1;', 'exports no XState 5 machine'],
+  ['no machine', 'e.ts', 'export const one = 1;', 'has no XState 5 machine'],
   ['a syntax error', 'f.ts', '\nexport const = ;', /SyntaxError.*f\.ts:2/],
-  [
-    'a type that is imported as a value',
-    'g.ts',
-    "import { ActorRefFrom } from 'xstate';",
-    'import it with `import type`',
-  ],
-  ['JSX', 'h.tsx', 'export const a = <a />;', 'Node runs no JSX'],
   ['an exit', 'i.mjs', 'process.exit(3);', 'exit code 3'],
+  ['a target that is none', 'j.ts', `${head}createMachine({ on: { GO: '.nowhere' } });`, /nowhere.*j\.ts:2/],
 ])('a module with %s ends with 2 and the cause', async (_, name, text, cause) => {
   const outcome = await inspect(written(name, text), { port: 0, print: () => {}, signals: new EventEmitter() });
   expect(outcome).toEqual({ exitCode: 2, complaint: expect.stringMatching(cause) });
+});
+
+async function read(path: string, options = {}) {
+  const module = new ModuleFile(join(directory, path), options);
+  await module.read();
+  expect(module.error).toBeUndefined();
+  return module.machines();
+}
+const statesOf = ({ model }: OwnMachine) => model?.states.map(({ id }) => id).join(' ');
+const summaryOf = (machines: ReadonlyMap<string, OwnMachine>) =>
+  [...machines].map(([name, machine]) => `${name}, ${machine.provenance?.how}: ${statesOf(machine)}`);
+
+describe('an application', () => {
+  for (const [name, text] of Object.entries(application)) written(`app/${name}`, text);
+
+  test.each([
+    ['unexported.ts', ['hidden, run: off on']],
+    ['factory.ts', ['makeWizard, source: (root) ask cancelled']],
+    ['component.tsx', ['Lamp, source: off on']],
+    ['types.ts', ['order, run: cart paid']],
+    ['assets.ts', ['timed, run: waiting late']],
+    ['parent.ts', ['parent, run: busy done', 'child, run: a b']],
+    ['page.ts', ['page, source: off on']],
+    ['generated.js', ['pager, run: page1 page2 page3']],
+    ['Lamp.vue', ['lamp, source: off on']],
+  ])('%s opens', async (name, machines) => {
+    expect(summaryOf(await read(`app/src/${name}`))).toEqual(machines);
+  });
+
+  test('the folder has each machine once, and only the file runs whose source is not enough', async () => {
+    const machines = await read('app');
+    const names = ['timed', 'child', 'Lamp', 'makeWizard', 'pager', 'page', 'parent', 'order', 'hidden', 'lamp'];
+    expect([...machines.keys()]).toEqual(names);
+    expect(summaryOf(machines).filter((line) => line.includes('run:'))).toEqual(['pager, run: page1 page2 page3']);
+    expect([...machines.values()].flatMap(({ findings }) => findings)).toEqual([]);
+  });
+
+  test.each([true, false])('states and transitions have their lines (run: %s)', async (run) => {
+    const { model } = (await read('app/src/types.ts', { run })).get('order') ?? {};
+    const lineOf = ({ place = '' }) => place.replace(/.*app.src./, '');
+    expect(model?.states.map(lineOf)).toEqual(['types.ts:7', 'types.ts:15']);
+    expect(model?.transitions.map((each) => [lineOf(each), each.branch, each.guard, each.isReentering])).toEqual([
+      ['types.ts:10', '1/2', 'context.id === Step.Cart', undefined],
+      ['types.ts:11', '2/2', 'else', true],
+    ]);
+  });
+
+  test('what the source leaves open is marked, with the reason for reading it', async () => {
+    const { model, provenance } = (await read('app/src/factory.ts')).get('makeWizard') ?? {};
+    expect(provenance).toMatchObject({
+      why: 'running the file does not create it',
+      unknown: [expect.stringMatching(/^extraSteps\(\) .*factory.ts:6/), expect.stringMatching(/^last /)],
+    });
+    expect(model?.states[0]?.notes).toEqual(['not known: extraSteps()']);
+    expect(model?.transitions.map(({ target, effects }) => target ?? effects)).toEqual(['cancelled', ['→ last (?)']]);
+    expect((await read('app/src/page.ts')).get('page')?.provenance?.why).toMatch(/fails: .*document.*page.ts:2/);
+  });
+});
+
+test('the source of a machine gives the same definition as running it', async () => {
+  written('shapes.ts', readFileSync(join(import.meta.dirname, '../../inspector/own/shapes.ts'), 'utf8'));
+  const [ran, parsed] = [await read('shapes.ts'), await read('shapes.ts', { run: false })];
+  const whole = [...parsed].filter(([, { provenance }]) => provenance?.unknown.length === 0);
+  // The other three are built by loops.
+  expect(whole.length).toBe(7);
+  for (const [name, { model }] of whole) expect(model, name).toEqual(ran.get(name)?.model);
+});
+
+test('with run: false nothing runs, whatever the source tries, and endless code ends', async () => {
+  const trace = JSON.stringify(join(directory, 'ran'));
+  const write = `require('node:fs').writeFileSync(${trace}, '')`;
+  written(
+    'wary/a.ts',
+    `${head}${write};
+    const again = (n) => [again(n + 1), again(n + 1)];
+    const escape = (() => {}).constructor(${JSON.stringify(write)})();
+    const a = b, b = a;
+    createMachine({ initial: 'x', states: { x: { ...escape, entry: a, meta: again(0) }, ['__proto__']: {} } });`,
+  );
+  for (const path of ['wary/a.ts', 'wary']) expect((await read(path, { run: false })).size).toBe(1);
+  expect(existsSync(join(directory, 'ran'))).toBe(false);
+});
+
+test('a file that ends its process is read from its source', async () => {
+  written('exit.ts', `${head}export const m = createMachine({});\nprocess.exit(3);`);
+  expect((await read('exit.ts')).get('m')?.provenance?.why).toContain('exit code 3');
 });

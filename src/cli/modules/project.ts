@@ -1,0 +1,115 @@
+/** A user's project as its bundler would see it: where an import leads, the syntax tree of a file, and the running of
+ *  a module. All three are the work of jiti, which only this file loads. @module */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, extname, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Program } from '@babel/types';
+import { createJiti } from 'jiti';
+import type { Jiti } from 'jiti';
+import { parse as parseJsonc } from 'jsonc-parser';
+import { fieldsOf } from '../../inspector/own/definition.ts';
+import { MOST_BYTES } from './source-files.ts';
+
+export interface ParsedFile {
+  readonly file: string;
+  readonly text: string;
+  readonly program: Program;
+}
+
+/** The text of a file. Of a Vue or Svelte component only the scripts are left, each in its place. */
+function sourceOf(file: string): string {
+  if (statSync(file).size > MOST_BYTES) throw new Error(`the file has more than ${MOST_BYTES / 1e6} MB`);
+  const bytes = readFileSync(file);
+  const text = bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8').replace(/^\ufeff/, '');
+  if (!/\.(vue|svelte)$/.test(file)) return text;
+  const parts = text.split(/(?<=<script\b(?:"[^"]*"|[^>"])*>)([^]*?)(?=<\/script>)/);
+  return parts.map((part, index) => (index % 2 === 1 ? part : part.replaceAll(/[^\n]/g, ' '))).join('');
+}
+
+/** The nearest `tsconfig.json` or `jsconfig.json`. */
+function tsconfigOf(directory: string): string | undefined {
+  const file = ['tsconfig.json', 'jsconfig.json'].map((name) => join(directory, name)).find(existsSync);
+  return file ?? (dirname(directory) === directory ? undefined : tsconfigOf(dirname(directory)));
+}
+
+/** The `paths` of a configuration and of those that it refers to, as in Vite's templates. jiti itself reads only a
+ *  `tsconfig.json` and what that extends. */
+function aliasesOf(tsconfig: string): Record<string, string> {
+  const read = (file: string) => fieldsOf(parseJsonc(readFileSync(file, 'utf8').replace(/^\ufeff/, '')));
+  const references = [read(tsconfig)['references'] ?? []].flat().map((each) => String(fieldsOf(each)['path']));
+  const others = references.map((path) => resolve(tsconfig, '..', path)).filter((path) => path.endsWith('.json'));
+  const files = [...others.filter(existsSync), ...(tsconfig.endsWith('jsconfig.json') ? [tsconfig] : [])];
+  const prefix = (pattern: unknown): string => String(pattern).replace(/\/?\*$/, '');
+  return Object.fromEntries(
+    files.flatMap((file) => {
+      const { baseUrl = '.', paths } = fieldsOf(read(file)['compilerOptions']);
+      const patterns = Object.entries(fieldsOf(paths)).filter(([name]) => prefix(name) !== '');
+      return patterns.map(([name, to]) => [prefix(name), resolve(file, '..', String(baseUrl), prefix([to].flat()[0]))]);
+    }),
+  );
+}
+
+export class Project {
+  /** The files that were parsed or run. */
+  readonly files = new Set<string>();
+  /** By configuration. */
+  readonly #loaders = new Map<string | undefined, Jiti>();
+
+  /** The file that an import means; undefined for a package, and for what can't be found. */
+  resolve(specifier: string, importer: string): string | undefined {
+    const url = this.#loaderFor(importer).esmResolve(specifier, { parentURL: pathToFileURL(importer), try: true });
+    return url?.startsWith('file:') === true && !url.includes('/node_modules/') ? fileURLToPath(url) : undefined;
+  }
+
+  /** @throws Error if the file can't be read; SyntaxError with the line of the mistake */
+  parse(file: string): ParsedFile {
+    this.files.add(file);
+    const text = sourceOf(file);
+    const source = extname(file) === '.json' ? `export default ${text}` : text;
+    let program: Program | undefined;
+    // Babel hands a plugin the tree before it changes it, and is left with nothing to change.
+    const pre = ({ ast }: { readonly ast: { readonly program: Program } }): void => {
+      program = { ...ast.program };
+      ast.program.body = [];
+    };
+    const options = { filename: file, ts: !/\.[cm]?jsx?$/.test(file), jsx: /\.(jsx?|tsx)$/.test(file) };
+    const failure = this.#loaderFor(file).options.transform?.({ ...options, source, babel: { plugins: [{ pre }] } });
+    if (program !== undefined) return { file, text: source, program };
+    const { message, line } = fieldsOf(JSON.parse(/\{.*\}/s.exec(failure?.code ?? '')?.[0] ?? '{}'));
+    throw new SyntaxError(
+      `${String(message)
+        .replace(/^.*?: /, '')
+        .trim()} (${file}:${String(line)})`,
+    );
+  }
+
+  /** Runs a module, with all that it imports.
+   *  @returns its exports */
+  run(file: string): Promise<unknown> {
+    const loader = this.#loaderFor(file);
+    return loader.import(file).finally(() => {
+      for (const each of Object.keys(loader.cache)) if (!each.includes('node_modules')) this.files.add(each);
+    });
+  }
+
+  #loaderFor(file: string): Jiti {
+    const tsconfig = tsconfigOf(dirname(file));
+    const loader = this.#loaders.get(tsconfig) ?? loaderOf(file, tsconfig);
+    this.#loaders.set(tsconfig, loader);
+    return loader;
+  }
+}
+
+/** Without a cache, since the command writes nothing into the user's project. */
+function loaderOf(file: string, tsconfig: string | undefined): Jiti {
+  const options = { fsCache: false, interopDefault: true, jsx: { runtime: 'automatic' as const } };
+  try {
+    return createJiti(
+      file,
+      tsconfig ? { ...options, tsconfigPaths: dirname(tsconfig), alias: aliasesOf(tsconfig) } : options,
+    );
+  } catch {
+    // A configuration may extend a package that is not installed.
+    return createJiti(file, options);
+  }
+}
